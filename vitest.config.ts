@@ -24,6 +24,7 @@ export default defineConfig(({ mode }) => {
     pool: "forks",
     isolate: false,
     ...NATIVE_SOURCE,
+    setupFiles: ["test/support/announce-scripts.ts"],
     env: {
       // Output is compared without colours, whatever the terminal supports.
       FORCE_COLOR: "0",
@@ -47,7 +48,7 @@ export default defineConfig(({ mode }) => {
           test: {
             ...shared,
             name: "fast",
-            setupFiles: "test/support/fast-setup.ts",
+            setupFiles: [...shared.setupFiles, "test/support/fast-setup.ts"],
             include: ["test/**/*.test.ts"],
             exclude: [FULL_FILES, ...EXCLUDED],
           },

@@ -119,6 +119,16 @@ const loadScripts = (session: Session): void => {
   session.post("Debugger.enable");
 };
 
+/**
+ * Caches a script that the caller has compiled, so that locating its code needs no list of all scripts.
+ * @param member any function that the script defines.
+ */
+export const announceScript = (member: object, hash: string, script: Script): void => {
+  const location = withInspector((session) => locationOf(session, member));
+  if (location) SCRIPTS.set(location.scriptId, script);
+  if (!SCRIPTS_BY_HASH.has(hash)) SCRIPTS_BY_HASH.set(hash, script);
+};
+
 const locationOf = (session: Session, rule: object): Debugger.Location | undefined =>
   internalProperty(session, rule, "[[FunctionLocation]]")?.value;
 
