@@ -1,15 +1,22 @@
-/** Smoke tests for every nightly stage and every benchmark. */
+/** Smoke tests for the nightly stages, which include every benchmark. */
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, it } from "vitest";
 import { STAGES } from "../../../tools/scripts/nightly-stages.mjs";
 import { root } from "../../cli/strategos.ts";
 import { runNode } from "../../support/processes.ts";
+import { runs } from "../../support/tiers.ts";
 
 const nightly = (...args: readonly string[]) =>
   runNode(["tools/scripts/nightly.mjs", "--again", ...args], { cwd: root });
 
-it.concurrent.each(Object.keys(STAGES))("the stage %s passes at a tiny size", async (name) => {
+/** Starting every stage takes minutes, so CI starts only a sample. */
+const SAMPLED_STAGES = runs({
+  usual: ["two-phase", "recheck", "package"],
+  nightly: Object.keys(STAGES),
+});
+
+it.concurrent.each(SAMPLED_STAGES)("the stage %s passes at a tiny size", async (name) => {
   const { status, out, err } = await nightly("--smoke", name);
   expect(`${out}${err}`).toContain("nightly: 1 of 1 passed");
   expect(status).toBe(0);
