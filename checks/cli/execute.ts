@@ -7,6 +7,7 @@ import { isInterruptPending } from "../base/host/watchdog/stuck-calls.ts";
 import { discardingOnError } from "../io/files/destination.ts";
 import { type Interrupt, onInterrupt } from "../io/process/interrupt.ts";
 import { printError } from "../io/process/print-error.ts";
+import { type Ending, withEnding } from "../reports/render/ending.ts";
 import { progressLine, type ProgressLine } from "../reports/render/progress.ts";
 import { jsonText } from "../reports/render/json-text.ts";
 import type { Conclusion } from "../results/conclusion.ts";
@@ -63,6 +64,8 @@ export interface CommandOutcome {
    * there is no such file.
    */
   readonly text?: (saved: string | null) => string | Promise<string>;
+  /** The last lines of the text report, after the list of written files. `saved` is as for `text`. */
+  readonly ending?: (saved: string | null) => Ending | Promise<Ending>;
   /** Renderers for the values of `--format` other than text and JSON, such as `junit`. */
   readonly formats?: Readonly<Record<string, () => string>>;
   /**
@@ -110,12 +113,21 @@ export const execute = async (
   if (format === "json" && document !== undefined)
     process.stdout.write(jsonText(withConclusion(document, conclusion)));
   else if (format === "text" && text !== undefined)
-    process.stdout.write((await text(saved?.file ?? null)) + (saved?.text ?? ""));
+    process.stdout.write(await textOf(outcome, saved));
   else if (formats?.[format] !== undefined) process.stdout.write(formats[format]());
 
   errors.forEach(printError);
   outcome.finish?.();
   return EXIT_STATUSES[conclusion ?? "passed"];
+};
+
+const textOf = async (
+  { conclusion = "passed", text, ending }: CommandOutcome,
+  saved: { readonly file: string | null; readonly text: string } | undefined,
+): Promise<string> => {
+  const file = saved?.file ?? null;
+  const body = ((await text?.(file)) ?? "") + (saved?.text ?? "");
+  return ending === undefined ? body : withEnding(body, conclusion, await ending(file));
 };
 
 /**
