@@ -47,7 +47,7 @@ export const isPass = (verdict: AnyVerdict): boolean | null => {
 /** The parts of a failure's headline: "expected SUBJECT to EXPECTATION: FOUND". */
 export interface Assertion {
   readonly subject: string;
-  /** Phrased to follow "expected SUBJECT to": `violate agreement within 12 actions`. */
+  /** Phrased to follow "expected SUBJECT to": `violate agreement within 12 steps`. */
   readonly expectation: string;
   /** Whether the expectation is met; null if the check is inconclusive. */
   readonly isSatisfied: boolean | null;

@@ -16,8 +16,8 @@
  * It is often said that a participant that times out commits if it is prepared and otherwise
  * aborts, and that this fails only if an abort is lost. It also fails with perfect failure
  * detectors and no loss, if the coordinator crashes in the middle of its PreCommit broadcast. That
- * takes 12 actions, counting the start, each send, each receipt, the crash and both timeouts; or 8,
- * if a broadcast counts as one action, including a crash during it.
+ * takes 12 steps, counting the start, each send, each receipt, the crash and both timeouts; or 8,
+ * if a broadcast counts as one step, including a crash during it.
  */
 import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";

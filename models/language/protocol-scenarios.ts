@@ -285,7 +285,7 @@ interface Violated<PropertyName extends string> extends Pinned {
   readonly verdict: "violated";
   /** The name of the property that must be violated. */
   readonly property: PropertyName;
-  /** The shortest counterexample's length in actions or, if synchronous, in messages received. */
+  /** The shortest counterexample's length in steps or, if synchronous, in messages received. */
   readonly length?: number;
 }
 
@@ -316,7 +316,7 @@ export interface Bug<
   /** The name of the scenario in which the bug is checked. */
   readonly in: ScenarioName;
   /**
-   * The shortest counterexample's length in actions or, if synchronous, in messages received.
+   * The shortest counterexample's length in steps or, if synchronous, in messages received.
    * Without it, any length is as expected. It is ignored for a reachability goal (`sometimes`),
    * which has no counterexample.
    */

@@ -71,7 +71,7 @@ describe("the playground of the catalogue", () => {
 
   it("lets a traitor beat three generals, offline and by keyboard alone", async () => {
     const page = await open("", { offline: true });
-    expect(await outlookOf(page)).toContain("In 1 move, a loyal lieutenant can disobey");
+    expect(await outlookOf(page)).toContain("In 1 step, a loyal lieutenant can disobey");
     await focus(page, "Undo");
     await page.keyboard.press("Tab");
     await page.keyboard.press("ArrowDown");
@@ -79,9 +79,9 @@ describe("the playground of the catalogue", () => {
     await page.keyboard.press("Enter");
     expect(await outlookOf(page)).toContain("lieutenant disobeys");
     expect(await page.locator(".letter.is-lie").count()).toBe(1);
-    expect(await page.evaluate(() => document.activeElement?.ariaLabel)).toBe("your moves");
+    expect(await page.evaluate(() => document.activeElement?.ariaLabel)).toBe("your steps");
     await page.keyboard.press("ArrowLeft");
-    expect(await outlookOf(page)).toContain("In 1 move");
+    expect(await outlookOf(page)).toContain("In 1 step");
     expect(await press(page, "Send to lieutenant1")).toMatch(/cannot disobey.*within the limits/);
   });
 
@@ -128,8 +128,8 @@ describe("the playground of the catalogue", () => {
       (await page.locator("main :is(.tour, .count, .caption):visible").allInnerTexts())
         .join(" ")
         .match(/\w+ \d+ of \d+|(?:round|step) \d+/g);
-    expect(await press(page, "Hint")).toMatch(/violated in \d+ moves/);
-    expect(await counters()).toEqual(["move 1 of 1"]);
+    expect(await press(page, "Hint")).toMatch(/violated in \d+ steps/);
+    expect(await counters()).toEqual(["step 1 of 1"]);
     expect(await page.locator("h1").innerText()).toBe("Strategos / Playground");
 
     await page.locator("h1").getByRole("link").click();
@@ -147,7 +147,7 @@ describe("the playground of the catalogue", () => {
 
   it("leads to the moves on a phone, and says when a tour's game is lost", async () => {
     const page = await open("", { viewport: PHONE });
-    await press(page, "Your move ↓");
+    await press(page, "Your next step ↓");
     const send = await page.getByRole("button", { name: "Send" }).boundingBox();
     expect(send!.y + send!.height).toBeLessThan(PHONE.height);
     await press(page, "Send to lieutenant1");
@@ -180,7 +180,7 @@ describe("the playground of the catalogue", () => {
       outlook = await outlookOf(page);
     }
     expect(await page.locator(".letter.is-lie").count()).toBe(2);
-    expect(await page.locator(".your-moves").innerText()).toContain("No move is possible");
+    expect(await page.locator(".your-moves").innerText()).toContain("No step is possible");
     expect(await page.locator(".caption").innerText()).toContain("lied to by lieutenant3");
     await page.getByText("Why?").click();
     await page.getByText("each loyal node counts at least 2 of 3 votes").waitFor();
@@ -216,7 +216,7 @@ describe("the playground of the catalogue", () => {
     const first = movesOf(page);
     await press(page, "one step back");
     await press(page, "one step back");
-    expect(await page.locator(".count").innerText()).toBe("move 1 of 3");
+    expect(await page.locator(".count").innerText()).toBe("step 1 of 3");
     await page.locator(".move-list button").last().click();
     await outlookOf(page);
     const branches = page.getByRole("region", { name: "branches" }).getByRole("link");
@@ -225,7 +225,7 @@ describe("the playground of the catalogue", () => {
     await outlookOf(page);
     expect(movesOf(page)).toEqual(first);
     await press(page, "Undo");
-    expect(await page.locator(".count").innerText()).toBe("move 2 of 2");
+    expect(await page.locator(".count").innerText()).toBe("step 2 of 2");
     expect(await branches.count()).toBe(2);
   });
 
@@ -328,16 +328,16 @@ describe("the playground of a watched model", () => {
 
     rule("a < b");
     write(cwd, "lock.ts", LOCK.replace("(node.held ? become(", "(false ? become("));
-    await shows('The run stops before move 3: "timer LeaseEnd at server" is not enabled.');
+    await shows('The run stops before step 3: "timer LeaseEnd at server" is not enabled.');
     expect(movesOf(page)).toEqual(moves);
     expect(await page.locator(".history s").allInnerTexts()).toEqual([moves[2]]);
-    expect(await page.locator(".controls .count").innerText()).toBe("move 2 of 3");
+    expect(await page.locator(".controls .count").innerText()).toBe("step 2 of 3");
 
     write(
       cwd,
       "lock.ts",
       LOCK.replace("server, client, store }", "server, client, store: unfenced }"),
     );
-    await shows("fenced can be violated in 6 moves.");
+    await shows("fenced can be violated in 6 steps.");
   });
 });

@@ -236,10 +236,10 @@ describe("several traces", () => {
     const shown = page.getByLabel("shown");
     const names = await shown.locator("option").allTextContents();
     expect(names).toEqual([
-      expect.stringMatching(/^1\. counterexample: \d+ actions/),
-      expect.stringMatching(/^2\. another counterexample: \d+ actions/),
+      expect.stringMatching(/^1\. counterexample: \d+ steps/),
+      expect.stringMatching(/^2\. another counterexample: \d+ steps/),
     ]);
-    const lengths = names.map((name) => Number(/(\d+) actions/.exec(name)?.[1]));
+    const lengths = names.map((name) => Number(/(\d+) steps/.exec(name)?.[1]));
     expect(await stepOf(await toEnd(page))).toBe(lengths[0]);
     const first = await page.locator(".sentences").textContent();
     await shown.selectOption({ index: 1 });

@@ -16,7 +16,7 @@ describe("the report of a check", () => {
     expect(out).toContain("holds within these bounds");
     expect(out).toMatch(/[\d,]+ states, [\d,]+ generated transitions, depth \d+, [\d.]+ s/);
     expect(out).toMatch(/atomicity +always +holds/);
-    expect(out).toMatch(/commits +sometimes +met after \d+ actions/);
+    expect(out).toMatch(/commits +sometimes +met after \d+ steps/);
     expect(out).not.toMatch(/\bproved|\bproven|\[\d+m/);
   });
 

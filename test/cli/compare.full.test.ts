@@ -25,7 +25,7 @@ describe("compare", () => {
     expect(out).toMatch(/^ +CP, connected +BASE, connected +CP, partitioned +BASE, partitioned$/m);
     expect(out).toMatch(/^consistent +holds +holds +holds +violated$/m);
     expect(out).toMatch(/^available +holds +holds +violated +holds$/m);
-    expect(out).toMatch(/^CP, partitioned: 2 actions[^]*^BASE, partitioned: 5 actions/m);
+    expect(out).toMatch(/^CP, partitioned: 2 steps[^]*^BASE, partitioned: 5 steps/m);
   });
 
   it("distinguishes protocols by the number of crashes that they tolerate", async () => {

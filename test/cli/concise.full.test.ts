@@ -33,7 +33,7 @@ describe("a violation", () => {
       "bounds  most = 5; no messages; no faults",
       "",
       "violated: low",
-      "  The invariant low fails after 4 actions; no shorter counterexample exists.",
+      "  The invariant low fails after 4 steps; no shorter counterexample exists.",
       "",
       ...picture.toSpliced(picture.indexOf(TIMELINE), 4),
       "",
@@ -67,7 +67,7 @@ describe("a violation", () => {
       "\n  not decided: small; --continue checks the rest\n",
     );
     expect(await textOf("check two.ts --scenario many --continue")).toMatch(
-      /^small +always +violated after 5 actions$/m,
+      /^small +always +violated after 5 steps$/m,
     );
     const limited = await textOf("check two.ts --scenario many --continue --max-depth 5");
     expect(limited).toContain("the search was stopped by --max-depth 5");

@@ -91,7 +91,7 @@ describe("replay of a link", () => {
   it("names the move that is impossible", async () => {
     const words = ["replay", `${link}&do=crash+server`, "--model", "lock.ts"];
     const { status, err } = await strategos(words, { cwd });
-    expect([status, err]).toEqual([2, 'strategos: link: move 2: "crash server" is not enabled\n']);
+    expect([status, err]).toEqual([2, 'strategos: link: step 2: "crash server" is not enabled\n']);
   });
 
   it("writes a violation as a trace that replays", async () => {

@@ -73,7 +73,7 @@ describe("strategos gallery", () => {
     expect(out).toMatch(
       /^property  keeps-what-is-committed: Leader Completeness: a leader has every entry/m,
     );
-    expect(out).toContain("counterexample: 7 actions\n");
+    expect(out).toContain("counterexample: 7 steps\n");
     expect(out).toMatch(/^Copy with the bug +│ Copy without it$/m);
     expect(out).toMatch(/^models\S+:\d+ +│ models\S+:\d+$/m);
     expect(out).toContain("npx strategos check figure-8 --bug commits-old-entries\n");

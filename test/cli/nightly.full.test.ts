@@ -209,7 +209,7 @@ describe("a nightly scenario or bug", () => {
   it("is marked by list", async () => {
     const { out } = await here("list", "night.ts");
     expect(out).toContain("most = 3; network bag; no faults: holds (4 states); nightly\n");
-    expect(out).toContain("violates low of few in 2 actions; nightly\n");
+    expect(out).toContain("violates low of few in 2 steps; nightly\n");
     const { out: json } = await here("list", "night.ts", "--json");
     const [model] = S.decodeUnknownSync(ListDocument)(JSON.parse(json)).models;
     expect(model?.scenarios.map((scenario) => scenario.nightly)).toEqual([undefined, true]);

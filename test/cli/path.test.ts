@@ -51,7 +51,7 @@ describe("replay --path", () => {
     expect(met.out).toMatch(/^meets aborts \(/m);
     const { status, out } = await strategos(["replay", "two-phase-commit", "--path", "0"]);
     expect(status).toBe(1);
-    expect(out).toContain("trace: 0 actions\n");
+    expect(out).toContain("trace: 0 steps\n");
     expect(out).toContain("violates nothing, with the nodes in these states:\n");
   });
 

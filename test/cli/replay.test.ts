@@ -28,7 +28,7 @@ describe("replay", () => {
   it("reports that the property is still violated", async () => {
     const { status, out, err } = await strategos(["replay", join(folder, "trace.json")]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out).toContain("after 5 actions: still violates consistent");
+    expect(out).toContain("after 5 steps: still violates consistent");
   });
 
   it("reads the saved output of check --json", async () => {
@@ -57,7 +57,7 @@ describe("replay", () => {
     const { counterexample } = JSON.parse(readFileSync(join(out, "trace.json"), "utf8"));
     expect(counterexample).toEqual(trace().counterexample);
     const again = await strategos(["replay", join(out, "trace.json")]);
-    expect(again.out).toContain("after 5 actions: still violates consistent");
+    expect(again.out).toContain("after 5 steps: still violates consistent");
   });
 
   it("exits with 1 if the property holds now", async () => {

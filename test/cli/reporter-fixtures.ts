@@ -34,7 +34,7 @@ export const reportLines = async (name: string, reporter: string): Promise<reado
 };
 
 export const picture = [
-  "counterexample: 4 actions",
+  "counterexample: 4 steps",
   "     one",
   "  1  ●    one on request Add",
   "     │      count: 0 -> 1  counter.ts:8",

@@ -44,13 +44,13 @@ describe("simulate", () => {
     const { status, out } = await strategos(["simulate", ...hasty]);
     expect(status).toBe(0);
     expect(out).toContain("violated: atomicity\n");
-    expect(out).toContain("found: 5 actions\n");
+    expect(out).toContain("found: 5 steps\n");
     const [, path = ""] = /^ {2}npx strategos replay two-phase-commit --path (\S+) --bug/m.exec(
       out,
     )!;
     const again = await strategos(["replay", hasty[0]!, "--path", path, ...hasty.slice(1)]);
     expect(again.status).toBe(0);
-    expect(again.out).toContain("counterexample: 5 actions\n");
+    expect(again.out).toContain("counterexample: 5 steps\n");
     expect(again.out).toContain("violates atomicity (models/commit/two-phase-commit.ts:");
   });
 
@@ -66,7 +66,7 @@ describe("simulate", () => {
     for (const file of [join(out, "trace.json"), write(folder, "said.json", json)]) {
       const again = await strategos(["replay", file]);
       expect(again).toMatchObject({ status: 0, err: "" });
-      expect(again.out).toContain("after 5 actions: still violates atomicity");
+      expect(again.out).toContain("after 5 steps: still violates atomicity");
     }
   });
 

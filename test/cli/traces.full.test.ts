@@ -9,8 +9,8 @@ describe("the traces of check", () => {
     const args = ["check", "three-phase-commit", "--scenario", "both-sides-suspect"];
     const { status, out } = await strategos([...args, "--counterexamples", "3", "--verbose"]);
     expect(status).toBe(0);
-    expect(out.match(/^counterexample: 13 actions, including 3 faults$/gm)).toHaveLength(1);
-    expect(out.match(/^another counterexample: 13 actions, including 3 faults$/gm)).toHaveLength(2);
+    expect(out.match(/^counterexample: 13 steps, including 3 faults$/gm)).toHaveLength(1);
+    expect(out.match(/^another counterexample: 13 steps, including 3 faults$/gm)).toHaveLength(2);
     expect(out.match(/^ {2}npx strategos replay /gm)).toHaveLength(3);
   });
 
@@ -24,13 +24,13 @@ describe("the traces of check", () => {
 
   it("include three samples, or the requested number, if the model holds", async () => {
     const three = await strategos(["check", "le-lann", "--samples"]);
-    expect(three.out.match(/^sample \d of 3: \d+ actions$/gm)).toEqual([
-      "sample 1 of 3: 12 actions",
-      "sample 2 of 3: 10 actions",
-      "sample 3 of 3: 7 actions",
+    expect(three.out.match(/^sample \d of 3: \d+ steps$/gm)).toEqual([
+      "sample 1 of 3: 12 steps",
+      "sample 2 of 3: 10 steps",
+      "sample 3 of 3: 7 steps",
     ]);
     const one = await strategos(["check", "le-lann", "--samples", "1"]);
-    expect(one.out.match(/^sample 1 of 1: 12 actions$/gm)).toHaveLength(1);
+    expect(one.out.match(/^sample 1 of 1: 12 steps$/gm)).toHaveLength(1);
   });
 
   it("include no samples if a property is violated, with a note", async () => {

@@ -20,8 +20,8 @@ describe("witness", () => {
       "--verbose",
     ]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out).toContain("met: commits\n  After 13 actions; no shorter trace exists.");
-    expect(out).toContain("witness: 13 actions\n");
+    expect(out).toContain("met: commits\n  After 13 steps; no shorter trace exists.");
+    expect(out).toContain("witness: 13 steps\n");
     expect(out).toMatch(
       /meets commits \(models\/commit\/two-phase-commit.ts:\d+\), met by coordinator, /,
     );
@@ -131,8 +131,8 @@ describe("check --continue", () => {
     const whole = await strategos(["check", ...blocked, "--continue"]);
     expect([stopped.status, whole.status]).toEqual([0, 0]);
     expect(stopped.out).toMatch(/commits +sometimes +unknown/);
-    expect(whole.out).toMatch(/commits +sometimes +met after 9 actions/);
-    expect(whole.out).toMatch(/nobody-blocked +atQuiescence +violated after 5 actions/);
+    expect(whole.out).toMatch(/commits +sometimes +met after 9 steps/);
+    expect(whole.out).toMatch(/nobody-blocked +atQuiescence +violated after 5 steps/);
   });
 });
 

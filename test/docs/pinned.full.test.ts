@@ -35,9 +35,9 @@ describe("a counterexample exported as a regression test", () => {
     ]);
     const failed = await runIn(project, "vitest run pinned");
     expect(failed.status).toBe(1);
-    expect(failed.text).toContain("exclusive is not violated by these 7 actions");
-    expect(failed.text).toContain("PropertyViolated: exclusive is violated after 7 actions\n");
-    expect(failed.text).toContain("counterexample: 7 actions");
+    expect(failed.text).toContain("exclusive is not violated by these 7 steps");
+    expect(failed.text).toContain("PropertyViolated: exclusive is violated after 7 steps\n");
+    expect(failed.text).toContain("counterexample: 7 steps");
     expect(failed.text).toContain("on expiry of LeaseEnd");
     expect(failed.text).toContain("violates exclusive");
     const fixed = lock.replace(
@@ -56,7 +56,7 @@ describe("a counterexample exported as a regression test", () => {
     expect((await runIn(project, `strategos check ${bug} --out deep/er`)).status).toBe(0);
     const failed = await runIn(project, "vitest run deep");
     expect(failed.status).toBe(1);
-    expect(failed.text).toContain("PropertyViolated: atomicity is violated after 5 actions\n");
+    expect(failed.text).toContain("PropertyViolated: atomicity is violated after 5 steps\n");
     const file = "deep/er/trace.test.ts";
     const text = readFileSync(join(project.folder, file), "utf8");
     expect(text).toContain('import model from "strategos/models/two-phase-commit";\n');

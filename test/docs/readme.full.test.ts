@@ -13,7 +13,7 @@ it("the README shows the actual counterexample of its model", async () => {
   const project = new Project();
   project.write("lock.ts", model);
   const [printed] = await project.run(["npx strategos check lock.ts"]);
-  expect(shown).toContain("counterexample: 7 actions");
+  expect(shown).toContain("counterexample: 7 steps");
   expect(printed?.text).toContain(`\n${shown}`);
 });
 

@@ -137,7 +137,7 @@ describe("a write that is in flight when its client times out", () => {
         .replaceAll(/ +\(?test\/\S+/g, "")
         .split("\n\nproperties")[0],
     ).toMatchInlineSnapshot(`
-      "trace: 5 actions
+      "trace: 5 steps
            client
            │   server
         1  ●   │    client on request Write, sends Put to server

@@ -120,6 +120,6 @@ it("the causal past of a node includes the initial messages that it received", a
 it("the header of a trace names the initial state that was chosen among several", async () => {
   const { counterexample } = await check(latest);
   expect(counterexample?.chosen).toEqual({ reader: { tolerates: 1 } });
-  expect(await textOf(latest)).toContain("4 actions reader starts with {tolerates: 1}");
+  expect(await textOf(latest)).toContain("4 steps reader starts with {tolerates: 1}");
   expect(mermaidText(counterexample!, null, "")).toContain("reader starts with {tolerates: 1}");
 });

@@ -109,16 +109,16 @@ describe("a liveness property", () => {
   });
 
   it.each([
-    [{ 0: 1, 1: 2, 2: 0 }, 0, "3 actions, all in a loop"],
-    [{ 0: 1, 1: 2, 2: 1 }, 1, "3 actions, the last 2 in a loop"],
-    [{ 0: 1, 1: 2, 2: 4 }, 3, "3 actions"],
+    [{ 0: 1, 1: 2, 2: 0 }, 0, "3 steps, all in a loop"],
+    [{ 0: 1, 1: 2, 2: 1 }, 1, "3 steps, the last 2 in a loop"],
+    [{ 0: 1, 1: 2, 2: 4 }, 3, "3 steps"],
   ])(
     "has the same lasso length in the verdict, the table and the trace: %j",
     async (Walk, loop, words) => {
       const walk = walkOn({ edges: { Walk }, properties: { kept: eventually(seen, isIn(3)) } });
       const text = await textOf(walk);
       expect(text).toContain(`a fair infinite run: a lasso of ${words}`);
-      expect(text).toContain(`kept eventually violated after ${words} counterexample: 3 actions`);
+      expect(text).toContain(`kept eventually violated after ${words} counterexample: 3 steps`);
       expect((await check(walk)).properties[0]?.lasso).toEqual({ length: 3, loop });
     },
   );
@@ -133,7 +133,5 @@ describe("a liveness property", () => {
 
 it("the report points to a second property that a bug violates besides its target", async () => {
   const text = await textOf(jamming, { bug: "same" });
-  expect(text).toContain(
-    "violated after 1 action one counterexample is shown; --property possible",
-  );
+  expect(text).toContain("violated after 1 step one counterexample is shown; --property possible");
 });

@@ -90,7 +90,7 @@ describe("a generated test", () => {
   it("explains its counterexample, and has a line for each step", () => {
     expect(testFileText(pinned)).toBe(
       [
-        "// exclusive of lock is violated by this action in the scenario two-clients " +
+        "// exclusive of lock is violated by this step in the scenario two-clients " +
           "with the bug hasty.",
         "// Found by: npx strategos check lock.ts --bug hasty",
         "// The test fails for as long as these steps violate it. It passes once the property " +
@@ -114,7 +114,7 @@ describe("a generated test", () => {
         "  },",
         "};",
         "",
-        'it("exclusive is not violated by this action", () => {',
+        'it("exclusive is not violated by this step", () => {',
         "  const { outcome, property, story } = replay(model, trace);",
         '  expect(outcome, `${property} is violated\\n${story}\\n`).not.toBe("violates");',
         "});",

@@ -66,7 +66,7 @@ const trace = replayTrace(lease, RUN).show();
 describe("a run with time and broken connections", () => {
   it("is told in a terminal", () => {
     expect(replay(lease, RUN).story).toMatchInlineSnapshot(`
-      "trace: 13 actions in 3 units of time, including 4 faults
+      "trace: 13 steps in 3 units of time, including 4 faults
                  server
                  │   client1
                  │   │   client2

@@ -33,9 +33,9 @@ it("the assertions judge a model, and fail as the matchers do", async () => {
   const bug = { bug: "no-fence" };
   await assertHolds(model);
   await assertViolates(model, "fenced", { ...bug, within: 9 });
-  await expect(assertViolates(model, { ...bug, within: 8 })).rejects.toThrow("within 8 actions");
+  await expect(assertViolates(model, { ...bug, within: 8 })).rejects.toThrow("within 8 steps");
   const message = await messageOf(assertHolds(model, bug));
-  expect(message).toContain("counterexample: 9 actions");
+  expect(message).toContain("counterexample: 9 steps");
   expect(message).toBe(await messageOf(expect(model).toHold(bug)));
 });
 

@@ -75,7 +75,7 @@ describe("a joint step", () => {
 
   it('is one action per node if its partners are "all"', async () => {
     expect(await searchCounts(gossip([0, 0, 1], { partners: "all" }))).toEqual([4, 5, 3]);
-    // Enumerating the subsets of 13 peers for a multi-node step would give 2^13 actions.
+    // Enumerating the subsets of 13 peers for a multi-node step would give 2^13 steps.
     const crowd = gossip([0, ...Array.from({ length: 13 }, () => 1)], { partners: "all" });
     expect(await searchCounts(crowd)).toEqual([2, 2, 2]);
     expect(await searchCounts(gossip([0], { partners: "all" }))).toEqual([1, 1, 1]);

@@ -38,21 +38,21 @@ describe("toHold", () => {
   it("fails if a property is violated, and then passes when negated", async () => {
     await expect(twoPhaseCommit).not.toHold(hasty);
     expect(await headlineOf(expect(twoPhaseCommit).toHold(hasty))).toBe(
-      "expected two-phase-commit to hold: it violates atomicity after 5 actions",
+      "expected two-phase-commit to hold: it violates atomicity after 5 steps",
     );
   });
 
   it("prints the result, the counterexample, and the command that replays it", async () => {
     const text = await failureOf(expect(twoPhaseCommit).toHold({ ...hasty, verbose: true }));
     expect(text?.split("\n\n")).toEqual([
-      "expected two-phase-commit to hold: it violates atomicity after 5 actions",
+      "expected two-phase-commit to hold: it violates atomicity after 5 steps",
       [
         "verdict   violated",
         "scenario  nobody-crashes, with the bug decides-on-first-vote",
         "bounds    participants = 3; network bag; no faults",
         "explored  300 states, 678 generated, depth 6",
       ].join("\n"),
-      expect.stringMatching(/^counterexample: 5 actions\n[^]* on request Begin/),
+      expect.stringMatching(/^counterexample: 5 steps\n[^]* on request Begin/),
       expect.stringMatching(/^violates atomicity .* involving coordinator and participant2:\n/),
       expect.stringMatching(/^properties, step by step:\n {2}atomicity +holds until step 4, /),
       expect.stringMatching(/^final states of the nodes:\n/),
@@ -94,8 +94,8 @@ describe("toViolate", () => {
   it("measures length in actions or, for synchronous models, in messages read", async () => {
     const tooLong = expect(twoPhaseCommit).toViolate("atomicity", { ...hasty, within: 4 });
     expect(await headlineOf(tooLong)).toBe(
-      "expected two-phase-commit to violate atomicity within 4 actions: " +
-        "it violates atomicity after 5 actions",
+      "expected two-phase-commit to violate atomicity within 4 steps: " +
+        "it violates atomicity after 5 steps",
     );
     await expect(twoPhaseCommit).not.toViolate("atomicity", { ...hasty, within: 4 });
     await expect(oralMessages).toViolate("ic2", { within: 2 });
@@ -118,7 +118,7 @@ describe("toViolate", () => {
       "expected two-phase-commit to violate atomicity: it holds within these bounds",
     );
     expect(await headlineOf(expect(twoPhaseCommit).not.toViolate("atomicity", hasty))).toBe(
-      "expected two-phase-commit not to violate atomicity: it violates atomicity after 5 actions",
+      "expected two-phase-commit not to violate atomicity: it violates atomicity after 5 steps",
     );
   });
 });
@@ -134,11 +134,11 @@ describe("toReach", () => {
     const text = await failureOf(expect(twoPhaseCommit).not.toReach("commits", { within: 13 }));
     const parts = text?.split("\n\n") ?? [];
     expect(parts[0]).toBe(
-      "expected two-phase-commit not to reach commits within 13 actions: " +
-        "it is reached after 13 actions",
+      "expected two-phase-commit not to reach commits within 13 steps: " +
+        "it is reached after 13 steps",
     );
     expect(parts[1]).toMatch(/^scenario {2}nobody-crashes\n/);
-    expect(parts[2]).toMatch(/^witness: 13 actions\n/);
+    expect(parts[2]).toMatch(/^witness: 13 steps\n/);
     expect(text).not.toContain("violate");
   });
 

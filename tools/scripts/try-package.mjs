@@ -73,7 +73,7 @@ function tryTraces(project, model) {
   const bug = ["--bug", "no-fence"];
   const found = strategos("check", model, ...bug, "--out", "test/pinned", "--verbose");
   const pinned = ["--no-install", "vitest", "run", "test/pinned"];
-  expectIn(runExpecting(1, project, "npx", pinned), /fenced is not violated by these \d+ actions/);
+  expectIn(runExpecting(1, project, "npx", pinned), /fenced is not violated by these \d+ steps/);
   assertSize("the page of a trace", bytesOf(join(project, "test/pinned/trace.html")), LIMITS.page);
   const again = expectIn(found, /^ {2}npx strategos (replay \S+ --path .*)$/m);
   expectIn(strategos(...again.split(" ")), /^violates fenced \(/m);
@@ -82,7 +82,7 @@ function tryTraces(project, model) {
   strategos("explore", model, "--output-file", "play.html");
   assertSize("the playground", bytesOf(join(project, "play.html")), LIMITS.playground);
   const several = strategos("check", model, ...bug, "--counterexamples", "2");
-  expectIn(several, /^another counterexample: \d+ actions$/m);
+  expectIn(several, /^another counterexample: \d+ steps$/m);
 }
 
 /**

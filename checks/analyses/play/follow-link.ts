@@ -21,7 +21,7 @@ export const followLink = (model: Model, link: PlayLink): Followed => {
   const position = game.play(link.moves);
   const { moves, run, refusal } = position;
   if (!position.isFinal && refusal !== null)
-    throw new CannotHappen(`link: move ${moves.length + 1}: ${refusal}`);
+    throw new CannotHappen(`link: step ${moves.length + 1}: ${refusal}`);
 
   // With an injected bug, the game only checks the property that the bug should violate. If that
   // property holds, the moves are replayed once for each other property.

@@ -288,7 +288,7 @@ export class ScriptPlayer {
     const story = plainTraceText(trace, { title: "counterexample", end }, false, {
       verbose: false,
     });
-    const headline = `${sanitize(property)} is violated after ${counted(trace.length, "action")}`;
+    const headline = `${sanitize(property)} is violated after ${counted(trace.length, "step")}`;
     throw new PropertyViolated(`${headline}\n\n${story}\n`, property, trace);
   }
 

@@ -38,7 +38,7 @@ export const scriptTestFileText = (input: ScriptTestInput): string | null => {
   const { model, module, trace, command } = input;
   const { scenario, bug = null, property, fails, counterexample } = trace;
   const { length } = counterexample.steps;
-  const steps = length === 1 ? "this action" : `these ${counted(length, "action")}`;
+  const steps = length === 1 ? "this step" : `these ${counted(length, "step")}`;
   const where = `the scenario ${scenario}${bug === null ? "" : ` with the bug ${bug}`}`;
   const [finding, title] =
     fails === undefined

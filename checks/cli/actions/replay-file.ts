@@ -183,7 +183,7 @@ const replayText = (
   const changed = wrapText("", "The trace was recorded for another version of this model.");
   const lines = [heading, ...(sameModel ? [] : [changed])];
   const inRounds = counterexample.steps.some(({ action }) => action === "turn");
-  const unit = inRounds ? "message" : "action";
+  const unit = inRounds ? "message" : "step";
   if (reason !== null) return [...lines, wrapText("", `${summary}: ${reason}`), ""].join("\n");
 
   const storyLines = stillViolates ? ["", story] : [];

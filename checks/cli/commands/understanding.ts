@@ -14,7 +14,7 @@ import { size, wholeNumber } from "../options/values.ts";
 const open: DeclaredOption<boolean> = flag("--no-open", "print the address, and start no browser");
 
 const explore = {
-  description: "play a model in the browser, move by move, against the checker",
+  description: "play a model in the browser, step by step, against the checker",
   operands: { "[MODEL]": shared.MODEL },
   options: {
     ...shared.configuration,

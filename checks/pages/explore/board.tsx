@@ -90,7 +90,7 @@ export const Board = ({ position, isStale, showsRound, play }: Props) => {
           {room && <Stage cast={cast} moment={moment} {...room} />}
         </div>
       </div>
-      <section class="your-moves" aria-label="your moves" tabIndex={-1} ref={panel}>
+      <section class="your-moves" aria-label="your steps" tabIndex={-1} ref={panel}>
         <Toolbar
           moves={moves}
           tool={tool}
@@ -111,7 +111,7 @@ export const Board = ({ position, isStale, showsRound, play }: Props) => {
         />
         {narrowed !== null && narrowed.length < offered.length && (
           <button type="button" onClick={() => select({ position, tool, narrowed: null })}>
-            Show all moves
+            Show all steps
           </button>
         )}
       </section>
@@ -125,11 +125,11 @@ const withoutRounds = (view: PositionView["view"]): PositionView["view"] => ({
 });
 
 const MESSAGE_HAS_NO_MOVE =
-  "That message has no such move now. It has arrived, or waits: its receiver is down, cut off, or not ready for it.";
+  "That message has no such step now. It has arrived, or waits: its receiver is down, cut off, or not ready for it.";
 
 const noMovesText = ({ isOver, moves }: PositionView): string => {
   if (moves.length > 0) return "Only faults are possible.";
-  return `${isOver ? "The goal is reached" : "No move is possible"}. Undo or rewind to try another.`;
+  return `${isOver ? "The goal is reached" : "No step is possible"}. Undo or rewind to try another.`;
 };
 
 /** Selects the moves that involve the node or message that an element of the drawing shows. */

@@ -51,8 +51,8 @@ export const History = ({
 
   return (
     <div class="history">
-      <section aria-label="moves so far">
-        <h2>Moves</h2>
+      <section aria-label="steps so far">
+        <h2>Steps</h2>
         {line.length === 0 && <p class="faint">None yet.</p>}
         <ol>
           {line.map((move, index) => {
@@ -68,14 +68,14 @@ export const History = ({
       <section aria-label="branches">
         <h2>Branches</h2>
         {lines.length === 1 ? (
-          <p class="faint">Go back and play another move: each attempt is kept here.</p>
+          <p class="faint">Go back and play another step: each attempt is kept here.</p>
         ) : (
           <ol>
             {lines.map((branch, index) => (
               <li key={index}>
                 {linkTo(
                   branch,
-                  `${counted(branch.length, "move")}, to ${labelOf(branch.at(-1) ?? "the start")}`,
+                  `${counted(branch.length, "step")}, to ${labelOf(branch.at(-1) ?? "the start")}`,
                   branch === line,
                 )}
               </li>

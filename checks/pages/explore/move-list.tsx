@@ -18,7 +18,7 @@ export const MoveList = ({ moves, play, none }: Props) => {
 
   return (
     <>
-      <h2>Your move</h2>
+      <h2>Your next step</h2>
       <ul class="move-list">
         {moves.map((move) => (
           <li key={move.head}>

@@ -62,7 +62,7 @@ export const Outlook = ({ checker, link, model, tour, position, last, play, ...p
       )}
       <button
         type="button"
-        title={tour ? "play a good move for me" : "play the next move of a minimal counterexample"}
+        title={tour ? "play a good step for me" : "play the next step of a minimal counterexample"}
         aria-disabled={hint === undefined}
         onClick={() => hint === undefined || play(hint)}
       >
@@ -80,8 +80,8 @@ export const Outlook = ({ checker, link, model, tour, position, last, play, ...p
       {position?.refusal && (
         <p class="refusal" role="alert">
           {tour
-            ? `Move ${position.played.length + 1} of this link is not possible.`
-            : `The run stops before move ${position.played.length + 1}: ${inWords(position.refusal)}.`}
+            ? `Step ${position.played.length + 1} of this link is not possible.`
+            : `The run stops before step ${position.played.length + 1}: ${inWords(position.refusal)}.`}
         </p>
       )}
     </section>
@@ -134,7 +134,7 @@ const Ending = ({ position: { view }, model }: PositionProps) => {
       {cycle === 0 && "A fair run can stay in this state forever. "}
       {cycle !== null &&
         cycle > 0 &&
-        `A fair run can repeat the last ${counted(cycle, "move")} forever. `}
+        `A fair run can repeat the last ${counted(cycle, "step")} forever. `}
       {propertyMessageText(why)} <small>{quotedDocOf(model, why!.property)}</small>
     </>
   );

@@ -109,7 +109,6 @@ export const Play = ({ page, checker, place, hash }: Props) => {
           step={moveCount}
           last={line.length}
           go={go}
-          unit="move"
           sentence={labelOf(link.moves[moveCount - 1] ?? "the start")}
         >
           <button

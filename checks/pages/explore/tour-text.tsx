@@ -10,7 +10,7 @@ interface Props {
   readonly position: PositionView | null;
 }
 
-const LOST = "This run has ended short of the goal. Press Undo, and try another move.";
+const LOST = "This run has ended short of the goal. Press Undo, and try another step.";
 
 export const TourText = ({ visit: { tour, number, stop }, position }: Props) => {
   const isWon = position?.isOver === true;
@@ -40,7 +40,7 @@ export const TourText = ({ visit: { tour, number, stop }, position }: Props) => 
             class="primary"
             onClick={() => document.querySelector<HTMLElement>(".your-moves")?.focus()}
           >
-            Your move ↓
+            Your next step ↓
           </button>
         )}
         {number > 1 && <a href={stopHash(tour, number - 1)}>Back</a>}

@@ -105,7 +105,7 @@ export const outlookInTour = (
   if (verdict === "unknown") return ["What can still happen is not known.", SEE_DETAILS];
   if (verdict === "reachable") {
     const can = stakeOf(tour, property!)?.can ?? "this game can be won";
-    const when = moves?.length ? `In ${counted(moves.length, "move")}` : "From here";
+    const when = moves?.length ? `In ${counted(moves.length, "step")}` : "From here";
     return [`${when}, ${can}.`, ""];
   }
   const cannot = goals.flatMap(

@@ -7,13 +7,11 @@ interface Props {
   readonly go: (step: number) => void;
   /** Description of the current step, for screen readers. */
   readonly sentence: string;
-  /** The noun in the counter "step 3 of 7". Guided tours use "move". */
-  readonly unit?: string;
   /** Extra buttons, such as Play, which are placed before the navigation buttons. */
   readonly children?: ComponentChildren;
 }
 
-export const Controls = ({ step, last, go, sentence, unit = "step", children }: Props) => (
+export const Controls = ({ step, last, go, sentence, children }: Props) => (
   <div class="controls">
     <span class="buttons">
       {children}
@@ -28,12 +26,12 @@ export const Controls = ({ step, last, go, sentence, unit = "step", children }: 
       max={last}
       value={step}
       aria-label="step"
-      aria-valuetext={step === 0 ? sentence : `${unit} ${step} of ${last}: ${sentence}`}
+      aria-valuetext={step === 0 ? sentence : `step ${step} of ${last}: ${sentence}`}
       onInput={(event) => go(Number(event.currentTarget.value))}
     />
-    <output class="count">{`${unit} ${step} of ${last}`}</output>
+    <output class="count">{`step ${step} of ${last}`}</output>
     <p class="unseen" aria-live="polite">
-      {`${unit} ${step}: ${sentence}`}
+      {`step ${step}: ${sentence}`}
     </p>
   </div>
 );

@@ -101,7 +101,7 @@ const checkerTermsOf = ({ cells, axes, unit }: Grid, model: Model): readonly Ter
   const lengthText =
     unit === "message"
       ? "the messages that are read in it"
-      : "its actions, such as a delivery, a timeout or a crash";
+      : "its steps, such as a delivery, a timeout or a crash";
 
   return Object.entries({
     "model, checker":

@@ -260,7 +260,7 @@ const propertyTable = (
   { inRounds, continuesTrace, limits }: CheckTextOptions,
 ): readonly string[] => {
   const { properties, property, method, verdict, stopped } = report;
-  const unit = inRounds ? "step" : continuesTrace ? "more action" : "action";
+  const unit = continuesTrace && !inRounds ? "more step" : "step";
   const rows = properties.map(({ name, kind, status, depth, lasso }) => {
     // The length of a trace is derived from the BFS depth at which the property was decided. Only
     // explicit-state search has such a depth; composition and abstraction do not.

@@ -103,7 +103,7 @@ const coverageTables = (
       [
         rule,
         grouped(times),
-        depth === null ? "never" : counted(depth - 1, "action"),
+        depth === null ? "never" : counted(depth - 1, "step"),
         declined === 0 ? "" : `${grouped(declined)} states and events`,
       ],
       ...outcomes.map((taken) => [`${rule}:${taken.outcome}`, grouped(taken.times), "", ""]),
@@ -111,7 +111,7 @@ const coverageTables = (
   ),
   "",
   ...headedTable(
-    ["role", "action", "times"],
+    ["role", "step", "times"],
     actions.map(({ role, action, times }) => [role ?? "(network)", action, grouped(times)]),
   ),
   "",

@@ -44,9 +44,9 @@ const headlineOf = (difference: Difference, inRounds: boolean): string => {
 
 const whenOf = ({ event, path, told }: Difference, inRounds: boolean): string => {
   if (event === null) return "in the initial state";
-  if (path.length > 0) return `after ${counted(path.length, inRounds ? "step" : "action")}`;
+  if (path.length > 0) return `after ${counted(path.length, "step")}`;
   if (inRounds) return "in the first turn";
-  return told.length === 0 ? "at the first event" : "before the first action";
+  return told.length === 0 ? "at the first event" : "before the first step";
 };
 
 const divergenceText = (difference: Difference): readonly string[] => {

@@ -25,7 +25,7 @@ export const reproductionWords = ({
   if (verdict === "violated")
     return [
       "reproduced",
-      `the implementation violates ${property} after ${counted(trace.length, "action")}`,
+      `the implementation violates ${property} after ${counted(trace.length, "step")}`,
     ];
   return [
     "not reproduced",
@@ -55,7 +55,7 @@ export const reproductionDetails = (reproduction: Reproduction): (readonly strin
   if (departure === null) return [rows];
 
   const shown = { ...trace, steps: trace.steps.slice(0, departure.step), why: null };
-  const title = `counterexample to ${property}: ${shown.steps.length} of ${counted(trace.length, "action")}`;
+  const title = `counterexample to ${property}: ${shown.steps.length} of ${counted(trace.length, "step")}`;
   const run = [paint("strong", title), ...openingText(shown), ...swimlane(shown, describeAction)];
   return [rows, run, departureText(departure)];
 };

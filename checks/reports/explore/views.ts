@@ -85,10 +85,10 @@ const sentenceOf = ({ goals, seeks }: Game, outlook: Outlook): string => {
     case "reachable": {
       const { property, moves } = outlook;
       if (moves === null)
-        return `${property} can be ${verb}, by moves that the scenario's reductions hide.`;
+        return `${property} can be ${verb}, by steps that the scenario's reductions hide.`;
       return moves.length === 0
         ? `${property} is violated: from here, no run without further faults reaches its goal.`
-        : `${property} can be ${verb} in ${counted(moves.length, "move")}.`;
+        : `${property} can be ${verb} in ${counted(moves.length, "step")}.`;
     }
     case "unreachable":
       return goals.length === 1

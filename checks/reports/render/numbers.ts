@@ -54,7 +54,7 @@ export const memoryText = (bytes: number): string => `${grouped(Math.round(bytes
  * rounds, and actions for any other model.
  */
 export const lengthUnit = (inRounds: boolean | undefined): string =>
-  inRounds ? "message" : "action";
+  inRounds ? "message" : "step";
 
 /**
  * Formats the coverage of a model's rules: `7 of 9 fired; never fired: a.Retry, a.Abort`.

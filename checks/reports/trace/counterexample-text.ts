@@ -88,18 +88,18 @@ const stepLines = (
   ...swimlane(trace, inRounds ? turnDescriber() : foldingDescriber(trace), width),
 ];
 
-/** Summarises the size of a trace: `7 actions, including 1 fault`. */
+/** Summarises the size of a trace: `7 steps, including 1 fault`. */
 export const headlineOf = (trace: Counterexample, inRounds: boolean): string =>
-  inRounds ? roundsHeadline(trace) : actionsHeadline(trace);
+  inRounds ? roundsHeadline(trace) : stepsHeadline(trace);
 
-const actionsHeadline = ({ length, faults, lies, steps }: Counterexample): string => {
+const stepsHeadline = ({ length, faults, lies, steps }: Counterexample): string => {
   const extras = nonEmptyTexts([
     faults > 0 && counted(faults, "fault"),
     lies > 0 && liesText(lies),
   ]);
   const among = extras.length === 0 ? "" : `, including ${extras.join(" and ")}`;
   const time = timeIn(steps);
-  return `${counted(length, "action")}${time === 0 ? "" : ` in ${durationText(time)}`}${among}`;
+  return `${counted(length, "step")}${time === 0 ? "" : ` in ${durationText(time)}`}${among}`;
 };
 
 const roundsHeadline = ({ length, lies, traitors }: Counterexample): string => {

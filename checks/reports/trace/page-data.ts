@@ -18,7 +18,7 @@ export interface TracePage extends Page {
 }
 
 export interface TraceView {
-  /** Heading of the trace, such as `counterexample: 7 actions`. */
+  /** Heading of the trace, such as `counterexample: 7 steps`. */
   readonly heading: string;
   /** Outcome of the trace, such as `violates exclusive` or `meets commits`. */
   readonly end: string;

@@ -35,7 +35,7 @@ describe("a scripted run", () => {
     run.restart("bank");
     expect(run.state("bank")).toEqual({ charged: new Set([1]) });
     expect(run.history).toEqual({ placed: 1 });
-    expect(run.story).toContain("run: 4 actions, including 1 fault");
+    expect(run.story).toContain("run: 4 steps, including 1 fault");
     expect(run.violated).toEqual([]);
   });
 
@@ -94,7 +94,7 @@ describe("a scripted run", () => {
       run.deliver("Charge", { outcome: "accepted" });
     };
     expect(() => violate(placed())).toThrow(PropertyViolated);
-    expect(() => violate(placed())).toThrow(/^refunded is violated after 3 actions\n\ncounterex/);
+    expect(() => violate(placed())).toThrow(/^refunded is violated after 3 steps\n\ncounterex/);
 
     const run = placed({ goOn: true });
     violate(run);
@@ -165,7 +165,7 @@ describe("the end of a scripted run", () => {
     const run = startRun(cycling);
     run.assertPossible();
     walk(run);
-    expect(() => run.assertPossible()).toThrow("possible is violated after 1 action");
+    expect(() => run.assertPossible()).toThrow("possible is violated after 1 step");
   });
 });
 

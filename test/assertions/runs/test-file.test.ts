@@ -25,7 +25,7 @@ const HELLO: Edits = [
 describe("an exported test", () => {
   it("has a line for each step, and pins no parameter that the scenario gives", () => {
     expect(text.slice(text.indexOf("it(")))
-      .toBe(`it("refunded is not violated by these 3 actions", () => {
+      .toBe(`it("refunded is not violated by these 3 steps", () => {
   assertFixed(model, {
     scenario: "one",
     properties: ["refunded"],

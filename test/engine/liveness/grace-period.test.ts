@@ -27,7 +27,7 @@ const at =
 const isEdge = (from: number, to: number): boolean =>
   from === HUB ? to > HUB && to <= ROAD : to === (from < ROAD ? HUB : from + 1);
 
-/** A tour of four spokes violates the formula after 7 actions, and the road after 5. */
+/** A tour of four spokes violates the formula after 7 steps, and the road after 5. */
 const walk = (onRoad: () => void) =>
   model({
     name: "walk",

@@ -27,7 +27,7 @@ describe("a trace whose model was fixed", () => {
       outcome: "holds",
       length: 2,
       reason: null,
-      story: expect.stringMatching(/^trace: 2 actions\n[^]*does not violate low/),
+      story: expect.stringMatching(/^trace: 2 steps\n[^]*does not violate low/),
     });
   });
 

@@ -48,7 +48,7 @@ describe("a counterexample", () => {
       length: 5,
       reason: null,
       story: expect.stringMatching(
-        /^counterexample: 5 actions\n[^]*violates atomicity .*, involving coordinator and /,
+        /^counterexample: 5 steps\n[^]*violates atomicity .*, involving coordinator and /,
       ),
     });
   });

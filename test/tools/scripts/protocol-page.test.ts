@@ -211,9 +211,9 @@ describe("the page of a model with nightly scenarios and bugs", () => {
     const page = pageOf(protocol);
     expect(page).toContain("npx strategos check --all --nightly 'd_e*sk'\n");
     expect(page).toContain("| holds (with `--nightly`) | 1,234 | 5,678 |  |\n");
-    expect(page).toContain("| violates `rings` after 7 actions (with `--nightly`) |  |  |  |\n");
+    expect(page).toContain("| violates `rings` after 7 steps (with `--nightly`) |  |  |  |\n");
     expect(page).toMatch(
-      /### late\n\nViolates .*`rings`.* in scenario `long`, after 9 actions\. This is the expected/,
+      /### late\n\nViolates .*`rings`.* in scenario `long`, after 9 steps\. This is the expected/,
     );
     expect(page).toContain("npx strategos check 'd_e*sk' --bug late\n");
   });
@@ -287,7 +287,7 @@ describe("the page of a model with Markdown in its names", () => {
     }
     expect(page).toMatch(/^# d\\_e\\\*sk\n\nA \\<desk\\>\.\n/);
     expect(page).toContain("### one\\|call violates qui\\|et\n");
-    expect(page).toContain("| violates `qui\\|et` after 2 actions | 5 | 6 | 3 |");
+    expect(page).toContain("| violates `qui\\|et` after 2 steps | 5 | 6 | 3 |");
     expect(page).toContain("npx strategos check 'd_e*sk' --scenario 'one|call'\n");
   });
 });

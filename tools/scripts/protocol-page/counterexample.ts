@@ -40,7 +40,7 @@ export const traceBlock = (
   inRounds: boolean,
 ): readonly string[] => block("text", plainTraceText(withoutLines(trace), captions, inRounds));
 
-/** Formats the verdict of a violated scenario: ``violates `atomicity` after 5 actions``. */
+/** Formats the verdict of a violated scenario: ``violates `atomicity` after 5 steps``. */
 export const violationText = (
   { property, counterexample }: CheckReport,
   inRounds: boolean,
@@ -49,7 +49,7 @@ export const violationText = (
   return counterexample === null ? violates : `${violates} ${lengthText(counterexample, inRounds)}`;
 };
 
-/** Formats the length of a counterexample: `after 5 actions`, `with 1 lie, after 2 messages`. */
+/** Formats the length of a counterexample: `after 5 steps`, `with 1 lie, after 2 messages`. */
 export const lengthText = ({ length, lies }: Counterexample, inRounds: boolean): string =>
   `${lies === 0 ? "" : `with ${liesText(lies)}, `}after ${amountText(length, inRounds)}`;
 
@@ -57,4 +57,4 @@ export const lengthText = ({ length, lies }: Counterexample, inRounds: boolean):
  * Formats a trace length: in actions, or for synchronous rounds in messages read by loyal nodes.
  */
 export const amountText = (length: number, inRounds: boolean): string =>
-  counted(length, inRounds ? "message" : "action");
+  counted(length, inRounds ? "message" : "step");

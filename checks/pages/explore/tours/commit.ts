@@ -77,7 +77,7 @@ export const commit: Tour = {
       text:
         "Both participants have voted Yes and are prepared: they may no longer decide alone. Crash " +
         "the coordinator before it decides: press Crash under Faults, then click it. Undo takes " +
-        "back any other move.",
+        "back any other step.",
       setting: { ...twoPhases, property: "nobody-blocked" },
       moves: [...bothVote, firstYes],
       claim: { reaches: "nobody-blocked", steps: 1 },

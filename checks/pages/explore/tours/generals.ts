@@ -24,7 +24,7 @@ export const generals: Tour = {
         "Three generals must act together, but you, lieutenant2, are secretly a traitor. The " +
         "commander has ordered attack. Lieutenants report the order to each other and obey the " +
         "majority; a tie means retreat. Make the loyal lieutenant1 disobey: choose retreat under " +
-        "“Your move”, and send it.",
+        "“Your next step”, and send it.",
       setting: three,
       moves: loyalOrder("lieutenant2"),
       claim: { reaches: "ic2", steps: 1 },
@@ -35,7 +35,7 @@ export const generals: Tour = {
     {
       text:
         "Now there are four generals, and you are lieutenant3. Tell the other lieutenants " +
-        "whatever you like; Undo takes a move back. Every lie that you could tell has " +
+        "whatever you like; Undo takes a step back. Every lie that you could tell has " +
         "been tried, and none works. Next shows why.",
       setting: four,
       moves: [...loyalOrder("lieutenant3"), "turn lieutenant2"],
@@ -83,7 +83,7 @@ export const generals: Tour = {
       text:
         "In this faulty variant, the lieutenants skip the round of reports. You are the " +
         "commander, and a traitor. Make the loyal lieutenants disagree. If you are stuck, Hint " +
-        "plays a move for you.",
+        "plays a step for you.",
       setting: { model, bug: "one-round-too-few" },
       moves: ["start; betray with commander"],
       claim: { reaches: "ic1", steps: 3 },

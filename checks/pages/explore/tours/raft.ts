@@ -45,7 +45,7 @@ export const raft: Tour = {
     },
     {
       text:
-        "One entry is committed, and server3 lacks it. Look for a move that elects server3: " +
+        "One entry is committed, and server3 lacks it. Look for a step that elects server3: " +
         "there is none. A server votes only for a log at least as new as its own, by the last " +
         "entry's term and then by length. From here, every new leader has the entry.",
       setting: correct,
