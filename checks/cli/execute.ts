@@ -7,7 +7,7 @@ import { isInterruptPending } from "../base/host/watchdog/stuck-calls.ts";
 import { discardingOnError } from "../io/files/destination.ts";
 import { type Interrupt, onInterrupt } from "../io/process/interrupt.ts";
 import { printError } from "../io/process/print-error.ts";
-import { type Ending, withEnding } from "../reports/render/ending.ts";
+import { beforeEnding, type Ending, endingText } from "../reports/render/ending.ts";
 import { progressLine, type ProgressLine } from "../reports/render/progress.ts";
 import { jsonText } from "../reports/render/json-text.ts";
 import type { Conclusion } from "../results/conclusion.ts";
@@ -75,7 +75,7 @@ export interface CommandOutcome {
   readonly files?: (folder: string) => OutFiles | FilesWithoutTrace | string;
   /** A shorthand for `files`, for commands whose `--out` writes only JSON and an HTML page. */
   readonly page?: () => ReportPage;
-  /** Messages for standard error, which follow the report. */
+  /** Messages for standard error, which follow the body of the report, and precede its ending. */
   readonly errors?: readonly string[];
   /** A last step, which runs after printing so that an error in it cannot lose the report. */
   readonly finish?: () => void;
@@ -109,25 +109,29 @@ export const execute = async (
     return { outcome, saved: files ? folder.save(files) : undefined };
   });
 
-  const { conclusion, document, text, formats, errors = [] } = outcome;
-  if (format === "json" && document !== undefined)
-    process.stdout.write(jsonText(withConclusion(document, conclusion)));
-  else if (format === "text" && text !== undefined)
-    process.stdout.write(await textOf(outcome, saved));
-  else if (formats?.[format] !== undefined) process.stdout.write(formats[format]());
+  const [body, ending = ""] = await outputOf(outcome, format, saved);
+  if (body !== "") process.stdout.write(body);
+  outcome.errors?.forEach(printError);
+  if (ending !== "") process.stdout.write(ending);
 
-  errors.forEach(printError);
   outcome.finish?.();
-  return EXIT_STATUSES[conclusion ?? "passed"];
+  return EXIT_STATUSES[outcome.conclusion ?? "passed"];
 };
 
-const textOf = async (
-  { conclusion = "passed", text, ending }: CommandOutcome,
+/** Renders an outcome in the chosen format. Only text has an ending. */
+const outputOf = async (
+  { conclusion, document, text, ending, formats }: CommandOutcome,
+  format: string,
   saved: { readonly file: string | null; readonly text: string } | undefined,
-): Promise<string> => {
+): Promise<readonly [body: string, ending?: string]> => {
+  if (format === "json" && document !== undefined)
+    return [jsonText(withConclusion(document, conclusion))];
+  if (format !== "text" || text === undefined) return [formats?.[format]?.() ?? ""];
+
   const file = saved?.file ?? null;
-  const body = ((await text?.(file)) ?? "") + (saved?.text ?? "");
-  return ending === undefined ? body : withEnding(body, conclusion, await ending(file));
+  const body = (await text(file)) + (saved?.text ?? "");
+  if (ending === undefined) return [body];
+  return [beforeEnding(body), endingText(conclusion ?? "passed", await ending(file))];
 };
 
 /**

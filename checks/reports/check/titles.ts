@@ -30,3 +30,7 @@ export const scenarioHead = (
 
 export const bugText = (bug: string | null): string =>
   bug === null ? "" : `, with the bug ${bug}`;
+
+/** Names a check in the ending of its report: `paxos > three, with the bug forgets`. */
+export const subjectOfCheck = ({ model, scenario, bug }: Omit<CheckSubject, "parameters">): string =>
+  `${model} > ${scenario}${bugText(bug)}`;

@@ -12,7 +12,7 @@
 import { counted } from "../../base/text.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
 import { sanitizeDeep } from "./sanitize-report.ts";
-import { type Row, TONES } from "./summary.ts";
+import { type Row, type Tone, TONES } from "./summary.ts";
 import { paint, wrapText } from "./terminal.ts";
 
 export interface NextStep {
@@ -28,10 +28,13 @@ export interface Ending {
   /** The result in one sentence, which follows the subject and a colon. */
   readonly result: string;
   /**
-   * Qualifies a pass. A `sample` has tried only some runs. A `survey`, such as the grid of `bounds`,
-   * answers a question, and succeeds even if the answer is a violation.
+   * Chooses the first word where a plain PASS or FAIL would mislead:
+   * - a `sample` has tried only some runs;
+   * - a `survey`, such as the grid of `bounds`, succeeds even if its answer is a violation;
+   * - an `expected` failure passes because the model or the user has predicted it;
+   * - a `replay` passes if the recorded failure still occurs.
    */
-  readonly kind?: "sample" | "survey";
+  readonly kind?: "sample" | "survey" | "expected" | "replay";
   /** The cause of the result, such as the fields that violate an invariant; a line for each. */
   readonly details?: readonly string[];
   /** The three lists of phrases below are each printed as one row. */
@@ -51,17 +54,30 @@ const WORDS: Readonly<Record<Conclusion, string>> = {
   invalid: "ERROR",
 };
 
-const QUALIFIED_PASSES = { sample: "PASS (a sample)", survey: "DONE" };
+type Status = readonly [word: string, tone: Tone];
+
+const QUALIFIED: Record<NonNullable<Ending["kind"]>, Partial<Record<Conclusion, Status>>> = {
+  sample: { passed: ["PASS (a sample)", "good"] },
+  survey: { passed: ["DONE", "good"] },
+  expected: { passed: ["EXPECTED FAILURE", "doubtful"] },
+  replay: { passed: ["REPRODUCED", "bad"], failed: ["NOT REPRODUCED", "doubtful"] },
+};
 
 /** Appends the ending to the body of a report, after a blank line. The body may be empty. */
-export const withEnding = (body: string, conclusion: Conclusion, raw: Ending): string => {
+export const withEnding = (body: string, conclusion: Conclusion, ending: Ending): string =>
+  beforeEnding(body) + endingText(conclusion, ending);
+
+/** Ends the body of a report with one blank line, unless the body is empty. */
+export const beforeEnding = (body: string): string =>
+  body.trim() === "" ? "" : `${body.trimEnd()}\n\n`;
+
+export const endingText = (conclusion: Conclusion, raw: Ending): string => {
   const ending = sanitizeDeep(raw);
   const { subject, result, details = [], next } = ending;
   const rows = rowsOf(ending);
   const width = Math.max(0, ...rows.map(([label]) => label.length));
 
   return [
-    ...(body.trim() === "" ? [] : [body.trimEnd(), ""]),
     wrapText(`${statusOf(conclusion, ending)}  `, `${subject}: ${result}`, 4),
     ...details.map((detail) => wrapText("  ", detail, 4)),
     ...rows.map(([label, text]) => wrapText(`  ${paint("faint", label.padEnd(width))}  `, text)),
@@ -71,13 +87,10 @@ export const withEnding = (body: string, conclusion: Conclusion, raw: Ending): s
 };
 
 const statusOf = (conclusion: Conclusion, { kind, warnings = [] }: Ending): string => {
-  const isPass = conclusion === "passed";
-  const word = isPass && kind !== undefined ? QUALIFIED_PASSES[kind] : WORDS[conclusion];
-  if (warnings.length === 0) return paint(TONES[conclusion], word);
-  return paint(
-    isPass ? "doubtful" : TONES[conclusion],
-    `${word}, ${counted(warnings.length, "warning")}`,
-  );
+  const plain: Status = [WORDS[conclusion], TONES[conclusion]];
+  const [word, tone] = (kind && QUALIFIED[kind][conclusion]) ?? plain;
+  if (warnings.length === 0) return paint(tone, word);
+  return paint(tone === "good" ? "doubtful" : tone, `${word}, ${counted(warnings.length, "warning")}`);
 };
 
 const rowsOf = ({ covered, notCovered, assumed, warnings = [], next }: Ending): readonly Row[] => [

@@ -1,6 +1,6 @@
 /** Renders the summary of a report for a terminal, with its control characters escaped. */
 import { sanitize } from "../../base/text.ts";
-import { type Row, type Summary, TONES, type VerdictSummary } from "./summary.ts";
+import { filledRows, type Row, type Summary, TONES, type VerdictSummary } from "./summary.ts";
 import { wrapAfterPrefix, paint, paragraphs, wrapText } from "./terminal.ts";
 
 type Lines = readonly string[];
@@ -43,7 +43,7 @@ export const headLines = (
   const name = options.breaksWords ? wrapAfterPrefix("", sanitize(title)) : sanitize(title);
   return [
     paint("strong", name) + sanitize(subtitle),
-    ...rowLines([["bounds", bounds.join("; ")], ...setting], options),
+    ...rowLines([...filledRows([["bounds", bounds.join("; ")]]), ...setting], options),
   ];
 };
 
