@@ -8,14 +8,14 @@ import { Deadline } from "../../base/deadline.ts";
 import { host } from "../../base/host/host.ts";
 import { picked } from "../../base/values.ts";
 import { type SearchLimits, limitsOf } from "../../engine/search/limits.ts";
-import type { SearchTuning } from "../../engine/search/settings.ts";
+import type { SearchRunOptions, SearchTuning } from "../../engine/search/settings.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
 
 /** The options of `check`, with further options that only the checker and its tests may set. */
-export interface InternalCheckOptions extends CheckOptions {
+export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOptions, "onSlice"> {
   /**
    * Verifies symmetry on all inputs. Unlike `verifyReductions`, this leaves the verification of the
    * other reductions unchanged.
@@ -81,7 +81,7 @@ export interface EarlyLivenessTuning {
 }
 
 const OBSERVERS = ["onProgress", "onGraph", "onPile", "checkpoints", "samples"] as const;
-const CONTROLS = ["signal", "workers", "workersAfter"] as const;
+const CONTROLS = ["signal", "workers", "workersAfter", "onSlice"] as const;
 const SETTINGS = [
   ...([
     "bug",
@@ -115,7 +115,7 @@ export interface CheckQuestion {
 
 export type CheckObservers = Pick<CheckOptions, (typeof OBSERVERS)[number]>;
 
-export interface CheckResources extends Pick<CheckOptions, (typeof CONTROLS)[number]> {
+export interface CheckResources extends Pick<InternalCheckOptions, (typeof CONTROLS)[number]> {
   readonly deadline: Deadline;
   /** The limits of each search. Its time limit is whatever remains until `deadline`. */
   readonly limits: Omit<SearchLimits, "timeout">;

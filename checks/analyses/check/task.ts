@@ -48,9 +48,12 @@ export const limitedTo = (
 
 /** Returns what the engine needs to run a task's search, or a pass over its states. */
 export const runOptionsOf = (
-  task: Pick<CheckTask, "options" | "observers" | "signal" | "workers" | "workersAfter">,
+  task: Pick<
+    CheckTask,
+    "options" | "observers" | "signal" | "workers" | "workersAfter" | "onSlice"
+  >,
 ): SearchRunOptions => ({
-  ...picked(task, "signal", "workers", "workersAfter"),
+  ...picked(task, "signal", "workers", "workersAfter", "onSlice"),
   ...picked(task.options, "goOn"),
   ...picked(task.observers, "onProgress"),
 });

@@ -103,8 +103,9 @@ export class SearchBudget {
   }
 
   /** Reports progress, and yields to the event loop. */
-  async reportProgress({ onProgress }: SearchRunOptions): Promise<void> {
+  async reportProgress({ onProgress, onSlice }: SearchRunOptions): Promise<void> {
     onProgress?.(this.#progress());
+    await onSlice?.();
     await this.pacer.host.pause();
   }
 

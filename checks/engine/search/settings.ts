@@ -31,4 +31,7 @@ export interface SearchSettings extends SearchLimits {
 export type SearchRunOptions = Pick<
   CheckOptions,
   "onProgress" | "signal" | "goOn" | "workers" | "workersAfter"
->;
+> & {
+  /** The search waits for this between its time slices, so that other work can take a turn. */
+  readonly onSlice?: () => Promise<void>;
+};
