@@ -103,6 +103,9 @@ export class InvalidModel extends Error {
   }
 }
 
+/** The defect of a model in which a number or a list outgrows the maximum of its schema. */
+export class SchemaOverflow extends InvalidModel {}
+
 /** The error for a function of the model that gives two results for the same input. */
 export const notDeterministic = (place: DefectLocation, of: "calls" | "runs"): InvalidModel => {
   const how = of === "calls" ? "return different results" : "on equal input differ";
@@ -121,9 +124,12 @@ export class WrongCall extends Error {
 export class OutsideSchema extends Error {
   override readonly name = "OutsideSchema";
   readonly path: string;
-  constructor(path: string, expected: string, actual: string) {
+  /** Whether the value has the right type, but is too large. */
+  readonly isOverflow: boolean;
+  constructor(path: string, expected: string, actual: string, isOverflow = false) {
     super(`${path === "" ? "" : `${path}: `}expected ${expected}, actual ${actual}`);
     this.path = path;
+    this.isOverflow = isOverflow;
   }
 }
 

@@ -13,6 +13,7 @@ import {
   InvalidModel,
   notDeterministic,
   OutsideSchema,
+  SchemaOverflow,
   WrongCall,
 } from "../base/errors.ts";
 import { beginCall, endCall } from "../base/host/host.ts";
@@ -265,7 +266,8 @@ export const withSchemaErrors = <T>(field: string, place: DefectLocation, encode
   } catch (error) {
     if (!(error instanceof OutsideSchema)) throw error;
     const path = error.path === "" ? field : `${field}.${error.path}`;
-    throw new InvalidModel(`${field} is outside its schema: ${error.message}`, {
+    const Defect = error.isOverflow ? SchemaOverflow : InvalidModel;
+    throw new Defect(`${field} is outside its schema: ${error.message}`, {
       ...place,
       field: path,
     });

@@ -318,7 +318,9 @@ const unexercisedFields = {
    * - `always-true`: a safety property that is true even in the unreachable states that were tried;
    * - `constant-observation`: a safety property that sees only one value of the role `of`;
    * - `unlisted`: the source location of a property that the model does not list;
-   * - `only-witnesses`: a model without a property that a run could violate.
+   * - `only-witnesses`: a model without a property that a run could violate;
+   * - `unreached-limit`: a timer, request or joint step whose limit no run uses up;
+   * - `waiting-message`: a message that the role `of` declines, and accepts later.
    */
   kind: S.Literal(
     "fault",
@@ -334,10 +336,13 @@ const unexercisedFields = {
     "constant-observation",
     "unlisted",
     "only-witnesses",
+    "unreached-limit",
+    "waiting-message",
   ),
   /** The name of the fault, role, message, rule, field or property that was not exercised. */
   name: described(S.String, "The fault, role, message, rule, field or property."),
-  of: optional(S.String, "What a fault spares, the sending rule, or the observed role."),
+  of: optional(S.String, "What a fault spares, the sending rule, or the role concerned."),
+  most: optional(count, "For unreached-limit: how often the event occurs in a run, at most."),
 };
 /**
  * A part of a model or scenario that a passing check never exercised. It may hide a violation.

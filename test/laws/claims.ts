@@ -111,6 +111,12 @@ export const NOTES_ON_STEPS: ReadonlySet<Unexercised["kind"]> = new Set([
   "constant-observation",
 ]);
 
+/** The notes that only the plain search promises, since they are read from its global states. */
+const OF_PLAIN_SEARCH: ReadonlySet<Unexercised["kind"]> = new Set([
+  "unreached-limit",
+  "waiting-message",
+]);
+
 /** Whether a result says that it has not looked for a note, or that the note's subject is in doubt. */
 const admitsLossOf = ({ kind, name }: Unexercised, { unexamined = [], warnings = [] }: Claims) =>
   NOTES_ON_STEPS.has(kind) &&
@@ -142,9 +148,12 @@ const lostNotes = (result: Claims, plain: CheckReport): readonly string[] => {
 
   // No step at all uses the parts of the bystander, so unreachable steps are no excuse there.
   // A proof covers many sizes, so it need not repeat the other notes of one size.
-  const required = (plain.unexercised ?? []).filter(
-    (note) => isAboutBystander(note) || (result.method !== "proof" && !admitsLossOf(note, result)),
-  );
+  const required = (plain.unexercised ?? [])
+    .filter(({ kind }) => !OF_PLAIN_SEARCH.has(kind))
+    .filter(
+      (note) =>
+        isAboutBystander(note) || (result.method !== "proof" && !admitsLossOf(note, result)),
+    );
   const lost = missingFrom((result.unexercised ?? []).map(noteText), required.map(noteText));
   return lost.map((text) => `lost note: ${text}`);
 };

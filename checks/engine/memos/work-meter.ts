@@ -34,12 +34,28 @@ export const runMetered = <T>(meter: WorkMeter | null, run: () => T): T => {
   }
 };
 
+let workListener: ((work: number) => void) | null = null;
+
+/** Tells a listener of the work of all searches on this thread, just before they check their limits. */
+export const observingWork = async <T>(
+  listener: (work: number) => void,
+  run: () => Promise<T>,
+): Promise<T> => {
+  workListener = listener;
+  try {
+    return await run();
+  } finally {
+    workListener = null;
+  }
+};
+
 /** Counts work towards the next check of the search limits. @throws Interrupted at a limit. */
 export const charge = (work: number): void => {
   if (currentMeter === null) return;
   currentMeter.work += work;
   if (currentMeter.work < WORK_PER_POLL) return;
 
+  workListener?.(currentMeter.work);
   currentMeter.work = 0;
   if (currentMeter.isOver())
     throw new Interrupted("a limit was reached while one state was expanded");

@@ -32,7 +32,7 @@ export const schemaErrorOf = (
   const errorInPart = (inner: Shape, item: unknown, at: string): OutsideSchema | null =>
     schemaErrorOf(inner, nodes, item, at);
   const mismatch = (actual = actualOf(value)): OutsideSchema =>
-    new OutsideSchema(path, expectedOf(shape, nodes), actual);
+    new OutsideSchema(path, expectedOf(shape, nodes), actual, exceedsRange(shape, value));
   switch (shape.kind) {
     case "literal":
       return shape.values.some((literal) => literal === value) ? null : mismatch();
@@ -64,6 +64,7 @@ export const schemaErrorOf = (
           path,
           `at most ${itemCountText(shape.max)}`,
           itemCountText(value.length),
+          true,
         );
       if (value.length < shape.min)
         return new OutsideSchema(
@@ -89,6 +90,11 @@ export const schemaErrorOf = (
       );
   }
 };
+
+const exceedsRange = (shape: Shape, value: unknown): boolean =>
+  shape.kind === "union"
+    ? shape.members.some((member) => exceedsRange(member, value))
+    : shape.kind === "int" && Number.isSafeInteger(value) && Number(value) > shape.max;
 
 /**
  * Whether a value matches a schema, with any string accepted as a node id. Among other uses, this

@@ -63,20 +63,27 @@ const read = (ast: AST.AST, context: ReadContext): Shape => {
 const PEER: Shape = { kind: "node", peer: true };
 
 const UNSUPPORTED = {
-  AnyKeyword: "a value of type any",
-  BigIntKeyword: "a bigint",
+  AnyKeyword: "a value of type any; use a schema such as S.Literal(...) or int(min, max)",
+  BigIntKeyword: "a bigint; use int(min, max)",
   NeverKeyword: "a value of type never",
-  NumberKeyword: "a non-integer number type",
-  ObjectKeyword: "an object without a schema",
+  NumberKeyword: "a non-integer number type; use int(min, max)",
+  ObjectKeyword: "an object without a schema; use S.Struct({ ... })",
   Suspend: "a value of a recursive schema",
   SymbolKeyword: "a symbol",
   TemplateLiteral: "a template literal",
   Transformation: "a transformation",
   UndefinedKeyword: "undefined; use null or an optional field",
   UniqueSymbol: "a symbol",
-  UnknownKeyword: "an unknown value",
+  UnknownKeyword: "an unknown value; use a schema such as S.Literal(...) or int(min, max)",
   VoidKeyword: "undefined; use null or an optional field",
 } as const;
+
+const ALTERNATIVES = new Map([
+  ["Date", "; use int(min, max), or a countdown for a deadline"],
+  ["Option", "; use S.NullOr(...)"],
+  ["HashSet", "; use S.ReadonlySet(...)"],
+  ["HashMap", "; use S.ReadonlyMap({ key, value })"],
+]);
 
 const isUnsupported = (ast: AST.AST): ast is Extract<AST.AST, { _tag: keyof typeof UNSUPPORTED }> =>
   ast._tag in UNSUPPORTED;
@@ -181,7 +188,7 @@ const readCollection = (ast: AST.Declaration, context: ReadContext): Shape => {
   if (name === "ReadonlySet" && first !== undefined)
     return { kind: "set", item: read(first, inside), ...signingOf(ast, context) };
   if (name !== "ReadonlyMap" || first === undefined || second === undefined)
-    return refuse(`a value of ${name}`, context);
+    return refuse(`a value of ${name}${ALTERNATIVES.get(name) ?? ""}`, context);
   const key = read(first, inItem(context, "key"));
   return { kind: "map", key, value: read(second, inside), record: false };
 };

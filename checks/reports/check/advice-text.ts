@@ -3,8 +3,15 @@ import type { Advice } from "../../analyses/check/advice.ts";
 import { grouped, listed } from "../../base/text.ts";
 import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import type { CheckReport, Coverage, UnboundedChannel } from "../../results/report.ts";
+import type { Ending, NextStep } from "../render/ending.ts";
 import { printSubjectWarning } from "./caveats.ts";
-import { type ParameterLine, scenarioSuggestions, adviceItem } from "./diagnosis-text.ts";
+import {
+  adviceItem,
+  endlessText,
+  overflowStep,
+  type ParameterLine,
+  scenarioSuggestions,
+} from "./diagnosis-text.ts";
 import { lemmaAdvice, type LemmaCommand } from "./lemma-advice.ts";
 
 /**
@@ -30,24 +37,59 @@ const WIDE_EVENT_FACTOR = 10;
  * Renders the section "what may help" for a search that hit a limit, or whose bounds leave liveness
  * undecided; empty for other results.
  */
-export const adviceText = (report: CheckReport, remedies?: Remedies): readonly string[] => {
+export const adviceText = (report: CheckReport, remedies?: Remedies): readonly string[] =>
+  sectionOf(scenarioSteps(report, remedies), searchAdvice(report, remedies));
+
+/** Like `adviceText`, but without the item that `adviceParts` gives the ending as its next step. */
+export const otherAdviceText = (report: CheckReport, remedies?: Remedies): readonly string[] =>
+  sectionOf(
+    scenarioSteps(report, remedies).slice(needsOtherScenario(report) ? 1 : 0),
+    searchAdvice(report, remedies),
+  );
+
+/** Returns the parts of an ending, if only a change to the scenario can lead to a pass. */
+export const adviceParts = (
+  report: CheckReport,
+  remedies?: Remedies,
+): Partial<Pick<Ending, "result" | "next">> => {
+  const result = endlessText(report);
+  const [next] = needsOtherScenario(report) ? scenarioSteps(report, remedies) : [];
+  return { ...(result !== null && { result }), ...(next && { next }) };
+};
+
+const needsOtherScenario = (report: CheckReport): boolean =>
+  report.verdict !== "budget-exceeded" || endlessText(report) !== null;
+
+const sectionOf = (steps: readonly NextStep[], others: readonly string[]): readonly string[] => {
+  const items = [...steps.map(({ text, lines = [] }) => adviceItem(text, ...lines)), ...others];
+  return items.length === 0 ? [] : ["what may help:", ...items];
+};
+
+/** Suggests changes to the scenario, the most useful first. */
+const scenarioSteps = (report: CheckReport, remedies?: Remedies): readonly NextStep[] => {
   if (report.verdict === "vacuous") return undecidedAdvice(report);
+
+  const lineOf = remedies?.commandWith ?? parametersOption;
+  const overflow = overflowStep(report, lineOf);
+  if (overflow !== undefined) return [overflow];
+  return [...scenarioSuggestions(report, lineOf), ...retryLivenessAdvice(report)];
+};
+
+/** Suggests how to make a search smaller, or which other method to use, as list items. */
+const searchAdvice = (report: CheckReport, remedies?: Remedies): readonly string[] => {
   if (report.verdict !== "budget-exceeded" || report.skipped !== undefined) return [];
 
   const { coverage, diagnosis, stopped, problem } = report;
   const hasGrowth = (diagnosis?.growth.length ?? 0) > 0;
   const causes = coverage === null || hasGrowth ? [] : explosionCauses(coverage);
   const isUndiagnosed = stopped === "interrupt" && problem === null && report.method === "search";
-  const items = [
-    ...scenarioSuggestions(report, remedies?.commandWith ?? parametersOption),
-    ...retryLivenessAdvice(report),
+  return [
     ...causes.map((cause) => adviceItem(cause)),
-    ...(isUndiagnosed ? [adviceItem(ASK_FOR_DIAGNOSIS)] : []),
+    ...(isUndiagnosed && diagnosis === undefined ? [adviceItem(ASK_FOR_DIAGNOSIS)] : []),
     ...compositionAdvice(report),
     ...lemmaAdvice(report, remedies?.lemmaTrial, remedies?.lemmaCommand),
     ...(remedies ? remediesOf(report, remedies) : []),
   ];
-  return items.length === 0 ? [] : ["what may help:", ...items];
 };
 
 const compositionAdvice = ({ method, properties }: CheckReport): readonly string[] => {
@@ -72,51 +114,46 @@ const LAGGING_WATCH = [
     "on a timeout and give the scenario a delay, so that events arrive between its writes",
 ];
 
-const undecidedAdvice = ({ properties, rules, cutBy }: CheckReport): readonly string[] => {
+const undecidedAdvice = ({ properties, rules, cutBy }: CheckReport): readonly NextStep[] => {
   const names = properties.filter(({ status }) => status === "undecided").map(({ name }) => name);
   if (names.length === 0) return [];
-  if (cutBy?.join() === "caps.events")
-    return ["what may help:", ...LAGGING_WATCH.map((text) => adviceItem(text))];
+  if (cutBy?.join() === "caps.events") return LAGGING_WATCH.map((text) => ({ text }));
 
   const bounds = cutBy === undefined ? "" : `: ${listed(cutBy)}`;
+  const raise = `if runs need only a few more steps, raise the bound that cuts them short${bounds}`;
   return [
-    "what may help:",
-    adviceItem(`if runs need only a few more steps, raise the bound that cuts them short${bounds}`),
-    ...(rules.some(({ outcomes }) => outcomes !== undefined) ? [adviceItem(ENDLESS_REFUSALS)] : []),
-    ...retryItems("if a timer resends a message, no bound on it is high enough", names),
+    retryStep(`${raise}. If a timer resends a message, no bound on it is high enough`, names),
+    ...(rules.some(({ outcomes }) => outcomes !== undefined) ? [{ text: ENDLESS_REFUSALS }] : []),
   ];
 };
 
 /** Says how to decide liveness if messages pile up, and a bound on them has not led to a pass. */
-const retryLivenessAdvice = ({ diagnosis, properties }: CheckReport): readonly string[] => {
+const retryLivenessAdvice = ({ diagnosis, properties }: CheckReport): readonly NextStep[] => {
   const names = properties.filter(({ kind }) => isLiveness(kind)).map(({ name }) => name);
   const pilesUp = diagnosis?.growth.some(({ parts }) =>
     parts.some(({ kind }) => kind === "channel"),
   );
   if (names.length === 0 || pilesUp !== true) return [];
   if (diagnosis?.bounded?.verdict === "holds-within-bounds") return [];
-  return retryItems(
-    "a bound on retries cuts runs short, which can leave liveness undecided",
-    names,
-  );
+  return [
+    retryStep("a bound on retries cuts runs short, which can leave liveness undecided", names),
+  ];
 };
 
-const retryItems = (reason: string, checked: readonly string[]): readonly string[] => {
+const retryStep = (reason: string, checked: readonly string[]): NextStep => {
   // A scenario names a property of `forEach` without its node.
   const names = [...new Set(checked.map((name) => name.replace(/@.*/, "")))];
-  return [
-    adviceItem(
+  const quoted = names.map((name) => JSON.stringify(name)).join(", ");
+  return {
+    text:
       `${reason}. Check ${listed(names)} in a second scenario without that bound, in which a retry ` +
-        "replaces the message in flight (with drop: Infinity, also list the message and its reply " +
-        "in stronglyFair)",
-      'network: "latest",',
-    ),
-    adviceItem(
-      "that network hides old messages that arrive after newer ones, so keep the bounded scenario " +
-        "for the other properties, with",
-      `outOfReach: [${names.map((name) => JSON.stringify(name)).join(", ")}],`,
-    ),
-  ];
+      "replaces the message in flight (with drop: Infinity, also list the message and its reply " +
+      "in stronglyFair)",
+    lines: [
+      'network: "latest", // in the second scenario; it hides reordered messages',
+      `outOfReach: [${quoted}], // in the bounded one, which still checks those`,
+    ],
+  };
 };
 
 const ASK_FOR_DIAGNOSIS =

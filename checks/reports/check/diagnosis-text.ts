@@ -11,6 +11,7 @@ import type {
 } from "../../results/diagnosis-report.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { statesAlong } from "../../semantics/explanation/step-effects.ts";
+import type { NextStep } from "../render/ending.ts";
 import { alignColumns, firstFew, wrapText } from "../render/terminal.ts";
 import { describeAction } from "../trace/steps-text.ts";
 import { faultTexts } from "../trace/why-sentences.ts";
@@ -22,8 +23,8 @@ const MAX_CYCLE_STEPS = 12;
 const MAX_COSTS = 5;
 
 /** Renders the section "why it does not finish"; empty if the diagnosis has found no cause. */
-export const causeLines = ({ diagnosis, coverage }: CheckReport): readonly string[] => {
-  if (diagnosis === undefined) return [];
+export const causeLines = ({ diagnosis, coverage, problem }: CheckReport): readonly string[] => {
+  if (diagnosis === undefined || problem !== null) return [];
   const lines = [
     ...diagnosis.growth.flatMap(growthLines),
     ...(diagnosis.errorAhead === null ? [] : [errorAheadText(diagnosis.errorAhead)]),
@@ -131,32 +132,63 @@ const stepText = ({ from, to, factor, isLowerBound }: Cost): string =>
 export const adviceItem = (text: string, ...verbatim: readonly string[]): string =>
   [wrapText("  - ", text + (verbatim.length > 0 ? ":" : "")), ...verbatim].join("\n      ");
 
-/** Renders the scenarios that a diagnosis recommends, as list items. */
+/** Adds to a suggestion the lines to paste into the scenario, and the command for its parameters. */
+export const changeStep = (
+  text: string,
+  { lines, imports = [], parameters }: Pick<SmallerScenario, "lines" | "imports" | "parameters">,
+  scenario: string,
+  lineOf: ParameterLine,
+): NextStep => ({
+  text: text + (lines.length === 0 ? "" : `. ${pasteText(imports, scenario)}`),
+  lines: [
+    ...lines.map((line) => `${line},`),
+    ...(Object.keys(parameters).length === 0 ? [] : [lineOf(parameters)]),
+  ],
+});
+
+/** Says why a search cannot end with a pass, whatever its limits; null if no reason is known. */
+export const endlessText = (report: CheckReport): string | null => {
+  const { growth = [], errorAhead = null } = report.diagnosis ?? {};
+  if (report.problem !== null || mayYetNormalise(report, growth)) return null;
+
+  if (growth.some(({ evidence }) => evidence === "unbounded")) return "the search cannot finish";
+  if (growth.some(({ evidence }) => evidence === "likely"))
+    return "the search probably cannot finish";
+  return errorAhead && `the check cannot pass, since ${errorAhead.rule} fails in a longer run`;
+};
+
+/** Names the limits with which a trial has met no overflow; undefined if there are none. */
+export const overflowStep = (report: CheckReport, lineOf: ParameterLine): NextStep | undefined => {
+  const { problem, diagnosis, scenario } = report;
+  if (problem === null || !diagnosis?.bounded) return undefined;
+
+  const text =
+    `if ${problem.field} must not grow so far, correct the rule. Otherwise widen its range, or ` +
+    `end the runs earlier; ${trialText(diagnosis.bounded, report)}`;
+  return changeStep(text, diagnosis.bounded, scenario, lineOf);
+};
+
+/** Returns the scenarios that a diagnosis recommends, the most useful first. */
 export const scenarioSuggestions = (
   report: CheckReport,
   lineOf: ParameterLine,
-): readonly string[] => {
+): readonly NextStep[] => {
   const { diagnosis, scenario: name } = report;
   if (diagnosis === undefined) return [];
 
   const { growth, bounded, largest, estimated, violation } = diagnosis;
-  const suggest = (text: string, { lines, imports = [], parameters }: SmallerScenario): string =>
-    adviceItem(
-      text + (lines.length === 0 ? "" : `. ${pasteText(imports, name)}`),
-      ...lines.map((line) => `${line},`),
-      ...(Object.keys(parameters).length === 0 ? [] : [lineOf(parameters)]),
-    );
+  const suggest = (text: string, found: SmallerScenario) => changeStep(text, found, name, lineOf);
   const isNew = (found: SmallerScenario): boolean =>
     [bounded, largest].every((shown) => JSON.stringify(shown) !== JSON.stringify(found));
 
-  return nonEmptyTexts([
-    mayYetNormalise(report, growth) && adviceItem(AWAIT_NORMALISATION),
+  return [
+    mayYetNormalise(report, growth) && { text: AWAIT_NORMALISATION },
     bounded &&
       suggest(
         `bound the growth (nothing is then known beyond the bound); ${trialText(bounded, report)}`,
         bounded,
       ),
-    growth.some(({ boundedBy }) => boundedBy === null) && adviceItem(NEEDS_GUARD),
+    growth.some(({ boundedBy }) => boundedBy === null) && { text: NEEDS_GUARD },
     largest &&
       suggest(
         `check the largest scenario that was found to fit; ${trialText(largest, report)}`,
@@ -166,7 +198,7 @@ export const scenarioSuggestions = (
     violation &&
       isNew(violation) &&
       suggest(`look at a smaller scenario; ${trialText(violation, report)}`, violation),
-  ]);
+  ].flatMap((step) => step || []);
 };
 
 /**

@@ -3,8 +3,9 @@
  * node sends. Such a part often means that the check passed because of a mistake in the model.
  */
 import { groupedBy } from "../../base/collections.ts";
-import { listed } from "../../base/text.ts";
+import { counted, listed } from "../../base/text.ts";
 import type { CheckReport, Unexercised } from "../../results/report.ts";
+import type { Ending } from "../render/ending.ts";
 
 /** The number of names to which a long list in a note is shortened. The JSON report has all. */
 const MAX_NAMES = 8;
@@ -46,15 +47,22 @@ const noteOf = (entries: readonly Unexercised[], hasTraitors: boolean): string =
     case "constant":
       return `no step changes ${orList}`;
     case "always-true":
-      return `${andList} may be unable to fail: true even in made-up states`;
+      return `${andList} may be unable to fail: true even in the unreachable states that were tried`;
     case "constant-observation":
       return `what ${name} observes of ${orList} never changes`;
     case "unlisted":
       return `the property at ${orList} is not listed in properties, so it is not checked`;
     case "only-witnesses":
       return "no property can be violated: the model lists no invariant or liveness property";
+    case "unreached-limit":
+      return `no run uses up the limit of ${namesText(entries.map(usageText), "or")}`;
+    case "waiting-message":
+      return `the code of ${andList} buffers an early ${name}, since the rule declines it with null and accepts it later`;
   }
 };
+
+const usageText = ({ name, most = 0 }: Unexercised): string =>
+  `${name} (it happens at most ${counted(most, "time")})`;
 
 export const unexercisedNotes = ({
   unexercised = [],
@@ -64,4 +72,41 @@ export const unexercisedNotes = ({
     of === undefined ? kind : `${kind} ${name}`,
   );
   return [...groups.values()].map((entries) => noteOf(entries, adversary !== null));
+};
+
+/** What to do about each kind of note that is a warning. The other kinds are often intended. */
+const REMEDIES: Partial<Record<Unexercised["kind"], (entry: Unexercised) => string>> = {
+  "always-true": ({ name }) => `correct ${name}, or check it with enough nodes to violate it`,
+  unlisted: ({ name }) => `add the property at ${name} to the model's properties`,
+  "only-witnesses": () => "add an invariant to the model's properties, with always(...)",
+  "unreached-limit": ({ name, most }) =>
+    `find the guard that prevents a further ${name}; if it is intended, lower the limit to ${most}`,
+};
+
+/** Sorts the notes of a report into the rows of its ending. */
+export const unexercisedParts = ({
+  unexercised = [],
+  adversary,
+}: Pick<CheckReport, "unexercised" | "adversary">): Required<
+  Pick<Ending, "warnings" | "notCovered" | "assumed" | "next">
+> => {
+  const notesOf = (entries: readonly Unexercised[]) =>
+    unexercisedNotes({ unexercised: entries, adversary });
+  const doubts = unexercised.filter(({ kind }) => kind in REMEDIES);
+  const waiting = unexercised.filter(({ kind }) => kind === "waiting-message");
+  const gaps = unexercised.filter((entry) => !doubts.includes(entry) && !waiting.includes(entry));
+
+  const [text] = [
+    ...doubts.map((entry) => REMEDIES[entry.kind]!(entry)),
+    ...waiting.map(
+      ({ name, of }) =>
+        `if your code has no such buffer, let ${of}.${name} do what the code does; become(node) discards a message`,
+    ),
+  ];
+  return {
+    warnings: notesOf(doubts),
+    notCovered: notesOf(gaps),
+    assumed: notesOf(waiting),
+    next: text === undefined ? undefined : { text },
+  };
 };

@@ -143,7 +143,9 @@ describe("the diagnosis of a search with normalised versions", () => {
     const options = { maxStates: 3 };
     const report = await diagnose(model, options, await check(model, options));
 
-    expect(scenarioSuggestions(report, String)[0]).toContain("first allow the check more states");
+    expect(scenarioSuggestions(report, String)[0]?.text).toContain(
+      "first allow the check more states",
+    );
   });
 
   it("does not advise that if a counter grows too, and names the versions once", async () => {
@@ -155,7 +157,9 @@ describe("the diagnosis of a search with normalised versions", () => {
 
     expect(cause).toContain("the counter client.plain");
     expect(cause.match(/the version of a key/g)).toHaveLength(1);
-    expect(scenarioSuggestions(report, String).join()).not.toContain("first allow the check");
+    expect(JSON.stringify(scenarioSuggestions(report, String))).not.toContain(
+      "first allow the check",
+    );
   });
 
   it("still finds what else grows", async () => {

@@ -145,27 +145,39 @@ describe("a schema is rejected", () => {
   const recursive: S.Schema<Recursive> = S.Struct({ next: S.NullOr(S.suspend(() => recursive)) });
   class Point extends S.Class<Point>("Point")({ x: S.Int }) {}
   const cases: readonly [S.Schema.AnyNoContext, string][] = [
-    [S.Number, "a state cannot contain a non-integer number type (field a.b)"],
+    [S.Number, "a state cannot contain a non-integer number type; use int(min, max) (field a.b)"],
     [
       S.Number.pipe(S.between(0, 1)),
-      "a state cannot contain a non-integer number type (field a.b)",
+      "a state cannot contain a non-integer number type; use int(min, max) (field a.b)",
     ],
-    [S.BigIntFromSelf, "a state cannot contain a bigint (field a.b)"],
-    [S.Date, "a state cannot contain a value of Date (field a.b)"],
-    [S.HashSet(NodeId), "a state cannot contain a value of HashSet (field a.b)"],
-    [S.Option(NodeId), "a state cannot contain a value of Option (field a.b)"],
+    [S.BigIntFromSelf, "a state cannot contain a bigint; use int(min, max) (field a.b)"],
+    [
+      S.Date,
+      "a state cannot contain a value of Date; use int(min, max), or a countdown for a deadline (field a.b)",
+    ],
+    [
+      S.HashSet(NodeId),
+      "a state cannot contain a value of HashSet; use S.ReadonlySet(...) (field a.b)",
+    ],
+    [S.Option(NodeId), "a state cannot contain a value of Option; use S.NullOr(...) (field a.b)"],
     [Point, "a state cannot contain a value of Point (field a.b)"],
     [
       S.UndefinedOr(NodeId),
       "a state cannot contain undefined; use null or an optional field (field a.b)",
     ],
-    [S.Unknown, "a state cannot contain an unknown value (field a.b)"],
+    [
+      S.Unknown,
+      "a state cannot contain an unknown value; use a schema such as S.Literal(...) or int(min, max) (field a.b)",
+    ],
     [S.Literal(NaN), "a state cannot contain the number NaN (field a.b)"],
     [recursive, "a state cannot contain a value of a recursive schema (field a.b.next)"],
-    [S.Array(S.Number), "a state cannot contain a non-integer number type (field a.b[])"],
+    [
+      S.Array(S.Number),
+      "a state cannot contain a non-integer number type; use int(min, max) (field a.b[])",
+    ],
     [
       S.ReadonlyMap({ key: S.Number, value: NodeId }),
-      "a state cannot contain a non-integer number type (field a.b[key])",
+      "a state cannot contain a non-integer number type; use int(min, max) (field a.b[key])",
     ],
     [
       S.Struct({ toString: NodeId }),
@@ -208,7 +220,7 @@ describe("a schema is rejected", () => {
 
   test("without a path if the top-level schema is unsupported", () => {
     expect(thrownBy(() => shapeOf(S.Number, {}))).toBe(
-      "UsageError: a state cannot contain a non-integer number type",
+      "UsageError: a state cannot contain a non-integer number type; use int(min, max)",
     );
   });
 });

@@ -43,9 +43,9 @@ const limitInput = ({ interpreter }: GrowthProbe, { cycle }: Pump): PumpBound | 
   return tag === undefined ? null : limitOf(tag);
 };
 
-const limitOf = (tag: string): PumpBound => ({
+export const limitOf = (tag: string, most = Infinity): PumpBound => ({
   field: "limits",
-  allowing: (value) => ({ settings: [{ path: ["limits", tag], value }] }),
+  allowing: (turns) => ({ settings: [{ path: ["limits", tag], value: Math.min(turns, most) }] }),
 });
 
 /**

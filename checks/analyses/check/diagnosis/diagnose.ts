@@ -9,13 +9,15 @@ import type { Model } from "../../../../models/language/protocol.ts";
 import { unlessStuck } from "../../../model/stuck.ts";
 import type { CheckOptions } from "../../../results/check-options.ts";
 import type { Diagnosis, SmallerScenario } from "../../../results/diagnosis-report.ts";
-import type { CheckReport } from "../../../results/report.ts";
+import type { CheckReport, Counterexample } from "../../../results/report.ts";
+import { check } from "../check.ts";
 import { withOriginOfRun } from "../continue-trace.ts";
 import { type PumpBound, USUAL_TURNS, variantAllowing } from "./bound-pump.ts";
 import { measureCosts } from "./costs.ts";
 import { type GrowthCause, growthCauses } from "./growth.ts";
-import { MIN_TRIAL_STATES, Trials } from "./trials.ts";
-import { UNCHANGED } from "./variant.ts";
+import { limitsAgainstOverflow } from "./overflow.ts";
+import { MIN_TRIAL_STATES, trialOptionsOf, Trials } from "./trials.ts";
+import { UNCHANGED, type Variant } from "./variant.ts";
 
 /** Below this many states, a limit says nothing about which scenario is affordable. */
 const MIN_STATES_FOR_COSTS = 100;
@@ -24,10 +26,13 @@ const MIN_STATES_FOR_COSTS = 100;
  * tried only while the verdict is `vacuous`.
  */
 const TRIED_TURNS = [1, 2, USUAL_TURNS, 5, 8];
+/** If no limit has set the effort of a diagnosis, it is that after a search of this many states. */
+const USUAL_STATES = 10_000;
 
 /**
- * Investigates why a check has hit a limit, and returns its report with the findings in
- * `diagnosis`. Returns any other report unchanged, as it does after an interrupt.
+ * Investigates why a check has hit a limit, or which limits would prevent a counter of the model
+ * from overflowing. Returns the report with the findings in `diagnosis`. Returns any other report
+ * unchanged, as it does after an interrupt.
  *
  * @param report the result of `check(model, options)`.
  * @example
@@ -47,23 +52,61 @@ export const diagnose = async (
   options: CheckOptions,
   report: CheckReport,
 ): Promise<CheckReport> => {
+  const { verdict, problem } = report;
+  if (verdict !== "invalid-model") return diagnoseStop(model, options, report, investigate);
+  if (problem?.trace === undefined || problem.field === null || options.from !== undefined)
+    return report;
+
+  const trials = new Trials(model, options, { ...report, states: USUAL_STATES });
+  const diagnosis = await collect(trials, investigateOverflow(trials, problem.trace));
+  return (diagnosis.bounded?.verdict ?? null) === null ? report : { ...report, diagnosis };
+};
+
+/**
+ * Finds out whether a search that is still running can finish, by repeating its start. Returns the
+ * report of that short search, whose diagnosis has no costs.
+ * @param states the size of the running search, of which the short search gets a tenth at most.
+ */
+export const diagnoseRunning = async (
+  model: Model,
+  options: CheckOptions,
+  states: number,
+): Promise<CheckReport> => {
+  const maxStates = Math.min(USUAL_STATES, 1 + Math.floor(states / 10));
+  const report = await check(model, { ...trialOptionsOf(options, UNCHANGED), maxStates });
+  return diagnoseStop(model, options, report, investigateGrowth);
+};
+
+/** Yields each finding as soon as it is made. */
+type Findings<Result = void> = AsyncGenerator<Partial<Diagnosis>, Result>;
+
+const diagnoseStop = async (
+  model: Model,
+  options: CheckOptions,
+  report: CheckReport,
+  findingsOf: (trials: Trials) => Findings<unknown>,
+): Promise<CheckReport> => {
   const { verdict, stopped, problem, coverage } = report;
   const isInterrupted = (): boolean => stopped === "interrupt" || options.signal?.aborted === true;
   if (verdict !== "budget-exceeded" || problem !== null || coverage === null || isInterrupted())
     return report;
 
   const trials = new Trials(model, withOriginOfRun(model, options), report);
+  const diagnosis = await collect(trials, findingsOf(trials));
+  return isInterrupted() ? report : { ...report, diagnosis };
+};
+
+const collect = async (trials: Trials, findings: Findings<unknown>): Promise<Diagnosis> => {
   const diagnosis = { ...NOTHING_FOUND };
   try {
-    for await (const findings of investigate(trials)) Object.assign(diagnosis, findings);
+    for await (const finding of findings) Object.assign(diagnosis, finding);
   } catch {
     // Trials run the model where the search has not been, so anything may go wrong in them.
     diagnosis.isCutShort = true;
   }
-  if (isInterrupted()) return report;
 
   const isCutShort = diagnosis.isCutShort || trials.isCutShort;
-  return { ...report, diagnosis: { ...diagnosis, violation: trials.violation, isCutShort } };
+  return { ...diagnosis, violation: trials.violation, isCutShort };
 };
 
 const NOTHING_FOUND: Diagnosis = {
@@ -77,10 +120,32 @@ const NOTHING_FOUND: Diagnosis = {
   isCutShort: false,
 };
 
-/** Yields each finding as soon as it is made. */
-async function* investigate(trials: Trials): AsyncGenerator<Partial<Diagnosis>> {
+async function* investigate(trials: Trials): Findings {
+  const tooLarge = yield* investigateGrowth(trials);
+  const { report, options } = trials;
+  if (tooLarge !== null && report.states >= MIN_STATES_FOR_COSTS && options.from === undefined)
+    yield await measureCosts(trials, tooLarge);
+}
+
+/** Limits the events of the run to an overflow, and bounds whatever else grows. */
+async function* investigateOverflow(trials: Trials, trace: Counterexample): Findings {
+  const limits = await unlessStuck(trials.secondsLeft, async () =>
+    limitsAgainstOverflow(trials, trace),
+  );
+  if (limits.length > 0) yield* investigateGrowth(trials, limits);
+}
+
+/**
+ * Yields what grows, and the scenario that bounds it. Returns a variant that seems finite but is too
+ * large; null if there is none.
+ * @param known bounds that have been chosen already.
+ */
+async function* investigateGrowth(
+  trials: Trials,
+  known: readonly PumpBound[] = [],
+): Findings<Variant | null> {
   const causes: GrowthCause[] = [];
-  const finder = growthCauses(trials);
+  const finder = growthCauses(trials, known);
   for (;;) {
     const next = await unlessStuck(Math.max(0.01, trials.secondsLeft), () => finder.next());
     if (next.done === true) break;
@@ -91,20 +156,18 @@ async function* investigate(trials: Trials): AsyncGenerator<Partial<Diagnosis>> 
     };
   }
 
-  const bounds = causes.flatMap(({ bound }) => bound ?? []);
+  const bounds = [...known, ...causes.flatMap(({ bound }) => bound ?? [])];
   if (causes.some(({ growth }) => growth?.boundedBy === null)) {
     if (bounds.length > 0)
       yield { bounded: trials.describe(variantAllowing(bounds, USUAL_TURNS), null) };
-    return;
+    return null;
   }
   const bounded = bounds.length === 0 ? null : await tryBounds(trials, bounds);
   yield { bounded };
 
   const needsBounds = causes.some(({ growth, bound }) => bound && growth?.evidence !== "large");
-  const { report, options } = trials;
-  if (report.states < MIN_STATES_FOR_COSTS || options.from !== undefined) return;
-  if (!needsBounds) yield await measureCosts(trials, UNCHANGED);
-  else if (bounded?.verdict === null) yield await measureCosts(trials, variantAllowing(bounds, 1));
+  if (!needsBounds) return UNCHANGED;
+  return bounded?.verdict === null ? variantAllowing(bounds, 1) : null;
 }
 
 /**

@@ -40,8 +40,14 @@ const MAX_TURNS = 1_000;
  */
 const stepsAfter = (states: number): number => Math.min(60_000, 300 + 20 * Math.sqrt(states));
 
-/** Yields the causes one by one, so that a caller keeps the first if the model fails later. */
-export async function* growthCauses(trials: Trials): AsyncGenerator<GrowthCause> {
+/**
+ * Yields the causes one by one, so that a caller keeps the first if the model fails later.
+ * @param known bounds that have been chosen already.
+ */
+export async function* growthCauses(
+  trials: Trials,
+  known: readonly PumpBound[],
+): AsyncGenerator<GrowthCause> {
   const { report, options, pacer } = trials;
   const limits = {
     steps: stepsAfter(report.states),
@@ -50,7 +56,7 @@ export async function* growthCauses(trials: Trials): AsyncGenerator<GrowthCause>
     pacer,
   };
 
-  const bounds: PumpBound[] = [];
+  const bounds = [...known];
   while (bounds.length < MAX_CAUSES) {
     const instance = trials.instanceWith(variantAllowing(bounds, USUAL_TURNS));
     if (instance === null || instance.inRounds) return;

@@ -87,7 +87,7 @@ export class Trials {
   /** Builds the instance of a variant; null if the model does not allow it. */
   instanceWith(variant: Variant): Instance | null {
     const model = modelWith(this.#model, this.report.scenario, variant);
-    const options = this.#optionsWith(variant);
+    const options = trialOptionsOf(this.options, variant);
     try {
       return instanceOf(model, selectionOf(options), options.from?.counterexample);
     } catch (error) {
@@ -113,12 +113,14 @@ export class Trials {
 
     const model = modelWith(this.#model, this.report.scenario, variant);
     const timeout = Math.max(0.01, this.secondsLeft);
-    const report = await check(model, { ...this.#optionsWith(variant), ...limits, timeout }).catch(
-      (error: unknown) => {
-        if (error instanceof UsageError) return null;
-        throw error;
-      },
-    );
+    const report = await check(model, {
+      ...trialOptionsOf(this.options, variant),
+      ...limits,
+      timeout,
+    }).catch((error: unknown) => {
+      if (error instanceof UsageError) return null;
+      throw error;
+    });
     this.statesLeft -= Math.max(TRIAL_OVERHEAD, report?.states ?? 0);
     if (report === null) return { kind: "invalid" };
 
@@ -133,15 +135,13 @@ export class Trials {
     if (verdict === "violated") this.violation = scenario;
     return { kind: "finished", states, isComplete: verdict !== "violated", scenario };
   }
-
-  #optionsWith(variant: Variant): InternalCheckOptions {
-    const { options } = this;
-    return {
-      ...picked(options, "scenario", "bug", "properties", "seek", "from", "signal", "maxMemory"),
-      ...picked(options, "method", "reduce", "fastest", "verifyReductions"),
-      // A trial measures the size of a search, so lemmas must not end it.
-      implicitLemmas: false,
-      parameters: { ...options.parameters, ...changedParameters(variant) },
-    };
-  }
 }
+
+/** Returns the options of a check that also apply to a trial of a variant. */
+export const trialOptionsOf = (options: CheckOptions, variant: Variant): InternalCheckOptions => ({
+  ...picked(options, "scenario", "bug", "properties", "seek", "from", "signal", "maxMemory"),
+  ...picked(options, "method", "reduce", "fastest", "verifyReductions"),
+  // A trial measures the size of a search, so lemmas must not end it.
+  implicitLemmas: false,
+  parameters: { ...options.parameters, ...changedParameters(variant) },
+});

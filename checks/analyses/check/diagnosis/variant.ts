@@ -5,7 +5,7 @@ import type { SmallerScenario } from "../../../results/diagnosis-report.ts";
 import { constraintOf, constraintSource, type FieldBound, keySource } from "./field-bounds.ts";
 
 /** A number at a place in a scenario, such as `["faults", "drop"]`. */
-interface NumberSetting {
+export interface NumberSetting {
   readonly path: readonly string[];
   readonly value: number;
 }
@@ -14,6 +14,7 @@ export interface Variant {
   /** Of two settings with the same path, the later one counts. */
   readonly settings: readonly NumberSetting[];
   readonly bounds: readonly FieldBound[];
+  readonly network?: "bag";
 }
 
 export const UNCHANGED: Variant = { settings: [], bounds: [] };
@@ -45,8 +46,12 @@ export const changedParameters = ({ settings }: Variant): SmallerScenario["param
   Object.fromEntries(settings.filter(isParameter).map(({ path, value }) => [path[1], value]));
 
 /** Applies all of a variant but its parameters. */
-export const scenarioWith = (scenario: Scenario, { settings, bounds }: Variant): Scenario => ({
+export const scenarioWith = (
+  scenario: Scenario,
+  { settings, bounds, network }: Variant,
+): Scenario => ({
   ...scenario,
+  ...(network && { network }),
   ...settings
     .filter((setting) => !isParameter(setting))
     .reduce<object>(withSetting, picked(scenario, ...BUDGET_FIELDS)),
@@ -61,9 +66,9 @@ export const modelWith = (model: Model, scenario: string, variant: Variant): Mod
 /** Returns the source text of each field of the scenario that a variant changes. */
 export const linesOf = (scenario: Scenario, variant: Variant): readonly string[] => {
   const changed = scenarioWith(scenario, variant);
-  const budgets = BUDGET_FIELDS.filter(
-    (field) => sourceOf(changed[field]) !== sourceOf(scenario[field]),
-  ).map((field) => `${field}: ${sourceOf(changed[field])}`);
+  const budgets = ([...BUDGET_FIELDS, "network", "delay"] as const)
+    .filter((field) => sourceOf(changed[field]) !== sourceOf(scenario[field]))
+    .map((field) => `${field}: ${sourceOf(changed[field])}`);
   if (variant.bounds.length === 0) return budgets;
 
   // The scenario's own constraint has no source text to extend, so the user must merge the two.

@@ -52,7 +52,7 @@ export const rulesThatNeverFire = (
   });
 
 /** Whether a rule was written by the model's author, not generated for a store or file system. */
-const isUserRule = ({ model }: Instance, role: string, tag: string): boolean => {
+export const isUserRule = ({ model }: Instance, role: string, tag: string): boolean => {
   const rule = model.rules[role]?.[tag];
   const isOfFiles = tag === "WriteBack" && hasFiles(model.vocabulary.roles[role]!);
   return rule !== undefined && !("isGenerated" in rule) && !isOfFiles;

@@ -3,6 +3,7 @@
  * the very runs that have the bug, and shows up here: as a fault that never happens to a role, a
  * message that is never sent, or a field that never changes.
  */
+import { equal } from "../../../../models/language/protocol.ts";
 import { isAborted } from "../../../base/pacer.ts";
 import { ReducedSearch } from "../../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
@@ -17,8 +18,10 @@ import type { CheckTask } from "../task.ts";
 import { inactiveParts } from "./activity.ts";
 import { discardedValuesOf } from "./discarded.ts";
 import { restartWarningsOf, sparedByFaults } from "./faults.ts";
+import { unreachedLimits } from "./limits.ts";
 import { missingProperties, weakProperties } from "./properties.ts";
 import { jointCalls, sampledCalls } from "./rule-calls.ts";
+import { waitingMessages } from "./waiting.ts";
 
 /**
  * Lists the kinds of notes that a check can miss unless it evaluates exactly the reachable steps. For
@@ -31,6 +34,8 @@ export const notesOnStepsOf = ({ scenario }: Instance): readonly Unexercised["ki
   "no-effect",
   "constant",
   "constant-observation",
+  "unreached-limit",
+  "waiting-message",
 ];
 
 /**
@@ -58,6 +63,7 @@ export const withUnexercised = (
 
   // A reduced search skips transitions, so its counts cannot show that an action never happens.
   const counts = search === null || search instanceof ReducedSearch ? null : result;
+  const addsSteps = counts === null || instance.scenario.countsVotes === true;
   const unfired = new Set(counts?.rules.filter(({ fired }) => !fired).map(({ rule }) => rule));
   const calls = [...sampledCalls(tables), ...(search ? jointCalls(tables, search.found) : [])];
   const discarded = discardedValuesOf(tables, calls);
@@ -67,16 +73,23 @@ export const withUnexercised = (
     ...discarded.unexercised,
     ...weakProperties(tables, properties, () => mayProbe(task)),
     ...unlistedPropertiesOf(task),
+    ...(search === null || addsSteps ? [] : notesOnRuns(search, result)),
   ];
 
   const warnings = [...restartWarningsOf(tables), ...discarded.warnings];
-  const addsSteps = counts === null || instance.scenario.countsVotes === true;
   return {
     ...result,
     warnings,
     ...(unexercised.length > 0 && { unexercised }),
     ...(addsSteps && { unexamined: notesOnStepsOf(instance) }),
   };
+};
+
+/** These facts may be intended. A scenario accepts them by pinning its number of states. */
+const notesOnRuns = (search: CheckingSearch, { rules }: InstanceResult): readonly Unexercised[] => {
+  const { expect } = search.tables.instance.scenario;
+  if (!search.isComplete || (expect !== undefined && "states" in expect)) return [];
+  return [...unreachedLimits(search), ...waitingMessages(search, rules)];
 };
 
 /** Notes the properties that a model lacks, unless the user has chosen which to check. */
@@ -100,8 +113,8 @@ export const withoutExercisedBy = (
 ): InstanceResult => {
   const passes = others.filter(({ verdict }) => verdict === "holds-within-bounds");
   const { unexercised: all = [], ...rest } = result;
-  const isIn = (list: CheckReport["unexercised"] = [], { kind, name, of }: Unexercised): boolean =>
-    list.some((entry) => entry.kind === kind && entry.name === name && entry.of === of);
+  const isIn = (list: CheckReport["unexercised"] = [], sought: Unexercised): boolean =>
+    list.some((entry) => equal(entry, sought));
 
   const unexercised = all.filter((entry) => passes.every((pass) => isIn(pass.unexercised, entry)));
   const warnings = result.warnings.filter((warning) =>

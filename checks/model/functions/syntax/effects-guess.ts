@@ -1,6 +1,6 @@
 /**
  * Guesses from a function's own text whether it has side effects. No verdict may rest on the guess.
- * It decides only whether a property is called on made-up states, to warn that it is always true.
+ * It decides only whether the function is called on states outside its scenario, for a warning.
  * A wrong guess omits that warning, or lets a helper log states that no run reaches.
  *
  * `findSideEffects` cannot serve here. Every passing check needs the answer before the first such
@@ -23,3 +23,6 @@ export const seemsToHaveSideEffects = (callee: object): boolean => {
   const changed = [...text.matchAll(SUSPECT)].map(([, prefixed, name]) => prefixed ?? name);
   return changed.some((name) => !locals.has(name));
 };
+
+export const seemsToLog = (callee: object): boolean =>
+  /\b(?:console|stdout|stderr)\b/.test(Function.prototype.toString.call(callee));
