@@ -335,6 +335,18 @@ const whyFields = {
    * history variable (`node` is null).
    */
   seen: S.Array(S.Struct({ node: Text, value: JsonValue })),
+  /** The state fields from which the values of `seen` are computed; absent if they are unknown. */
+  fields: optional(
+    S.Array(
+      S.Struct({
+        node: Text,
+        name: S.String,
+        value: JsonValue,
+        since: optional(count, "The last step that changed it; absent if none is known."),
+      }),
+    ),
+    "The state fields from which the values of `seen` are computed.",
+  ),
   /**
    * Each checked property's truth value after 0, 1, 2, ... steps. For a liveness property, false
    * means that its goal is pending. An `alwaysPossible` is listed only if the trace violates it and
@@ -453,7 +465,7 @@ const TraceTimingSchema = struct<TraceTiming>(traceTimingFields);
 
 export const counterexampleFields = {
   /**
-   * The number of actions. In synchronous rounds: the number of messages that correct nodes
+   * The number of steps. In synchronous rounds: the number of messages that correct nodes
    * received, including detected omissions.
    */
   length: count,

@@ -47,7 +47,7 @@ describe("a page of a trace", () => {
       ],
       places: [
         expect.stringMatching(
-          /^models\/commit\/two-phase-commit\.ts:\d+ \(cites 7\.4, timeout in step 2\)$/,
+          /^models\/commit\/two-phase-commit\.ts:\d+ \(ref\. 7\.4, timeout in step 2\)$/,
         ),
         expect.stringMatching(/^models\/commit\/two-phase-commit\.ts:\d+$/),
       ],
@@ -82,7 +82,7 @@ describe("a page of a trace", () => {
       changed: ["coordinator"],
       inFlight: expect.arrayContaining(["Commit coordinator to participant1, since step 4"]),
       places: [
-        expect.stringMatching(/^models\/commit\/two-phase-commit\.ts:\d+ \(cites 7\.4, step 3\)$/),
+        expect.stringMatching(/^models\/commit\/two-phase-commit\.ts:\d+ \(ref\. 7\.4, step 3\)$/),
       ],
     });
   });

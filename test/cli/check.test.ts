@@ -191,7 +191,7 @@ describe("a user's model", () => {
     const args = ["check", "./counter.ts", "--param", "most=4", "--verbose"];
     const { status, out } = await strategosHere(args, { cwd: folder });
     expect(status).toBe(1);
-    expect(out).toContain("counter.ts:10");
+    expect(out).toMatch(/rules in counter\.ts\n[^]* line 10\n/);
     expect(out).toContain("strategos check ./counter.ts --param most=4");
   });
 

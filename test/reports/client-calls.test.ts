@@ -134,7 +134,7 @@ describe("a write that is in flight when its client times out", () => {
     expect(S.decodeUnknownSync(TraceSchema)(JSON.parse(JSON.stringify(trace)))).toEqual(trace);
     expect(
       textOf(trace)
-        .replaceAll(/ +\(?test\/\S+/g, "")
+        .replaceAll(/\n +rules in \S+| +line \d+| \(test\/\S+/g, "")
         .split("\n\nproperties")[0],
     ).toMatchInlineSnapshot(`
       "trace: 5 steps
@@ -157,7 +157,7 @@ describe("a write that is in flight when its client times out", () => {
         ┃ marks a pending call.
 
       violates
-        history variable  {client: server, answer: 1, expected: [0]}
+        history variable  unexplained = {client: server, answer: 1, expected: [0]} (since step 5)
         no order of the calls explains that server's read returns 1 in step 5; it could return 0:
           client  ├ write 1 (given up) ┤
           server                         ├ read: 0 ┤ ├ read: 1 ┤"

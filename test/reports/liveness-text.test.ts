@@ -84,7 +84,7 @@ describe("a goal of `alwaysPossible` that becomes unreachable", () => {
   });
 
   it("is attributed to the nodes that the property observes", async () => {
-    expect(await possible("plain")).toContain("involving server: server stuck");
+    expect(await possible("plain")).toContain("involving server: server phase = stuck");
   });
 });
 

@@ -104,18 +104,18 @@ describe("the text of a check with traitors", () => {
 });
 
 const threeGeneralsText = `counterexample: 1 lie, 2 messages read; traitor: lieutenant2
+  rules in models/traitors/oral-messages.ts
      commander
      │   lieutenant1
      │   │   lieutenant2 (traitor)
      │   │   │    round 0
   1  ●   │   │    commander sends Report {path: [], order: attack} to lieutenant1, lieutenant2
-     │   │   │      models/traitors/oral-messages.ts:5 (cites 3)
+     │   │   │      line 5 (ref. 3)
      │   │   │    round 1
   3  ○──▶●   │    lieutenant1 reads Report {path: [], order: attack} from commander
      │   │   │      heard: + {path: [], order: attack}
      │   │   │      sends Report {path: [lieutenant1], order: attack} to lieutenant2
-     │   │   │      models/traitors/oral-messages.ts:9 (cites 3, OM(m), step 2),
-     │   │   │        models/traitors/oral-messages.ts:5 (cites 3)
+     │   │   │      line 9 (ref. 3, OM(m), step 2), line 5
      │   │   │    round 2
   4  │   ●◀──!    lieutenant1 reads Report {path: [lieutenant2], order: retreat} from lieutenant2
      │   │   │      << LIE: a loyal node would say {path: [lieutenant2], order: attack}

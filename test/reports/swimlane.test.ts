@@ -225,7 +225,7 @@ describe("a swimlane diagram of synchronous rounds", () => {
 
   it("draws an arrow from each sender that a node reads, and marks liars", () => {
     const lines = generals([readFrom("a", {}), readFrom("c", {}, silence), readFrom("c", {})]);
-    expect(lines.slice(1, 5)).toEqual([
+    expect(lines.slice(2, 6)).toEqual([
       "     a",
       "     │   b",
       "     │   │   c (traitor)",

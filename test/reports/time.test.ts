@@ -67,32 +67,33 @@ describe("a run with time and broken connections", () => {
   it("is told in a terminal", () => {
     expect(replay(lease, RUN).story).toMatchInlineSnapshot(`
       "trace: 13 steps in 3 units of time, including 4 faults
+        rules in test/reports/lease.ts
                  server
                  │   client1
                  │   │   client2
          1  t=0  ┿━━━┿━━━┿    the network stabilises: from now on, messages arrive within the delay
          2  t=0  │   ●   │    client1 on request Want, sends Ask to server
-                 │   │   │      phase: idle -> asked; left: 0 -> 3  test/reports/lease.ts:33
+                 │   │   │      phase: idle -> asked; left: 0 -> 3  line 33
          3  t=1 ┈│┈┈┈│┈┈┈│┈   1 unit of time passes
                  │   │   │      client1 left: 3 -> 2
          4  t=1  ●◀──○   │    server receives Ask from client1 (age 1), sends Grant to client1
-                 │   │   │      left: 0 -> 4  test/reports/lease.ts:28
-         5  t=1  ×╌╌╌×   │    server and client1 lose their connection
+                 │   │   │      left: 0 -> 4  line 28
+         5  t=1  ×╌╌╌×   │    FAULT: server and client1 lose their connection
          6  t=1  │   ●   │    client1 learns that its connection to server broke, changes nothing
                  │   │   │      lost on the broken connection, to client1: Grant from server
          7  t=1  │   ●   │    client1 reconnects to server
-                 │   │   │      phase: asked -> idle  test/reports/lease.ts:40
-         8  t=1  │   ‖   │    client1 pauses
-         9  t=2 ┈«┈┈┈╎┈┈┈│┈   server has a slow clock, which stands still while 1 unit of time passes
+                 │   │   │      phase: asked -> idle  line 40
+         8  t=1  │   ‖   │    FAULT: client1 pauses
+         9  t=2 ┈«┈┈┈╎┈┈┈│┈   FAULT: server has a slow clock, which stands still while 1 unit of time
+                 │   ╎   │      passes
                  │   ╎   │      client1 left: 2 -> 1
         10  t=3 ┈│┈┈┈╎┈┈┈│┈   1 unit of time passes, client1.left runs out
                  │   ╎   │      server left: 4 -> 3
                  │   ╎   │      client1 left: 1 -> 0
-        11  t=3  ×╌╌╌┼╌╌╌×    server and client2 lose their connection
+        11  t=3  ×╌╌╌┼╌╌╌×    FAULT: server and client2 lose their connection
         12  t=3  │   ╎   ●    client2 on request Want, sends Ask to server
                  │   ╎   │      phase: idle -> asked; left: 0 -> 3
-                 │   ╎   │      lost on the broken connection, to server: Ask from client2
-                 │   ╎   │      test/reports/lease.ts:33
+                 │   ╎   │      lost on the broken connection, to server: Ask from client2  line 33
         13  t=3  │   ╎   ●    client2 learns that its connection to server broke, changes nothing
 
       does not violate exclusive, with the nodes in these states:
@@ -101,13 +102,7 @@ describe("a run with time and broken connections", () => {
         client2  {phase: asked, left: 3}
         server has yet to learn that its connection to client1 broke
         server has yet to learn that its connection to client2 broke
-        client2 has yet to reconnect to server
-
-      faults:
-        step 5: server and client1 lose their connection
-        step 8: client1 pauses
-        step 9: server has a slow clock, which stands still while 1 unit of time passes
-        step 11: server and client2 lose their connection"
+        client2 has yet to reconnect to server"
     `);
   });
 
@@ -160,7 +155,7 @@ it("a terminal tells a long stretch of elapses as one", () => {
   ]);
   const { story } = replay(lease, run);
   expect(story.replaceAll(/[\s│┈]+/g, " ")).toContain(
-    "lease.ts:28 6 t=4 4 units of time pass, server.left and client1.left run out (steps 3 to 6) " +
+    "line 28 6 t=4 4 units of time pass, server.left and client1.left run out (steps 3 to 6) " +
       "server left: 4 -> 0 client1 left: 3 -> 0 others: client2 (idle) does not",
   );
 });

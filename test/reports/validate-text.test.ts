@@ -116,7 +116,7 @@ describe("the text of validate", () => {
   it("shows what a violated invariant observes", async () => {
     const logs = { writer: [write, write], store: [put(2), put(1)] };
     expect(await unwrapped(logs, { bug: "takes-old-values" })).toMatch(
-      /violated: rising, by store at store:2 .* value: 2 -> 1 .* violates rising \(.*\), involving store: store 1 /,
+      /violated: rising, by store at store:2 .* value: 2 -> 1 .* violates rising \(.*\), involving store: store value = 1 /,
     );
   });
 

@@ -16,7 +16,7 @@ export const Source = ({ place, section, excerpt, change }: Props) => (
     {place === null ? null : (
       <figcaption>
         <code>{place}</code>
-        {section === null ? null : <span class="faint">{` (cites ${section})`}</span>}
+        {section === null ? null : <span class="faint">{` (ref. ${section})`}</span>}
       </figcaption>
     )}
     {excerpt === undefined ? null : (

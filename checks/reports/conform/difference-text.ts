@@ -17,20 +17,16 @@ import { filledRows } from "../render/summary.ts";
 import { nonBreaking, paint, wrapText } from "../render/terminal.ts";
 import { messageText } from "../trace/message-text.ts";
 import { placesOf, sendTexts } from "../trace/phrases.ts";
-import { describeAction, openingText } from "../trace/steps-text.ts";
-import { swimlane } from "../trace/swimlane/swimlane.ts";
-import { turnDescriber } from "../trace/turns-text.ts";
+import { runDiagram } from "../trace/run-diagram.ts";
 
 /** Maximum printed length of a node's state; the JSON output has it in full. */
 const MAX_STATE = 400;
 
 export const differenceText = (difference: Difference, inRounds: boolean): readonly string[] => {
   const trace = sanitizeReport({ ...difference, steps: difference.path, why: null });
-  const before = swimlane(trace, inRounds ? turnDescriber() : describeAction);
   return [
     paint("strong", headlineOf(difference, inRounds)),
-    ...openingText(trace),
-    ...before,
+    ...runDiagram(trace, inRounds),
     ...divergenceText(difference),
   ];
 };

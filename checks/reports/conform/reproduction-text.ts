@@ -9,8 +9,7 @@ import { rowLines } from "../render/summary-text.ts";
 import { filledRows, TONES } from "../render/summary.ts";
 import { paint, paragraphs, wrapText } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
-import { describeAction, openingText } from "../trace/steps-text.ts";
-import { swimlane } from "../trace/swimlane/swimlane.ts";
+import { runDiagram } from "../trace/run-diagram.ts";
 import { reactionText } from "./difference-text.ts";
 
 /** Returns a headline on whether the implementation reproduced the violation, and the details. */
@@ -56,7 +55,7 @@ export const reproductionDetails = (reproduction: Reproduction): (readonly strin
 
   const shown = { ...trace, steps: trace.steps.slice(0, departure.step), why: null };
   const title = `counterexample to ${property}: ${shown.steps.length} of ${counted(trace.length, "step")}`;
-  const run = [paint("strong", title), ...openingText(shown), ...swimlane(shown, describeAction)];
+  const run = [paint("strong", title), ...runDiagram(shown, false)];
   return [rows, run, departureText(departure)];
 };
 

@@ -32,11 +32,16 @@ export const clientConflictOf = ({ steps, why }: Counterexample): ConflictView |
   return { sentence: `${reasonText(culprit)}:`, axis: axisOf(shown) };
 };
 
-export const clientConflictText = (trace: Counterexample, width: number): readonly string[] => {
+/** @param hasReason false if the ending of the report says why the calls conflict. */
+export const clientConflictText = (
+  trace: Counterexample,
+  width: number,
+  hasReason: boolean,
+): readonly string[] => {
   const conflict = clientConflictOf(trace);
   if (conflict === null) return [];
-  const { sentence, axis } = conflict;
-  return [wrapText("  ", sentence, 4, width), ...timeAxisText(axis, width, "    ")];
+  const heading = hasReason ? conflict.sentence : "the calls of the clients:";
+  return [wrapText("  ", heading, 4, width), ...timeAxisText(conflict.axis, width, "    ")];
 };
 
 const reasonText = ({ to, last }: TracedCall): string => {

@@ -5,10 +5,9 @@ import { liesText } from "../render/numbers.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { paint, stripColours, REPORT_WIDTH, wrapText } from "../render/terminal.ts";
 import { livenessTexts } from "./liveness-text.ts";
-import { foldingDescriber, openingText } from "./steps-text.ts";
-import { swimlane } from "./swimlane/swimlane.ts";
+import { MessageReferences } from "./message-references.ts";
+import { runDiagram } from "./run-diagram.ts";
 import { durationText, timeIn } from "./time-text.ts";
-import { turnDescriber } from "./turns-text.ts";
 import { endText, outcomeText } from "./why-text.ts";
 
 /**
@@ -23,14 +22,15 @@ export const tracesText = (
   const { counterexample, others, samples, property } = report;
   const end = paint("bad", `violates ${property ?? "nothing"}`);
   const shown = counterexample === null ? [] : [counterexample];
+  const whole = { ...layout, hasEnding: false };
   return [
     ...shown.map((trace) => traceText(trace, { title: "counterexample", end }, inRounds, layout)),
     ...others.map((trace) =>
-      traceText(trace, { title: "another counterexample", end }, inRounds, layout),
+      traceText(trace, { title: "another counterexample", end }, inRounds, whole),
     ),
     ...samples.map((trace, index) => {
       const title = `sample ${index + 1} of ${samples.length}`;
-      return traceText(trace, { title, end: "the sample ends" }, inRounds, layout);
+      return traceText(trace, { title, end: "the sample ends" }, inRounds, whole);
     }),
   ];
 };
@@ -42,9 +42,11 @@ export interface TraceCaptions {
 }
 
 export interface TraceLayout {
-  /** Whether to add each node's causal past, and when each property changes its truth value. */
+  /** Whether to add causal pasts, when each property changes its truth value, and other details. */
   readonly verbose: boolean;
   readonly width?: number;
+  /** Whether the report ends with this trace's `violationDetails`, which are then left out here. */
+  readonly hasEnding?: boolean;
 }
 
 /** Renders a trace and its end. The caller must have escaped the trace with `sanitizeReport`. */
@@ -52,15 +54,19 @@ export const traceText = (
   trace: Counterexample,
   { title, end }: TraceCaptions,
   inRounds: boolean,
-  { verbose, width = REPORT_WIDTH }: TraceLayout = { verbose: true },
-): readonly string[] => [
-  ...stepLines(trace, title, inRounds, width),
-  "",
-  ...endText(trace, end, inRounds, width, verbose),
-];
+  { verbose, width = REPORT_WIDTH, hasEnding = false }: TraceLayout = { verbose: true },
+): readonly string[] => {
+  const messages = new MessageReferences();
+  return [
+    headingOf(trace, title, inRounds),
+    ...runDiagram(verbose ? trace : withoutObsolete(trace), inRounds, width, messages),
+    "",
+    ...endText(trace, end, inRounds, width, { verbose, hasEnding, textOf: messages.textOf }),
+  ];
+};
 
 /**
- * Renders a trace's steps and outcome, without the final node states and the list of faults.
+ * Renders a trace's steps and outcome, without the final node states.
  * Control characters are escaped here, so the caller need not call `sanitizeReport`.
  */
 export const briefText = (
@@ -70,23 +76,29 @@ export const briefText = (
 ): readonly string[] => {
   const trace = sanitizeReport(rawTrace);
   return [
-    ...stepLines(trace, title, inRounds, REPORT_WIDTH),
+    headingOf(trace, title, inRounds),
+    ...runDiagram(withoutObsolete(trace), inRounds),
     "",
     ...outcomeText(trace, end, REPORT_WIDTH),
     ...livenessTexts(trace).map((text) => wrapText("  ", text)),
   ];
 };
 
-const stepLines = (
-  trace: Counterexample,
-  title: string,
-  inRounds: boolean,
-  width: number,
-): readonly string[] => [
-  paint("strong", `${title}: ${headlineOf(trace, inRounds)}`),
-  ...openingText(trace, width),
-  ...swimlane(trace, inRounds ? turnDescriber() : foldingDescriber(trace), width),
-];
+const headingOf = (trace: Counterexample, title: string, inRounds: boolean): string =>
+  paint("strong", `${title}: ${headlineOf(trace, inRounds)}`);
+
+/**
+ * Hides the messages that are dropped as obsolete on the way to a violated invariant or a witness.
+ * Other traces keep them, since a message that never arrives may be why nothing more happens.
+ */
+const withoutObsolete = (trace: Counterexample): Counterexample => {
+  if (trace.why?.kind !== "always" && trace.why?.kind !== "sometimes") return trace;
+  const steps = trace.steps.map(({ vanished = [], ...step }) => ({
+    ...step,
+    vanished: vanished.filter(({ reason }) => reason !== "obsolete"),
+  }));
+  return { ...trace, steps };
+};
 
 /** Summarises the size of a trace: `7 steps, including 1 fault`. */
 export const headlineOf = (trace: Counterexample, inRounds: boolean): string =>

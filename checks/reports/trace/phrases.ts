@@ -14,23 +14,27 @@ import { messageText } from "./message-text.ts";
 /** Groups sends by message, so that a broadcast is shown once with all its receivers. */
 export const broadcastsOf = (
   sends: Step["sends"],
+  textOf = messageText,
 ): readonly (readonly [message: string, receivers: string])[] =>
-  [...groupedBy(sends, messageText)].map(([text, group]) => [
+  [...groupedBy(sends, textOf)].map(([text, group]) => [
     text,
     group.map(({ to }) => to).join(", "),
   ]);
 
-export const sendTexts = (sends: Step["sends"]): readonly string[] =>
-  broadcastsOf(sends).map(([message, to]) => unbrokenIfShort(`sends ${message} to ${to}`));
+export const sendTexts = (sends: Step["sends"], textOf = messageText): readonly string[] =>
+  broadcastsOf(sends, textOf).map(([message, to]) => unbrokenIfShort(`sends ${message} to ${to}`));
 
 /**
  * Describes what else a delivery does. In a lossy queue, it drops the messages ahead of it:
  * `after the loss of Entry {n: 1}`. Under the reduction `countsVotes`, which delivers a quorum of
  * identical votes in one step, it includes other senders: `with the votes of node2, node3`.
  */
-export const sideEffectsOf = ({ lost = [], counted = [] }: Step): readonly string[] =>
+export const sideEffectsOf = (
+  { lost = [], counted = [] }: Step,
+  textOf = messageText,
+): readonly string[] =>
   [
-    ...(lost.length === 0 ? [] : [`after the loss of ${lost.map(messageText).join(", ")}`]),
+    ...(lost.length === 0 ? [] : [`after the loss of ${lost.map(textOf).join(", ")}`]),
     ...(counted.length === 0 ? [] : [`with the votes of ${counted.join(", ")}`]),
   ].map(unbrokenIfShort);
 
@@ -85,7 +89,7 @@ export const placesOfRules = (rules: readonly Pick<Step, "source">[]): readonly 
 /** Returns the distinct source locations of rules, each with the paper section that it cites. */
 export const placesOf = (rules: readonly Pick<Step, "source" | "section">[]): readonly string[] => {
   const places = rules.map(({ source, section }) =>
-    nonEmptyTexts([source, section !== null && `(cites ${section})`]).join(" "),
+    nonEmptyTexts([source, section !== null && `(ref. ${section})`]).join(" "),
   );
   return nonEmptyTexts([...new Set(places)]);
 };

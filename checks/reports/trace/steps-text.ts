@@ -12,7 +12,7 @@ import {
   stretchesOfTime,
 } from "../../semantics/explanation/step-effects.ts";
 import { nodeRanges } from "../render/node-ranges.ts";
-import { NO_BREAK_SPACE, REPORT_WIDTH, wrapText } from "../render/terminal.ts";
+import { NO_BREAK_SPACE } from "../render/terminal.ts";
 import { clientTexts } from "./client-text.ts";
 import { pageEndText } from "../../results/store-faults.ts";
 import { watchText } from "../../results/watch-text.ts";
@@ -26,28 +26,27 @@ import {
   sendTexts,
   sideEffectsOf,
 } from "./phrases.ts";
-import type { StepDescriber, StepDescription } from "./swimlane/swimlane.ts";
+import type { DrawnTrace, StepDescriber, StepDescription } from "./swimlane/swimlane.ts";
 import { driftText, elapseText, expiriesOf, timeIn } from "./time-text.ts";
 import { SURPLUS } from "../../../models/language/store-names.ts";
 
 type Opening = Pick<Counterexample, "chosen" | "down" | "apart" | "sent" | "initial">;
 
 /**
- * Renders the non-default initial conditions of a trace: the chosen initial states, nodes that are
+ * Describes the non-default initial conditions of a trace: the chosen initial states, nodes that are
  * down or partitioned, and messages in flight. Empty for most models.
  */
-export const openingText = (
+export const openingTexts = (
   { chosen, down = [], apart = [], sent, initial }: Opening,
-  width: number = REPORT_WIDTH,
-): readonly string[] =>
-  [
-    ...chosenTexts(chosen),
-    ...(down.length === 0 ? [] : [`initially down: ${nodeRanges(down)}`]),
-    ...(apart.length === 0 ? [] : [`initially partitioned from all others: ${nodeRanges(apart)}`]),
-    ...inFlightTexts(sent, Object.keys(initial).length).map(
-      (text) => `initially in flight ${text}`,
-    ),
-  ].map((text) => wrapText("  ", text, 6, width));
+  textOf: typeof messageText,
+): readonly string[] => [
+  ...chosenTexts(chosen),
+  ...(down.length === 0 ? [] : [`initially down: ${nodeRanges(down)}`]),
+  ...(apart.length === 0 ? [] : [`initially partitioned from all others: ${nodeRanges(apart)}`]),
+  ...inFlightTexts(sent, Object.keys(initial).length, textOf).map(
+    (text) => `initially in flight ${text}`,
+  ),
+];
 
 /** Maximum printed length of the nondeterministically chosen fields of a node's initial state. */
 const MAX_CHOSEN = 240;
@@ -75,6 +74,7 @@ export const describeAction = (
   step: Step,
   before: Counterexample["initial"],
   arrays: Counterexample["arrays"],
+  textOf = messageText,
 ): StepDescription => {
   const changes = changedBy(step).flatMap(({ node, state }) => {
     const text = changesText(before[node] ?? null, state, arrays?.[node]);
@@ -82,16 +82,16 @@ export const describeAction = (
     return [step.partners.length === 0 ? text : `${node} ${text}`];
   });
   const clauses = [
-    `${sentenceOf(step)}${step.lie ? ` (a${NO_BREAK_SPACE}lie)` : ""}`,
-    ...sideEffectsOf(step),
+    `${sentenceWith(step, textOf)}${step.lie ? ` (a${NO_BREAK_SPACE}lie)` : ""}`,
+    ...sideEffectsOf(step, textOf),
     ...expiriesOf(step, before, arrays),
-    ...sendTexts(step.sends),
-    ...(step.unsent === null ? [] : [`and ${crashText(step)}`]),
+    ...sendTexts(step.sends, textOf),
+    ...(step.unsent === null ? [] : [`and ${crashText(step, textOf)}`]),
     ...(step.fails ? ["and fails"] : []),
   ];
 
   const isIdle = RULES_FIRE.has(step.action) && clauses.length + changes.length === 1;
-  const vanished = vanishedTexts(step.vanished ?? [], Object.keys(before).length);
+  const vanished = vanishedTexts(step.vanished ?? [], Object.keys(before).length, textOf);
   return {
     sentence: clauses.join(", ") + (isIdle ? ", changes nothing" : ""),
     details: [...changes, ...clientTexts(step), ...vanished],
@@ -108,7 +108,7 @@ const MIN_FOLDED = 4;
  * which only time passes. It describes such a sequence at its last step, and returns null for the
  * other steps. No merged sequence spans the start of a lasso's cycle.
  */
-export const foldingDescriber = (trace: Counterexample): StepDescriber => {
+export const foldingDescriber = (trace: DrawnTrace, textOf: typeof messageText): StepDescriber => {
   const { steps, loop = 0 } = trace;
   const states = statesAlong(trace);
   const folded = new Map<Step, StepDescription | null>();
@@ -131,18 +131,21 @@ export const foldingDescriber = (trace: Counterexample): StepDescriber => {
   }
 
   return (step, before, arrays) =>
-    folded.has(step) ? folded.get(step)! : describeAction(step, before, arrays);
+    folded.has(step) ? folded.get(step)! : describeAction(step, before, arrays, textOf);
 };
 
 /** Describes an action without its effects: `participant1 receives Yes from coordinator`. */
-export const sentenceOf = (step: Step): string =>
+export const sentenceOf = (step: Step): string => sentenceWith(step, messageText);
+
+/** Like `sentenceOf`, but formats the step's message with `textOf`. */
+export const sentenceWith = (step: Step, textOf: typeof messageText): string =>
   step.action === "elapse"
     ? actionPhrase(step)
-    : `${step.node ?? "the network"} ${actionPhrase(step)}`;
+    : `${step.node ?? "the network"} ${actionPhrase(step, textOf)}`;
 
 /** Describes a crash in the middle of a step, with the messages that were not sent. */
-const crashText = ({ unsent, interrupted }: Step): string => {
-  const lost = broadcastsOf(unsent ?? []).map(([message, to]) => `${message} to ${to}`);
+const crashText = ({ unsent, interrupted }: Step, textOf: typeof messageText): string => {
+  const lost = broadcastsOf(unsent ?? [], textOf).map(([message, to]) => `${message} to ${to}`);
   const crash = interrupted === undefined ? "crashes" : interruptedText(interrupted);
   return lost.length === 0 || (interrupted?.next ?? null) !== null
     ? crash

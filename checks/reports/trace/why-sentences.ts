@@ -6,7 +6,7 @@ import { FAULT_KINDS } from "../../semantics/actions.ts";
 import { actorsOf, carriesNoInformation } from "../../semantics/explanation/causality.ts";
 import { interruptedText } from "../../semantics/explanation/step-effects.ts";
 import { messageText, truthText } from "./message-text.ts";
-import { sentenceOf } from "./steps-text.ts";
+import { sentenceWith } from "./steps-text.ts";
 
 /**
  * Maximum number of changes of a property's truth value to list; those in the middle are elided.
@@ -40,16 +40,17 @@ export const timelineText = (holds: readonly boolean[], kind: string): string =>
   return `${[`${wordFor(holdsInitially)} initially`, ...short].join(", ")} on`;
 };
 
+export const isFaultyStep = ({ action, storeFault, unsent }: Step): boolean =>
+  FAULT_KINDS.has(action) || storeFault !== undefined || unsent !== null;
+
 /** Describes the faults of a trace, including crashes in the middle of a step. */
-export const faultTexts = (steps: readonly Step[]): readonly string[] =>
+export const faultTexts = (steps: readonly Step[], textOf = messageText): readonly string[] =>
   steps.flatMap((step, index) => {
     const crash = step.interrupted
       ? interruptedText(step.interrupted)
       : "crashes in the middle of it";
     const midStep = step.unsent === null ? "" : `, and ${crash}`;
-    return FAULT_KINDS.has(step.action) || step.storeFault !== undefined || midStep !== ""
-      ? [`step ${index + 1}: ${sentenceOf(step)}${midStep}`]
-      : [];
+    return isFaultyStep(step) ? [`step ${index + 1}: ${sentenceWith(step, textOf)}${midStep}`] : [];
   });
 
 export const lieTexts = (steps: readonly Step[]): readonly string[] =>

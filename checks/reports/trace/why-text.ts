@@ -1,6 +1,6 @@
 /**
- * Renders the summary below a trace: the violated property, faults, lies and final states. A
- * verbose summary adds since which step each property holds or fails, and each node's causal past.
+ * Renders the summary below a trace: the violated property, lies and final states. A verbose
+ * summary adds the faults, since which step each property holds or fails, and the causal pasts.
  */
 import { groupedBy } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
@@ -20,8 +20,11 @@ import { firstFew, wrapToLines, wrapIndented, NO_BREAK_SPACE } from "../render/t
 import { clientConflictText } from "./client-conflict.ts";
 import { inFlightTexts, noticeTexts } from "./in-flight-text.ts";
 import { livenessTexts } from "./liveness-text.ts";
+import { messageText } from "./message-text.ts";
+import { observedRows } from "./observed-text.ts";
 import { propertyMessageText } from "./property-message.ts";
 import { refinementText } from "./refinement-text.ts";
+import { valuesFitEnding } from "./violation-details.ts";
 import {
   causalPastTexts,
   faultTexts,
@@ -30,10 +33,7 @@ import {
   timelineText,
 } from "./why-sentences.ts";
 
-/**
- * Maximum printed length of a value that the property observes, and of a final state in a
- * synchronous model. The JSON output has them in full.
- */
+/** Maximum printed length of a final state in a synchronous model. JSON has it in full. */
 const MAX_STATE = 400;
 
 /**
@@ -45,21 +45,21 @@ export const endText = (
   end: string,
   inRounds: boolean,
   width: number,
-  verbose = true,
+  { verbose = true, hasEnding = false, textOf = messageText } = {},
 ): readonly string[] => {
   const { why } = trace;
   const loyal = trace.traitors.length === 0 ? "the nodes" : "the loyal nodes";
-  const states = statesText(trace, inRounds, width);
+  const states = statesText(trace, inRounds, width, textOf);
   const faultsAndLies = [
-    ...listText("faults:", faultTexts(trace.steps), width),
+    ...listText("faults:", verbose ? faultTexts(trace.steps, textOf) : [], width),
     ...listText("lies:", inRounds ? lieTexts(trace.steps) : [], width),
   ];
   if (why === null) return [`${end}, with ${loyal} in these states:`, ...states, ...faultsAndLies];
 
   return [
-    ...outcomeText(trace, end, width),
-    ...indentAll(livenessTexts(trace), width),
-    ...truthsText(why, width, verbose),
+    ...outcomeText(trace, end, width, hasEnding),
+    ...indentAll(hasEnding ? [] : livenessTexts(trace), width),
+    ...(hasEnding && !verbose ? [] : truthsText(why, width, verbose)),
     ...faultsAndLies,
     "",
     `final states of ${loyal}:`,
@@ -71,25 +71,28 @@ export const endText = (
 /**
  * Renders the property that a trace violates or satisfies, and the final values that the property
  * observes. A violated consistency guarantee or refinement is also explained in detail.
+ * @param hasEnding whether to leave out what `violationDetails` says in the ending of the report.
  */
 export const outcomeText = (
   trace: Counterexample,
   end: string,
   width: number,
+  hasEnding = false,
 ): readonly string[] => {
   if (trace.why === null) return [end];
 
-  const { source, nodes, kind, seen } = trace.why;
+  const { source, nodes, kind } = trace.why;
   const verb = isWitnessKind(kind) ? "met by" : "involving";
   const where = source === null ? "" : ` (${source})`;
   const nodesText = nodes.length === 0 ? "" : `, ${verb} ${listed(nodes)}`;
-  const values = seen.map(({ node, value }): Row => [
-    node ?? "history variable",
-    printShort(value, MAX_STATE),
-  ]);
-  const headline = `${end}${where}${nodesText}${seen.length === 0 ? "" : ":"}`;
-  const details = [...clientConflictText(trace, width), ...refinementText(trace, width)];
-  const message = propertyMessageText(trace.why);
+  const isInEnding = hasEnding && valuesFitEnding(trace);
+  const values = isInEnding ? [] : observedRows(trace);
+  const headline = `${end}${where}${nodesText}${values.length === 0 ? "" : ":"}`;
+  const details = [
+    ...clientConflictText(trace, width, !isInEnding),
+    ...refinementText(trace, width),
+  ];
+  const message = hasEnding ? null : propertyMessageText(trace.why);
   const reason = message === null ? [] : indentAll([`message: ${message}`], width);
   return [...wrapToLines(headline, 2, width), ...table(values, width), ...reason, ...details];
 };
@@ -118,7 +121,12 @@ const MAX_FAULTS = 12;
 const listText = (title: string, items: readonly string[], width: number): readonly string[] =>
   items.length === 0 ? [] : ["", title, ...indentAll(firstFew(items, MAX_FAULTS), width)];
 
-const statesText = (trace: Counterexample, inRounds: boolean, width: number): readonly string[] => {
+const statesText = (
+  trace: Counterexample,
+  inRounds: boolean,
+  width: number,
+  textOf: typeof messageText,
+): readonly string[] => {
   const { traitors } = trace;
   const down = downAfter(trace);
   const paused = trace.steps.reduce<ReadonlySet<string>>(
@@ -141,7 +149,7 @@ const statesText = (trace: Counterexample, inRounds: boolean, width: number): re
     ...groups.map((rows) => `${nodeRanges(rows.map(([node]) => node))}: ${rows[0]![1]}`),
     ...(isPartitionedAfter(trace) ? ["(the network is partitioned)"] : []),
     ...noticeTexts(trace.notices ?? []),
-    ...inFlightTexts(trace.pending, states.length).map((text) => `in flight ${text}`),
+    ...inFlightTexts(trace.pending, states.length, textOf).map((text) => `in flight ${text}`),
   ];
   return [...table(singles, width), ...indentAll(remarks, width)];
 };

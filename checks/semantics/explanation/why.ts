@@ -14,6 +14,7 @@ import { finalClocks, lastStepsOf, causalPastOf } from "./causal-past.ts";
 import { Causes } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
 import { culpritsOf } from "./culprits.ts";
+import { observedFieldsOf } from "./observed-fields.ts";
 import { propertyMessageOf } from "./property-message.ts";
 import { truthsOf, type UnreachableGoal } from "./truths.ts";
 
@@ -45,6 +46,7 @@ export const whyOf = (ending: Ending): Why => {
       node: node?.id ?? null,
       value: toJson(withoutSubjectMark(value)),
     })),
+    ...observedFieldsOf(property, snapshots, culprits),
     ...brokenClaimOf(property, snapshots),
     truths: truthsOf(properties, snapshots, ending.outOfReach),
     past: causalPastOf(targetsOf(ending, needed, causes), causes.predecessors),

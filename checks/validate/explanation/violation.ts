@@ -12,6 +12,7 @@ import type { LogExcerpt } from "../../results/validate-report.ts";
 import { abstractRunOf } from "../../semantics/explanation/abstract-run.ts";
 import { brokenClaimOf } from "../../semantics/explanation/broken-claim.ts";
 import { culpritsOf } from "../../semantics/explanation/culprits.ts";
+import { observedFieldsOf } from "../../semantics/explanation/observed-fields.ts";
 import type { Observable } from "../search/observer.ts";
 import type { RunViolation, SearchParts } from "../search/run.ts";
 import { logExcerptOf } from "./excerpt.ts";
@@ -78,6 +79,7 @@ export const violationExcerpt = (parts: SearchParts, violation: RunViolation): L
       node: node?.id ?? null,
       value: toJson(withoutSubjectMark(value)),
     })),
+    ...observedFieldsOf(checked, snapshots.slice(-1), culprits),
     ...brokenClaimOf(checked, snapshots, visited),
     truths: [{ property, kind, holds: [...numbers.map(() => true), false] }],
     past: numbers,

@@ -38,7 +38,8 @@ export const traceBlock = (
   trace: Counterexample,
   captions: TraceCaptions,
   inRounds: boolean,
-): readonly string[] => block("text", plainTraceText(withoutLines(trace), captions, inRounds));
+): readonly string[] =>
+  block("text", plainTraceText(withoutLines(trace), captions, inRounds, { verbose: false }));
 
 /** Formats the verdict of a violated scenario: ``violates `atomicity` after 5 steps``. */
 export const violationText = (
@@ -54,7 +55,7 @@ export const lengthText = ({ length, lies }: Counterexample, inRounds: boolean):
   `${lies === 0 ? "" : `with ${liesText(lies)}, `}after ${amountText(length, inRounds)}`;
 
 /**
- * Formats a trace length: in actions, or for synchronous rounds in messages read by loyal nodes.
+ * Formats a trace length: in steps, or for synchronous rounds in messages read by loyal nodes.
  */
 export const amountText = (length: number, inRounds: boolean): string =>
   counted(length, inRounds ? "message" : "step");

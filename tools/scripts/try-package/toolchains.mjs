@@ -25,7 +25,10 @@ export function tryFolders(tarball) {
   for (const name of ["项目", "moje źródła"]) {
     renameSync(project, join(work, name));
     project = join(work, name);
-    expectIn(strategos(0, "check", "models/lock.js", "--bug", "no-fence"), / models\/lock\.js:\d+/);
+    expectIn(
+      strategos(0, "check", "models/lock.js", "--bug", "no-fence"),
+      /rules in models\/lock\.js\n[^]* line \d+/,
+    );
     expectIn(strategos(1, "simulate", "sim/shop.world.js"), /violated: never oversold/);
     expectIn(strategos(0, "prove", "reliable-broadcast"), /^proved/m);
     expectIn(run(project, process.execPath, "proof.js"), /^proved$/m);

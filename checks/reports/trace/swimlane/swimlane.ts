@@ -46,7 +46,7 @@ export type StepDescriber = (
  * The trace fields that a swimlane diagram needs. `why` explains the violation, and lets the
  * diagram mark steps that did not contribute to it. If `why` is null, no step is marked.
  */
-type DrawnTrace = Pick<
+export type DrawnTrace = Pick<
   Counterexample,
   "initial" | "down" | "apart" | "arrays" | "steps" | "traitors" | "why" | "loop"
 >;
