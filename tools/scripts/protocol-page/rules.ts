@@ -41,7 +41,7 @@ export const rulesText = (protocol: Protocol): readonly string[] => {
 
 const INTRODUCTION =
   "A rule is a guarded atomic action: how a node handles one event. The tables give the section " +
-  "of the paper that a rule cites, and the scenarios in which it fires (action coverage)";
+  "of the paper that a rule implements, and the scenarios in which it fires (action coverage)";
 
 /** Returns a clause that excludes nightly scenarios from a statement; empty if there are none. */
 export const nightlyCaveat = (model: Model): string =>
@@ -55,7 +55,7 @@ interface RuleRow {
 
 const tableText = (protocol: Protocol, role: string, written: readonly RuleRow[]): string =>
   markdownTable(
-    ["event", "kind", "cites", "file", "fires"],
+    ["event", "kind", "reference", "file", "fires"],
     written.map(({ tag, what, rule }) => [
       nameCode(tag),
       what,
