@@ -43,7 +43,7 @@ const counters = (name: string, variant: Variant = {}): string => {
 /** Returns the items under "what may help", each on one line. */
 const adviceOf = async (...args: readonly string[]): Promise<readonly string[]> => {
   const { out } = await strategosHere(["check", ...args]);
-  expect(out).toContain("budget exceeded");
+  expect(out).toContain("INCOMPLETE");
   const [, block = ""] = /what may help:\n(.*?)(?:\n\n|$)/s.exec(out) ?? [];
   return block
     .split(/^ {2}- /m)

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import type { Step } from "../../checks/index.ts";
+import { unwrapped } from "../support/unwrapped.ts";
 import { root, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const twoPhase = "test/reference/two-phase.ts";
@@ -10,11 +11,11 @@ const bug = ["--bug", "commits-when-one-is-prepared"];
 
 describe("the report of a check", () => {
   it("shows bounds, verdict, counts and properties if the model holds", async () => {
-    const { status, out, err } = await strategos(["check", "two-phase-commit"]);
+    const { status, out, err } = await strategos(["check", "two-phase-commit", "--verbose"]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toContain("two-phase-commit, scenario nobody-crashes");
-    expect(out).toContain("holds within these bounds");
-    expect(out).toMatch(/[\d,]+ states, [\d,]+ generated transitions, depth \d+, [\d.]+ s/);
+    expect(out).toContain("\nPASS  two-phase-commit > nobody-crashes: no violation in any");
+    expect(out).toMatch(/[\d,]+ states, [\d,]+ transitions, depth \d+, [\d.]+ s/);
     expect(out).toMatch(/atomicity +always +holds/);
     expect(out).toMatch(/commits +sometimes +met after \d+ steps/);
     expect(out).not.toMatch(/\bproved|\bproven|\[\d+m/);
@@ -23,17 +24,17 @@ describe("the report of a check", () => {
   it("shows the counterexample step by step, and the command that reproduces it", async () => {
     const { status, out } = await strategos(["check", twoPhase, ...bug, "--verbose"]);
     expect(status).toBe(0);
-    expect(out).toContain("violated: consistent");
+    expect(unwrapped(out)).toContain("consistent is violated after 5 steps");
     expect(out).toMatch(
       / 1 .*● .* rm\d on request RMPrepare, sends Prepared .*\n.* working -> prepared/,
     );
     expect(out).toMatch(/ 2 .*○.* manager receives Prepared from rm\d\n.* prepared: \+ rm\d /);
     expect(out).toMatch(
-      /violates consistent \(test\/reference\/two-phase.ts:\d+\), involving rm\d and rm\d:\n/,
+      /violates consistent \(test\/reference\/two-phase.ts:\d+\), involving rm\d and rm\d\n/,
     );
     expect(out).toContain(`  npx strategos check ${twoPhase} ${bug.join(" ")}\n`);
     // Commands are exempt from line wrapping, so that they can be pasted.
-    const lines = out.split("\n").filter((line) => !line.startsWith("  npx "));
+    const lines = out.split("\n").filter((line) => !line.includes("  npx "));
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(100);
   });
 
@@ -84,8 +85,8 @@ describe("the report of a check with traitors", () => {
     const composed = await strategosHere([...args, "--method", "composition"]);
     expect([search.status, composed.status]).toEqual([1, 1]);
     expect(search.out).toContain("method     search\n");
-    expect(composed.out).toContain("method     composition of sub-instances; its states are outc");
-    expect(composed.out).toContain(" outcome vectors, ");
+    expect(composed.out).toContain("method     composition of recursive calls; it computes");
+    expect(composed.out).toContain(" decision vectors, ");
     expect(composed.out).toContain(" --param m=2\n");
     const headline = /counterexample: 2 lies, \d+ messages read/;
     expect(composed.out.match(headline)?.[0]).toBe(search.out.match(headline)?.[0]);
@@ -96,7 +97,7 @@ describe("the report of a check with traitors", () => {
     const args = ["check", generals, "--nodes", "3", "--traitors", "2"];
     const { status, out } = await strategosHere(args);
     expect(status).toBe(1);
-    expect(out).toContain("fewer than two loyal nodes remain, so agreement is trivial");
+    expect(unwrapped(out)).toContain("fewer than two loyal nodes remain, so agreement is trivial");
   });
 
   it("is an error for --method composition if the model declares no recursion", async () => {
@@ -214,7 +215,7 @@ describe("a user's model", () => {
       const { status, out, err } = await strategosHere(["check", "./stray.ts"], { cwd: folder });
       // Standard error holds only the escape codes that cleared the progress line.
       expect({ status, err: stripVTControlCharacters(err).trim() }).toEqual({ status: 2, err: "" });
-      expect(out).toMatch(/^problem +[^\n]*\n(?:[^\n]*\n)*source +\S*stray\.ts:10$/m);
+      expect(out).toMatch(/^ERROR .*\n +\S*stray\.ts:10: one\.Add: .*count/m);
     } finally {
       for (const [at, stream] of streams.entries()) stream.isTTY = before[at]!;
     }
@@ -222,10 +223,12 @@ describe("a user's model", () => {
 
   it("exits with 1 as vacuous if no rule ever fires", async () => {
     write(folder, "idle.ts", ...counter("() => null", "0"));
-    const { status, out } = await strategosHere(["check", "./idle.ts"], { cwd: folder });
+    const { status, out } = await strategosHere(["check", "./idle.ts", "--verbose"], {
+      cwd: folder,
+    });
     expect(status).toBe(1);
     expect(out).toContain("vacuous");
-    expect(out).toContain("1 state, 1 generated transition, depth 1");
+    expect(out).toContain("1 state, 1 transition, depth 1");
     expect(out).toContain("0 of 1 fired; never fired: one.Add");
   });
 });

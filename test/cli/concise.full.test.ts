@@ -32,13 +32,17 @@ describe("a violation", () => {
       "counter, scenario many",
       "bounds  most = 5; no messages; no faults",
       "",
-      "violated: low",
-      "  The invariant low fails after 4 steps; no shorter counterexample exists.",
+      ...picture.slice(0, picture.indexOf("")),
       "",
-      ...picture.toSpliced(picture.indexOf(TIMELINE), 4),
+      "violates low (counter.ts:16), involving one",
       "",
-      "next, save this run as a page and a regression test:",
-      "  npx strategos replay counter.ts --path 0.0.0.0.0 --scenario many --out trace",
+      ...picture.slice(picture.indexOf("final states of the nodes:")),
+      "",
+      "FAIL  counter > many: low is violated after 4 steps",
+      "  one: count = 4 (since step 4)",
+      "  No shorter counterexample exists.",
+      "  next  save this run as a page and a regression test:",
+      "        npx strategos replay counter.ts --path 0.0.0.0.0 --scenario many --out trace",
       "",
     ]);
   });
@@ -46,9 +50,9 @@ describe("a violation", () => {
   it("has the rest with --verbose, and the same exit status", async () => {
     const { status, out } = await run("check counter.ts --scenario many --verbose");
     expect(status).toBe(1);
-    for (const moved of ["explored", "rarest", "violated after 4", TIMELINE, "not as expected"])
+    for (const moved of ["explored", "rarest", "violated after 4", TIMELINE])
       expect(out).toContain(moved);
-    expect(commandsIn(out)).toHaveLength(2);
+    expect(commandsIn(out)).toHaveLength(3);
   });
 
   it("leads from its command to a saved trace, and from there to a replay", async () => {
@@ -64,7 +68,7 @@ describe("a violation", () => {
 
   it("names the properties that it leaves undecided, and --continue lists all", async () => {
     expect(await textOf("check two.ts --scenario many")).toContain(
-      "\n  not decided: small; --continue checks the rest\n",
+      "\n  not covered  small (--continue checks the rest)\n",
     );
     expect(await textOf("check two.ts --scenario many --continue")).toMatch(
       /^small +always +violated after 5 steps$/m,
@@ -72,7 +76,7 @@ describe("a violation", () => {
     const limited = await textOf("check two.ts --scenario many --continue --max-depth 5");
     expect(limited).toContain("the search was stopped by --max-depth 5");
     expect(limited).not.toContain("--continue checks");
-    expect(await textOf("check two.ts --max-states 2")).toContain("not decided: small and low\n");
+    expect(await textOf("check two.ts --max-states 2")).toContain("small and low (not decided)\n");
   });
 
   it("never hides another violated property", async () => {
@@ -89,7 +93,7 @@ describe("a violation", () => {
 
   it("of liveness says since when its goal is pending", async () => {
     const out = await textOf("check live.ts");
-    expect(out).toContain(`${TIMELINE}\n  full  is pending from the start to the end\n\n`);
+    expect(out).toContain("\n  full is pending from the start to the end\n");
     expect(out).toContain("may stutter forever");
   });
 
@@ -105,7 +109,7 @@ describe("a violation", () => {
 it.each([
   ["simulate counter.ts --scenario many --runs 20", 1],
   ["witness counter.ts moves", 1],
-  ["replay counter.ts --scenario many --path 0.0.0.0.0", 0],
+  ["replay counter.ts --scenario many --path 0.0.0.0.0", 1],
   ["check --all counter.ts --format dot", 2],
   ["check --all counter.ts --format junit", 2],
   ["check --all counter.ts --format markdown", 2],
@@ -122,12 +126,12 @@ it.each(["check counter.ts", "simulate counter.ts --runs 5"])(
   "a pass of %s says what to do about its bounds",
   async (line) => {
     const out = await textOf(line);
-    expect(out).toContain(
+    expect(await textOf(`${line} --verbose`)).toContain(
       "\nto check more:\n" +
         "  parameters  try other values, as with --param most=VALUE\n" +
         "  faults      add some to the scenario, as with faults: { crash: 1 }\n",
     );
-    expect(out).toContain("1 of 2 fired; never fired: one.Clear");
-    expect(out).not.toMatch(/rarest|states\/s/);
+    expect(out).toContain("rules that never fired: one.Clear");
+    expect(out).not.toMatch(/to check more|explored|rarest|states\/s/);
   },
 );

@@ -16,10 +16,10 @@ const shown = async (...args: readonly string[]): Promise<string> =>
   (await strategosHere(["check", "two-phase-commit", ...args])).out;
 
 describe("the report of a model's default scenario", () => {
-  const line = "one of 4 scenarios; npx strategos check --all two-phase-commit checks them all\n";
-
   it("mentions the other scenarios if none was chosen", async () => {
-    expect(await shown()).toContain(`\nas expected of scenario nobody-crashes\n${line}`);
+    expect(await shown()).toMatch(
+      /3 other scenarios[^]* npx strategos check --all two-phase-commit\n$/,
+    );
   });
 
   it.each([
@@ -28,14 +28,12 @@ describe("the report of a model's default scenario", () => {
     [["--expect", "holds-within-bounds"]],
     [["--json"]],
   ])("does not mention the other scenarios with %j", async (args) => {
-    expect(await shown(...args)).not.toContain("one of 4 scenarios");
+    expect(await shown(...args)).not.toContain("other scenarios");
   });
 
   it("names a model by its path as the user typed it", async () => {
     const { out } = await strategosHere(["check", "models/commit/two-phase-commit.ts"]);
-    expect(out).toContain(
-      "; npx strategos check --all models/commit/two-phase-commit.ts checks them all",
-    );
+    expect(out).toContain(" npx strategos check --all models/commit/two-phase-commit.ts\n");
   });
 });
 

@@ -70,7 +70,9 @@ describe("a project after init", () => {
       ]);
       expect(textOf(made.folder, model).startsWith("// @ts-check\n")).toBe(!types);
       expect([checked?.status, bug?.status, compiled]).toEqual([0, 0, { text: "", status: 0 }]);
-      expect(checked?.text).toMatch(/^ticket-lock, scenario two-clients\n[^]*as expected/);
+      expect(checked?.text).toMatch(
+        /^ticket-lock, scenario two-clients\n[^]*\nPASS [^]*as\s+expected/,
+      );
       expect(tested?.text).toMatch(/Tests +4 passed \(4\)/);
       expect(tested?.status).toBe(0);
     },
@@ -206,7 +208,7 @@ describe("a subfolder of a project", () => {
       ].join("\n"),
     );
     expect([init?.status, checked?.status]).toEqual([0, 0]);
-    expect(checked?.text).toContain("as expected of scenario two-clients");
+    expect(checked?.text).toMatch(/^PASS .* > two-clients: .*\s+as\s+expected$/m);
   });
 
   it("is a separate project if it has its own package.json, as a workspace does", async () => {

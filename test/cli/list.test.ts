@@ -52,7 +52,7 @@ it("keeps the released purposes of groups in JSON, beside their titles", async (
 
 it("names the actions that are unfair", async () => {
   const { out } = await strategosHere(["list", "raft-elections"]);
-  expect(out.replaceAll(/\s+/g, " ")).toContain("no fairness for: Timeout");
+  expect(out.replaceAll(/\s+/g, " ")).toContain("Timeout need never happen");
 });
 
 describe("list gives a model the first sentence of its header:", () => {

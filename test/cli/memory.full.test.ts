@@ -1,5 +1,6 @@
 /** Tests that a search stops before it runs out of memory, and reports its partial result. */
 import { describe, expect, it } from "vitest";
+import { unwrapped } from "../support/unwrapped.ts";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
 
 /** A model whose states are strings of 50,000 characters. */
@@ -26,8 +27,8 @@ describe("the exit status of a check", () => {
     const args = ["check", "test/reference/two-phase.ts", "--scenario", "rms-9"];
     const { status, out } = await strategos(args, { freeMemory: 64 });
     expect(status).toBe(3);
-    expect(out).toMatch(
-      /Stopped by the memory limit \(three quarters of the memory free at the start, \d+ MiB in all\)/,
+    expect(unwrapped(out)).toMatch(
+      /stopped by the memory limit \(three quarters of the memory free at the start, \d+ MiB in all\)/,
     );
   });
 

@@ -203,12 +203,14 @@ describe("a nightly scenario or bug", () => {
   it("is the default scenario if it is the first", async () => {
     const { status, out } = await here("check", "dark.ts");
     expect(status).toBe(0);
-    expect(out).toContain("npx strategos check --all --nightly dark.ts checks them all");
+    expect(out).toContain("npx strategos check --all --nightly dark.ts\n");
   });
 
   it("is marked by list", async () => {
     const { out } = await here("list", "night.ts");
-    expect(out).toContain("most = 3; network bag; no faults: holds (4 states); nightly\n");
+    expect(out).toContain(
+      "most = 3; messages in any order; no faults: holds (4 states); nightly\n",
+    );
     expect(out).toContain("violates low of few in 2 steps; nightly\n");
     const { out: json } = await here("list", "night.ts", "--json");
     const [model] = S.decodeUnknownSync(ListDocument)(JSON.parse(json)).models;

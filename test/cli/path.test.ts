@@ -1,6 +1,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { unwrapped } from "../support/unwrapped.ts";
 import { strategosHere as strategos, temporaryFolder } from "./strategos.ts";
 
 describe("replay --path", () => {
@@ -30,7 +31,7 @@ describe("replay --path", () => {
     expect(result).toMatchObject({ status: 0, err: "" });
     expect(readdirSync(out)).toHaveLength(6);
     const again = await strategos(["replay", join(out, "trace.json")]);
-    expect(again.out).toContain("after 2 messages: still violates ic2");
+    expect(unwrapped(again.out)).toContain("still violates ic2 after 2 messages");
   });
 
   it("writes no test if nothing is violated, and replay rejects that file", async () => {
@@ -52,7 +53,9 @@ describe("replay --path", () => {
     const { status, out } = await strategos(["replay", "two-phase-commit", "--path", "0"]);
     expect(status).toBe(1);
     expect(out).toContain("trace: 0 steps\n");
-    expect(out).toContain("violates nothing, with the nodes in these states:\n");
+    expect(unwrapped(out)).toMatch(
+      /with the nodes in these states: .*NOT REPRODUCED .*violates nothing/,
+    );
   });
 
   it.each([

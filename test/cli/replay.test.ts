@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import type { CheckReport, Step } from "../../checks/index.ts";
+import { unwrapped } from "../support/unwrapped.ts";
 import { document, root, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
 
 const twoPhase = "test/reference/two-phase.ts";
@@ -28,7 +29,7 @@ describe("replay", () => {
   it("reports that the property is still violated", async () => {
     const { status, out, err } = await strategos(["replay", join(folder, "trace.json")]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out).toContain("after 5 steps: still violates consistent");
+    expect(unwrapped(out)).toContain("still violates consistent after 5 steps");
   });
 
   it("reads the saved output of check --json", async () => {
@@ -57,7 +58,7 @@ describe("replay", () => {
     const { counterexample } = JSON.parse(readFileSync(join(out, "trace.json"), "utf8"));
     expect(counterexample).toEqual(trace().counterexample);
     const again = await strategos(["replay", join(out, "trace.json")]);
-    expect(again.out).toContain("after 5 steps: still violates consistent");
+    expect(unwrapped(again.out)).toContain("still violates consistent after 5 steps");
   });
 
   it("exits with 1 if the property holds now", async () => {
@@ -68,7 +69,7 @@ describe("replay", () => {
     );
     const { status, out } = await strategos(["replay", file]);
     expect(status).toBe(1);
-    expect(out).toContain("no longer violates consistent");
+    expect(unwrapped(out)).toMatch(/NOT REPRODUCED .*no longer violates consistent/);
   });
 
   it("exits with 1 if a changed model no longer allows the trace", async () => {
@@ -77,7 +78,9 @@ describe("replay", () => {
     const file = write(folder, "mended.json", JSON.stringify(changed));
     const { status, out } = await strategos(["replay", file]);
     expect(status).toBe(1);
-    expect(out).toMatch(/no longer violates consistent: step 2 cannot happen: /);
+    expect(unwrapped(out)).toMatch(
+      /violated consistent is no longer possible step 2 cannot happen: /,
+    );
     expect(await document(["replay", file])).toMatchObject({
       outcome: "cannot-happen",
       reason: expect.stringMatching(/^step 2 cannot happen: /),
@@ -119,7 +122,7 @@ describe("replay of a counterexample of a synchronous model", () => {
     const file = write(folder, "generals.json", out);
     const again = await strategos(["replay", file]);
     expect(again).toMatchObject({ status: 0, err: "" });
-    expect(again.out).toContain("after 2 messages: still violates ic2");
+    expect(unwrapped(again.out)).toContain("still violates ic2 after 2 messages");
     const report = JSON.parse(out) as CheckReport;
     const steps = report.counterexample!.steps.slice(0, -1);
     const cut = { ...report, counterexample: { ...report.counterexample, steps } };

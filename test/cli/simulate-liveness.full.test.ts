@@ -42,13 +42,13 @@ const strategos = async (line: string) => {
 
 describe("simulate with a liveness property", () => {
   it.each([
-    ["--scenario stuck", 1, "violated: done"],
+    ["--scenario stuck", 1, "done is violated"],
     ["--bug stuck", 0, "as expected of the bug stuck"],
     ["--bug loops", 1, "property: expected done, actual none"],
-    ["--scenario ends", 0, "Checked only in quiescent states, not on cycles: done."],
-    ["--scenario loops", 0, "No sampled schedule violates a checked property;"],
-    ["--scenario loops", 0, "except at a limit or bound of the scenario: done."],
-    ["--scenario loops --property done", 1, "Not checked, since no schedule became quiescent"],
+    ["--scenario ends", 0, "done, except in quiescent states"],
+    ["--scenario loops", 0, "no violation of a checked property"],
+    ["--scenario loops", 0, "done, since no schedule became quiescent, except at a limit"],
+    ["--scenario loops --property done", 1, "these schedules could check no property"],
   ])("%s exits with %i: %s", async (options, status, text) => {
     expect(await strategos(`simulate job.ts --runs 3 ${options}`)).toEqual({
       status,
@@ -65,7 +65,9 @@ describe("simulate with a liveness property", () => {
 
   it("writes a counterexample that replays, from its file and by its path", async () => {
     const { out } = await strategos("simulate job.ts --bug stuck --out found --verbose");
-    const commands = out.match(/replay (?:job\.ts --path \S+ --bug stuck|\S+\.json)/g)!;
+    const commands = [
+      ...new Set(out.match(/replay (?:job\.ts --path \S+ --bug stuck|\S+\.json)/g)),
+    ];
     expect(commands).toHaveLength(2);
     for (const command of commands)
       expect(await strategos(command)).toEqual({

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { unwrapped } from "../support/unwrapped.ts";
 import {
   strategos as strategosApart,
   strategosHere as strategos,
@@ -12,14 +13,18 @@ const hasty = ["two-phase-commit", "--bug", "decides-on-first-vote"];
 
 describe("simulate", () => {
   it("reports schedules and coverage if nothing is found, and exits with 0", async () => {
-    const { status, out, err } = await strategos(["simulate", "two-phase-commit", "--runs", "300"]);
+    const { status, out, err } = await strategos([
+      "simulate",
+      "two-phase-commit",
+      "--runs",
+      "300",
+      "--verbose",
+    ]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out).toContain("budget  300 schedules of at most 200 steps, seed 1\n");
-    expect(out).toContain(
-      "\nnothing found\n" +
-        "  No sampled schedule violates a checked property; other schedules were not checked.\n" +
-        "  A simulation can show that there are violations, and never that there are none.\n" +
-        "  Checked only in quiescent states, not on cycles: learns-the-decision.\n",
+    expect(out).toContain("sample  300 schedules of at most 200 steps, seed 1\n");
+    expect(unwrapped(out)).toMatch(/PASS \(a sample\) .*: no violation in 300 random schedules/);
+    expect(unwrapped(out)).toContain(
+      "not covered all other schedules; learns-the-decision, except in quiescent states",
     );
     expect(out).toMatch(/^ran {5}300 schedules, [\d,]+ steps, [\d,]+ states, /m);
     expect(out).toContain(
@@ -43,11 +48,9 @@ describe("simulate", () => {
   it("exits with 0 for a bug that is found, with a path to replay", async () => {
     const { status, out } = await strategos(["simulate", ...hasty]);
     expect(status).toBe(0);
-    expect(out).toContain("violated: atomicity\n");
-    expect(out).toContain("found: 5 steps\n");
-    const [, path = ""] = /^ {2}npx strategos replay two-phase-commit --path (\S+) --bug/m.exec(
-      out,
-    )!;
+    expect(unwrapped(out)).toMatch(/EXPECTED FAILURE .*: atomicity is violated/);
+    expect(out).toContain("counterexample: 5 steps\n");
+    const [, path = ""] = /^ +npx strategos replay two-phase-commit --path (\S+) --bug/m.exec(out)!;
     const again = await strategos(["replay", hasty[0]!, "--path", path, ...hasty.slice(1)]);
     expect(again.status).toBe(0);
     expect(again.out).toContain("counterexample: 5 steps\n");
@@ -66,14 +69,14 @@ describe("simulate", () => {
     for (const file of [join(out, "trace.json"), write(folder, "said.json", json)]) {
       const again = await strategos(["replay", file]);
       expect(again).toMatchObject({ status: 0, err: "" });
-      expect(again.out).toContain("after 5 steps: still violates atomicity");
+      expect(unwrapped(again.out)).toContain("still violates atomicity after 5 steps");
     }
   });
 
   it("leaves no folder behind if nothing is found", async () => {
     const out = join(temporaryFolder(), "nothing");
     const result = await strategos(["simulate", "two-phase-commit", "--runs", "5", "--out", out]);
-    expect(result.out).toMatch(/\nno counterexample, so --out had nothing to write\n$/);
+    expect(result.out).toMatch(/\nno counterexample, so --out had nothing to write\n\nPASS/);
     expect(existsSync(out)).toBe(false);
   });
 
@@ -87,13 +90,15 @@ describe("simulate", () => {
     const args = ["three-phase-commit", "--bug", "heeds-a-former-leader", "--runs", "5"];
     const { status, out } = await strategos(["simulate", ...args]);
     expect(status).toBe(1);
-    expect(out).toContain("not as expected\n  property: expected atomicity, actual none\n");
+    expect(unwrapped(out)).toMatch(
+      /FAIL .*not as expected .* property: expected atomicity, actual none/,
+    );
   });
 
   it("exits with 0 for a scenario with an expected violation, also in rounds", async () => {
     const { status, out } = await strategos(["simulate", "oral-messages"]);
     expect(status).toBe(0);
-    expect(out).toMatch(/^found: 1 lie, \d+ messages read; traitor: \w+$/m);
+    expect(out).toMatch(/^counterexample: 1 lie, \d+ messages read; traitor: \w+$/m);
     expect(out).toContain("<< LIE: a loyal node would say");
   });
 
@@ -117,15 +122,15 @@ describe("simulate", () => {
     const args = ["simulate", "presumed-abort", "--runs", "1000000", "--timeout", "0.2"];
     const { status, out } = await strategos(args);
     expect(status).toBe(3);
-    expect(out).toMatch(
-      /budget exceeded\n {2}Stopped by --timeout after [\d,]+ schedules?; nothing/,
+    expect(unwrapped(out)).toMatch(
+      /INCOMPLETE .*stopped by --timeout no violation.* in [\d,]+ random schedule/,
     );
   });
 
   it("exits with 3 after Ctrl-C", async () => {
     const args = ["simulate", "presumed-abort", "--runs", "1000000"];
     const { status, out } = await strategosApart(args, { isInterrupted: true });
-    expect(out).toContain("Stopped by an interrupt after ");
+    expect(unwrapped(out)).toContain("stopped by an interrupt no violation");
     expect(status).toBe(3);
   });
 
@@ -181,7 +186,7 @@ describe("simulate with guided schedules", () => {
 
   it("is the default, and prints a command that repeats it", async () => {
     const { out } = await strategos(["simulate", ...hasty, "--verbose"]);
-    expect(out).toContain("budget  100,000 guided schedules of at most 1,000 steps, seed 1\n");
+    expect(out).toContain("sample  100,000 guided schedules of at most 1,000 steps, seed 1\n");
     const [, again = ""] = /^ {2}npx strategos simulate (.* --guided .*)$/m.exec(out)!;
     expect(await reportOf(strategos, ...again.split(" "))).toEqual(
       await reportOf(strategos, ...hasty),
@@ -196,6 +201,6 @@ describe("simulate with guided schedules", () => {
   it.each(["--guided", "--seed=1"])("exits with 3 at the memory limit: %s", async (option) => {
     const { status, out } = await strategos(["simulate", "raft", option, "--max-memory", "1"]);
     expect(status).toBe(3);
-    expect(out).toContain("Stopped by --max-memory 1 after ");
+    expect(unwrapped(out)).toContain("stopped by --max-memory 1 no violation");
   });
 });

@@ -80,15 +80,15 @@ describe("check --watch", () => {
     save("parts/limit.ts", "export const limit = 3;");
     const held = await watch.nextOutput();
     expect(held).toMatch(/^\nparts\/limit\.ts changed:\ncounter, scenario one\n/);
-    expect(held).toMatch(/holds within these bounds[^]*watching counter\.ts, parts\/limit\.ts;/);
+    expect(held).toMatch(/\nPASS[^]*watching counter\.ts, parts\/limit\.ts;/);
     save("parts/limit.ts", "export const limit = ;");
     expect(await watch.nextOutput()).toContain("strategos: parts/limit.ts:1:");
     save("parts/limit.ts", "export const limit = 5;");
-    expect(await watch.nextOutput()).toContain("violated: few");
+    expect(await watch.nextOutput()).toContain("few is violated");
     rmSync(join(folder, "counter.ts"));
     expect(await watch.nextOutput()).toContain("strategos: counter.ts: no such file");
     save("counter.ts", ...model);
-    expect(await watch.nextOutput()).toContain("violated: few");
+    expect(await watch.nextOutput()).toContain("few is violated");
     expect(await watch.end()).toBe(1);
   });
 

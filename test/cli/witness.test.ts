@@ -3,6 +3,7 @@ import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { pageIn } from "../pages/page-in.ts";
+import { unwrapped } from "../support/unwrapped.ts";
 import { counter } from "./counter.ts";
 import { document, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
 
@@ -20,7 +21,7 @@ describe("witness", () => {
       "--verbose",
     ]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out).toContain("met: commits\n  After 13 steps; no shorter trace exists.");
+    expect(unwrapped(out)).toContain("commits is met after 13 steps No shorter witness exists.");
     expect(out).toContain("witness: 13 steps\n");
     expect(out).toMatch(
       /meets commits \(models\/commit\/two-phase-commit.ts:\d+\), met by coordinator, /,
@@ -41,11 +42,11 @@ describe("witness", () => {
     expect((await strategos(args)).status).toBe(0);
     const short = await strategos(["witness", "two-phase-commit", "commits", "--max-depth", "5"]);
     expect(short.status).toBe(3);
-    expect(short.out).toContain("unknown: commits\n  Stopped by --max-depth 5 before a witness");
+    expect(unwrapped(short.out)).toContain("stopped by --max-depth 5 before a witness of commits");
     const never = write(folder, "never.ts", ...NEVER);
     const missed = await strategos(["witness", never, "ends"]);
     expect(missed.status).toBe(1);
-    expect(missed.out).toContain("not met: ends");
+    expect(unwrapped(missed.out)).toMatch(/FAIL .*no run within these bounds meets ends/);
   });
 
   it("writes the same files as a counterexample, except the test", async () => {
@@ -107,7 +108,7 @@ describe("check --from", () => {
     expect(steps.slice(0, before.length)).toEqual(before);
     const { status, out: text } = await strategos(from);
     expect(status).toBe(0);
-    expect(flat(text)).toContain("the counterexample may not be minimal");
+    expect(flat(text)).toContain("The counterexample may not be the shortest");
   });
 
   it("takes scenario, bug and parameters from the trace, and rejects another model", async () => {

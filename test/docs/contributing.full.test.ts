@@ -68,7 +68,7 @@ describe("a protocol added by following CONTRIBUTING.md", () => {
     write("commands.ts", [...lines, 'await import("./tools/scripts/docs.ts");'].join("\n"));
     const printed = await run("tsx/dist/cli.mjs", "commands.ts");
     expect(printed).toMatch(/^ping +1 scenario +1 bug +CONTRIBUTING.md\n/m);
-    expect(printed).toContain("as expected of scenario two-clients");
+    expect(printed).toMatch(/^PASS.* ping > two-clients: .*as\s+expected$/m);
     expect(read("docs/protocols/README.md")).toContain("[ping](ping.md)");
     expect(read("docs/protocols/ping.md")).toMatch(/^### does-not-wait\n[^]*^counterexample: /m);
   });

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { root, strategosHere, temporaryFolder, write } from "../cli/strategos.ts";
 import { ended, start } from "../support/processes.ts";
+import { unwrapped } from "../support/unwrapped.ts";
 
 const cover = (...args: readonly string[]) =>
   strategosHere(["cover", "examples/cover/payments.ts", ...args]);
@@ -42,8 +43,8 @@ sys.exit(replay(sys.argv[1], {"payments": lambda *_: Driver(False), "shopp": Non
     const some = temporaryFolder();
     const { status, out } = await cover("--max-depth", "2", "--out", some);
     expect(status).toBe(3);
-    expect(out).toContain("not covered: shop.Result was not reached before the limit");
-    expect(out).toMatch(/^budget exceeded\n[^]*\nwhat may help:\n.*run the command check/m);
+    expect(unwrapped(out)).toMatch(/not covered .*shop\.Result was not reached before the limit/);
+    expect(out).toMatch(/\nwhat may help:\n.*run the command check[^]*\nINCOMPLETE /);
     expect(await python(some)).toMatchObject({ status: 3 });
   });
 });
@@ -76,6 +77,6 @@ describe("cover --out", () => {
   it("names the properties that --property leaves out", async () => {
     const { status, out } = await cover("--property", "charges");
     expect(status).toBe(0);
-    expect(out).toContain("a run may violate what was not checked: charged-once");
+    expect(unwrapped(out)).toContain("a run may violate what was not checked: charged-once");
   });
 });

@@ -66,7 +66,7 @@ describe("the page of a grid", () => {
               word: "violated: 1 lie*",
               details: [
                 "ic2, 1 lie, 2 messages",
-                "1,234 outcome vectors by composition",
+                "1,234 decision vectors by composition",
                 "72 strategies",
                 "0.25 s",
               ],
@@ -76,7 +76,7 @@ describe("the page of a grid", () => {
       ],
       resilience: "n > 3m: the checked cells hold exactly where nodes > 3 × traitors",
       legend: [
-        "* by composition of sub-instances, 1,234 outcome vectors in all; the others by search",
+        "* by composition of recursive calls, 1,234 decision vectors in all; the others by search",
         "holds: no violation at this size; larger sizes are not covered",
         "n/a: fewer than two loyal nodes, so agreement is trivial",
       ],
@@ -176,7 +176,7 @@ describe("the guide to a grid", () => {
   it("defines the model's kind of network, and no other", async () => {
     const { checkerTerms } = gridGuideOf(grid, (await modelNamed("two-phase-commit"))!, "");
     const names = checkerTerms.map(({ name }) => name);
-    expect(names.filter((name) => /network|rounds/.test(name))).toEqual(["network bag"]);
+    expect(names.filter((name) => /messages|rounds/.test(name))).toEqual(["messages in any order"]);
   });
 
   it("lists only the property that an injected bug breaks", () => {
@@ -189,7 +189,7 @@ describe("the guide to a grid", () => {
   });
 
   it.each([
-    ["outcome vector", { method: "composition" }],
+    ["decision vector", { method: "composition" }],
     ["abstract state", { method: "abstraction" }],
     ["solver", { method: "proof" }],
     ["counterexample", violated],

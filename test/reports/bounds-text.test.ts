@@ -13,7 +13,7 @@ const SYMMETRIC = "symmetry reduction over nodes";
 describe("the bounds of a scenario", () => {
   it("list the disabled events, and the limits of the others", () => {
     expect(boundsIn("raft", "two-terms")).toEqual([
-      "network set",
+      "messages in any order, any number of times",
       "no faults",
       "ElectionTimeout at most 2 times",
       "Command at most 1 time",

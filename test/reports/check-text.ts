@@ -1,13 +1,23 @@
 /** Renders the terminal output of `check` for an in-memory model. */
-import { check, type CheckOptions } from "../../checks/index.ts";
+import { check, type CheckOptions, type CheckReport } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
-import { checkText } from "../../checks/reports/check/check-text.ts";
+import { checkEnding } from "../../checks/reports/check/check-ending.ts";
+import { checkText, type CheckTextOptions } from "../../checks/reports/check/check-text.ts";
+import { withEnding } from "../../checks/reports/render/ending.ts";
+import { conclusionOf } from "../../checks/results/conclusion.ts";
 import type { Model } from "../../models/language/protocol.ts";
+
+export const wholeCheckText = (report: CheckReport, options: CheckTextOptions): string =>
+  withEnding(
+    checkText(report, options),
+    conclusionOf(report.verdict),
+    checkEnding(report, options),
+  );
 
 /** Returns the report on one line, with whitespace collapsed and swimlanes removed. */
 export const textOf = async (model: Model, options: CheckOptions = {}): Promise<string> => {
   const report = await check(model, options);
-  return checkText(report, {
+  return wholeCheckText(report, {
     nodes: report.adversary === null ? 0 : instanceOf(model, options).nodes.length,
     bounds: [],
     inRounds: model.vocabulary.synchronous === true,
@@ -16,10 +26,7 @@ export const textOf = async (model: Model, options: CheckOptions = {}): Promise<
     wanted: { counterexamples: 1, samples: false },
     hasAllCoverage: false,
     verbose: true,
-    differences: [],
-    isPinned: true,
     decidesAll: false,
-    asExpected: "as expected",
     hints: [],
     limits: {},
     again: [],

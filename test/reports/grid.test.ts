@@ -62,7 +62,7 @@ describe("the text of a grid", () => {
       "",
       "n > 3m: the checked cells hold exactly where nodes > 3 × traitors",
       "",
-      "* by composition of sub-instances, 1,234 outcome vectors in all; the others by search",
+      "* by composition of recursive calls, 1,234 decision vectors in all; the others by search",
       "holds: no violation at this size; larger sizes are not covered",
       "n/a: fewer than two loyal nodes, so agreement is trivial",
       "",
@@ -103,7 +103,7 @@ describe("the text of a grid", () => {
 
   it("uses the singular for a single cell", () => {
     const text = gridText(gridOf([cell(4, 1, { method: "composition" })]));
-    expect(text).toContain("* by composition of sub-instances, 10 outcome vectors in all\n");
+    expect(text).toContain("* by composition of recursive calls, 10 decision vectors in all\n");
     expect(text).toContain(
       "1 cell, 0.25 s of search\nthe verdict is the one that theory predicts\n",
     );
@@ -196,7 +196,7 @@ describe("the Markdown of a grid", () => {
       "",
       "n \\> 3m: the checked cells hold exactly where nodes \\> 3 × traitors",
       "",
-      "- \\* by composition of sub-instances, 1,234 outcome vectors in all; the others by search",
+      "- \\* by composition of recursive calls, 1,234 decision vectors in all; the others by search",
       "- holds: no violation at this size; larger sizes are not covered",
       "- n/a: fewer than two loyal nodes, so agreement is trivial",
       "",

@@ -84,7 +84,7 @@ describe("a goal of `alwaysPossible` that becomes unreachable", () => {
   });
 
   it("is attributed to the nodes that the property observes", async () => {
-    expect(await possible("plain")).toContain("involving server: server phase = stuck");
+    expect(await possible("plain")).toMatch(/involving server .*FAIL .* server: phase = stuck/);
   });
 });
 
@@ -117,7 +117,9 @@ describe("a liveness property", () => {
     async (Walk, loop, words) => {
       const walk = walkOn({ edges: { Walk }, properties: { kept: eventually(seen, isIn(3)) } });
       const text = await textOf(walk);
-      expect(text).toContain(`a fair infinite run: a lasso of ${words}`);
+      expect(text).toContain(
+        `by a run that ${loop === 3 ? "stops for good" : "loops forever"} (3 steps)`,
+      );
       expect(text).toContain(`kept eventually violated after ${words} counterexample: 3 steps`);
       expect((await check(walk)).properties[0]?.lasso).toEqual({ length: 3, loop });
     },
@@ -133,5 +135,5 @@ describe("a liveness property", () => {
 
 it("the report points to a second property that a bug violates besides its target", async () => {
   const text = await textOf(jamming, { bug: "same" });
-  expect(text).toContain("violated after 1 step one counterexample is shown; --property possible");
+  expect(text).toContain("Also violated: possible; --property possible");
 });

@@ -3,6 +3,7 @@ import { printShort } from "../../checks/model/schema/truncate.ts";
 import { strategiesText } from "../../checks/reports/check/adversary-text.ts";
 import { checkText, type CheckTextOptions } from "../../checks/reports/check/check-text.ts";
 import type { CheckReport } from "../../checks/results/report.ts";
+import { wholeCheckText } from "./check-text.ts";
 import { report, threeGenerals, readFrom, turn, withTurns } from "./three-generals.ts";
 
 const options: CheckTextOptions = {
@@ -13,37 +14,44 @@ const options: CheckTextOptions = {
   wanted: { counterexamples: 1, samples: false },
   hasAllCoverage: false,
   continuesTrace: false,
-  differences: [],
   verbose: true,
-  isPinned: true,
   decidesAll: false,
-  asExpected: "as expected",
   hints: [],
   limits: {},
   again: ["npx strategos check oral-messages"],
 };
 const textOf = (change: Partial<CheckReport> = {}): string =>
-  checkText({ ...threeGenerals, ...change }, options);
+  wholeCheckText({ ...threeGenerals, ...change }, options);
 /** Removes swimlanes and line breaks, which depend on the line width. */
 const flat = (text: string): string => text.replaceAll("│", "").replaceAll(/\s+/g, " ");
 
 describe("the text of a check with traitors", () => {
   it("does not claim all reachable states if a state constraint pruned any", () => {
-    const holds = { verdict: "holds-within-bounds", property: null, counterexample: null } as const;
-    expect(flat(textOf(holds))).toContain(" Every reachable state was visited. These bounds ");
+    const holds = {
+      verdict: "holds-within-bounds",
+      property: null,
+      counterexample: null,
+      properties: [],
+    } as const;
+    expect(flat(textOf(holds))).toContain(" no violation in any reachable state (61 states) ");
     const cut = flat(textOf({ ...holds, cut: 2 }));
-    expect(cut).toContain(" Every state within the scenario's bound was visited. These bounds ");
+    expect(cut).toContain(" no violation in any state within the scenario's bound ");
     expect(cut).not.toContain("reachable");
   });
 
   it("names the limit that stopped the search, and reports the rest as unknown", () => {
-    const part = { verdict: "budget-exceeded", property: null, counterexample: null } as const;
+    const part = {
+      verdict: "budget-exceeded",
+      property: null,
+      counterexample: null,
+      properties: [],
+    } as const;
     const many = flat(textOf({ ...part, stopped: "strategies" }));
     const slow = flat(textOf({ ...part, stopped: "time", method: "composition" }));
-    expect(many).toContain("Stopped by the number of strategies at depth 7, before the check ");
+    expect(many).toContain("stopped by the number of strategies at depth 7 ");
     expect(slow).toContain(
-      "Stopped by --timeout with sub-instances left to compute. " +
-        "No violation among the 61 outcome vectors found so far; the rest is unknown.",
+      "stopped by --timeout with recursive calls left to compute " +
+        "no violation among the 61 decision vectors found so far; the rest is unknown",
     );
   });
 
@@ -67,25 +75,25 @@ describe("the text of a check with traitors", () => {
     ]);
   });
 
-  it("counts outcome vectors instead of states for a compositional check", () => {
+  it("counts decision vectors instead of states for a compositional check", () => {
     const composed = textOf({ method: "composition", verdict: "holds-within-bounds" });
-    expect(composed).toContain("method     composition of sub-instances; its states are outcome");
-    expect(composed).toContain("computed  61 outcome vectors, 0.02 s\n");
-    expect(composed).toContain("Every outcome of every sub-instance was computed.");
+    expect(composed).toContain("method     composition of recursive calls; it computes what");
+    expect(composed).toContain("computed  61 decision vectors, 0.02 s\n");
+    expect(flat(composed)).toContain("in any outcome of any recursive call");
     expect(composed).not.toContain("transitions");
   });
 
   it("states that the counterexample is minimal in lies, then in length", () => {
     expect(flat(textOf())).toContain(
-      "The invariant ic2 fails with 1 lie, after 2 messages; the counterexample is minimal in " +
+      "ic2 is violated after 2 messages, with 1 lie The counterexample is minimal in " +
         "lies, then in length.",
     );
     const honest = { ...threeGenerals.counterexample!, lies: 0, traitors: [] };
     const text = flat(textOf({ counterexample: honest, adversary: null }));
-    expect(text).toContain("fails after 2 messages; no shorter counterexample exists.");
+    expect(text).toContain("is violated after 2 messages No shorter counterexample exists.");
     const stopped = { ...threeGenerals.counterexample!, minimal: false };
     expect(flat(textOf({ counterexample: stopped }))).toContain(
-      "fails with 1 lie, after 2 messages; the counterexample may not be minimal.",
+      "after 2 messages, with 1 lie The counterexample may not be the shortest.",
     );
     expect(text).toContain("counterexample: no lies, 2 messages read; no traitors");
     expect(text).not.toContain("adversary");
@@ -132,7 +140,6 @@ lies:
   step 4: lieutenant2 tells lieutenant1 Report {path: [lieutenant2], order: retreat} where a loyal
       node would say {path: [lieutenant2], order: attack}
 
-as expected
 to see it again:
   npx strategos check oral-messages
 `;
@@ -153,7 +160,12 @@ describe("several traces", () => {
   });
 
   it("can be samples of a scenario that holds", () => {
-    const holds = { verdict: "holds-within-bounds", property: null, counterexample: null } as const;
+    const holds = {
+      verdict: "holds-within-bounds",
+      property: null,
+      counterexample: null,
+      properties: [],
+    } as const;
     expect(titles(textOf({ ...holds, samples: [first, first] }))).toEqual([
       "sample 1 of 2: 1 lie, 2 messages read; traitor: lieutenant2",
       "the sample ends, with the loyal nodes in these states:",
@@ -166,7 +178,7 @@ describe("several traces", () => {
 
 describe("a counterexample in synchronous rounds", () => {
   it("is shown round by round, without idle turns", () => {
-    const text = textOf();
+    const text = checkText(threeGenerals, options);
     expect(text.slice(text.indexOf("counterexample: "))).toBe(threeGeneralsText);
   });
 

@@ -199,7 +199,7 @@ describe("the bounds of a verdict", () => {
     ["late", "message delay at most 2 from some time on; time passes in whole units; no faults"],
     ["broken", "messages take any time; time passes in whole units; at most 1 broken connection"],
   ])("name what %s assumes of time", (scenario, text) => {
-    expect(boundsOf(lease, { scenario }).join("; ")).toBe(`network bag; ${text}`);
+    expect(boundsOf(lease, { scenario }).join("; ")).toBe(`messages in any order; ${text}`);
   });
 
   it.each([

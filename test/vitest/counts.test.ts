@@ -27,7 +27,7 @@ describe("counts", () => {
       "two-phase-commit has no counts to compare: interrupt ended the search",
     );
     const large = { parameters: { nodes: 7, traitors: 2 } };
-    await expect(counts(oralMessages, large)).rejects.toThrow("composed of sub-instances");
+    await expect(counts(oralMessages, large)).rejects.toThrow("composed of recursive calls");
     await expect(counts(oralMessages, { maxStrategies: 1 })).rejects.toThrow("nothing was");
   });
 });

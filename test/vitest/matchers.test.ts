@@ -49,7 +49,7 @@ describe("toHold", () => {
       [
         "verdict   violated",
         "scenario  nobody-crashes, with the bug decides-on-first-vote",
-        "bounds    participants = 3; network bag; no faults",
+        "bounds    participants = 3; messages in any order; no faults",
         "explored  300 states, 678 generated, depth 6",
       ].join("\n"),
       expect.stringMatching(/^counterexample: 5 steps\n[^]* on request Begin/),

@@ -23,7 +23,7 @@ const CHAPTERS = [
   {
     question: "How do three generals fail? One lie makes a loyal lieutenant disobey.",
     command: "check oral-messages",
-    excerpts: [/^lies:\n(?:.+\n)+/m, /^violates .*\n(?:.+\n)+/m],
+    excerpts: [/^lies:\n(?:.+\n)+/m, /^violates .*\n/m, /^ {2}commander: .*\n.*\n/m],
     folder: ".strategos/three-generals",
   },
   {

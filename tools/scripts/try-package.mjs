@@ -77,8 +77,8 @@ function tryTraces(project, model) {
   assertSize("the page of a trace", bytesOf(join(project, "test/pinned/trace.html")), LIMITS.page);
   const again = expectIn(found, /^ {2}npx strategos (replay \S+ --path .*)$/m);
   expectIn(strategos(...again.split(" ")), /^violates fenced \(/m);
-  expectIn(strategos("simulate", model), /^nothing found$/m);
-  expectIn(strategos("simulate", model, ...bug), /^violated: fenced$/m);
+  expectIn(strategos("simulate", model), /^PASS \(a sample\) /m);
+  expectIn(strategos("simulate", model, ...bug), /^EXPECTED FAILURE .*: fenced is violated/m);
   strategos("explore", model, "--output-file", "play.html");
   assertSize("the playground", bytesOf(join(project, "play.html")), LIMITS.playground);
   const several = strategos("check", model, ...bug, "--counterexamples", "2");

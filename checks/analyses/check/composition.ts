@@ -1,6 +1,6 @@
 /**
  * Checks a recursive protocol, such as oral messages, by combining the outcomes of its
- * sub-instances instead of visiting states. A pass assumes that the rules follow the model's
+ * recursive calls instead of visiting states. A pass assumes that the rules follow the model's
  * declared `recursion`.
  */
 import { host } from "../../base/host/host.ts";

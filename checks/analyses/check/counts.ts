@@ -48,7 +48,8 @@ export const counts = async (
 const whyNotReproducible = ({ stopped, problem, method }: CheckReport): string | null => {
   if (problem !== null && stopped !== null) return `${problem.rule}: ${problem.message}`;
   if (problem !== null) return `the model is invalid: ${problem.rule}: ${problem.message}`;
-  if (method === "composition") return "it was composed of sub-instances, and no state was visited";
+  if (method === "composition")
+    return "it was composed of recursive calls, and no state was visited";
   if (method === "abstraction") return "its states are those of an abstraction";
   if (method === "lemmas") return "its states are local states";
   if (stopped !== null && ["memory", "heap", "time", "interrupt"].includes(stopped))

@@ -218,7 +218,7 @@ export const changedCounts = (model: Model, result: CheckReport): readonly Chang
 };
 
 /** Whether the verdict and the violated property are as expected, ignoring counts. */
-const isExpectedVerdict = (expected: Expectation, report: CheckReport): boolean =>
+export const isExpectedVerdict = (expected: Expectation, report: CheckReport): boolean =>
   report.verdict === expected.verdict &&
   (expected.property === undefined || isNamed(report.property, expected.property)) &&
   (expected.missed === undefined || isMissed(report, expected.missed));

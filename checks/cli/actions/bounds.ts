@@ -26,9 +26,11 @@ import { gridMarkdown } from "../../reports/bounds/grid-markdown.ts";
 import { gridText } from "../../reports/bounds/grid-text.ts";
 import { cellCommand } from "../../reports/bounds/cell-command.ts";
 import { gridOf } from "../../reports/bounds/grid.ts";
-import { problemText } from "../../reports/check/failure-text.ts";
+import { problemEnding, problemText } from "../../reports/check/failure-text.ts";
 import { problemLine } from "../../reports/check/stop-text.ts";
+import { subjectOfCheck } from "../../reports/check/titles.ts";
 import { type Assignment, choiceWords } from "../../reports/render/command-lines.ts";
+import { withEnding } from "../../reports/render/ending.ts";
 import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import type { Cell } from "../../results/bounds-report.ts";
@@ -210,7 +212,13 @@ const checkGrid = async (
     if (!(error instanceof InvalidModel) || !last?.problem) throw error;
     printWarning(`${label}: ${problemLine(last.problem)}`);
     if (session.isText && last.problem.trace !== undefined)
-      session.print(problemText(last.problem, { verbose: false }));
+      session.print(
+        withEnding(
+          problemText(last.problem, { verbose: false }),
+          "invalid",
+          problemEnding(subjectOfCheck(last), last.problem),
+        ),
+      );
     return null;
   }
 };

@@ -8,17 +8,21 @@ import type { InternalCheckOptions } from "../../analyses/check/options.ts";
 import {
   type Expectation,
   expectationOf,
+  isExpectedVerdict,
   unmetExpectations,
   withPinWarnings,
 } from "../../analyses/suite/expectation.ts";
 import { UsageError } from "../../base/errors.ts";
-import { commandLine } from "../../base/text.ts";
+import { commandLine, counted, nonEmptyTexts } from "../../base/text.ts";
 import { picked, withoutUndefined } from "../../base/values.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { canForkWorkers, withThreads } from "../../jobs/cores.ts";
+import { beyondBounds } from "../../reports/check/beyond-bounds.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
+import { checkEnding } from "../../reports/check/check-ending.ts";
 import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
+import type { StatedExpectation } from "../../reports/check/expectation-ending.ts";
 import { announceLemmas, type LemmaCommand } from "../../reports/check/lemma-advice.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
 import { passRemedies } from "../../reports/check/pass-remedies.ts";
@@ -28,6 +32,7 @@ import {
   choiceWords,
   replayCommands,
 } from "../../reports/render/command-lines.ts";
+import type { Ending, NextStep } from "../../reports/render/ending.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOfCheck } from "../../results/conclusion.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
@@ -97,10 +102,14 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
       replayOf,
       drawn?.view,
     );
+    // The advice runs trial searches, which the body and the ending share.
+    let textOptions: Promise<CheckTextOptions> | undefined;
+    const optionsFor = (saved: string | null) => (textOptions ??= textOptionsOf(result, saved));
     return {
       conclusion: conclusionOfCheck(report, differences),
       document: withModule(report, loaded),
-      text: async (saved) => checkText(report, await textOptionsOf(result, saved)),
+      text: async (saved) => checkText(report, await optionsFor(saved)),
+      ending: async (saved) => checkEnding(report, await optionsFor(saved)),
       files: (folder) => drawn?.ownFiles ?? traceFiles(folder),
       errors: errorsOf(result, session.isText),
       finish: () => graphFile?.write(report),
@@ -185,7 +194,7 @@ const errorsOf = ({ report, differences }: CheckRun, isText: boolean): readonly 
  * @param saved the path of the trace's JSON file; null if none was written.
  */
 const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<CheckTextOptions> => {
-  const { name, flags, model, options, report, expected, differences } = result;
+  const { name, flags, model, options, report, expected } = result;
   const { counterexample, others, samples } = report;
   const traces = [...(counterexample === null ? [] : [counterexample]), ...others, ...samples];
   const replay = saved === null ? [] : [commandLine("replay", saved)];
@@ -199,11 +208,9 @@ const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<Ch
     inRounds: model.vocabulary.synchronous === true,
     hasOtherParameters: assignmentsOf(flags).length > 0,
     verbose: flags.verbose === true,
-    differences,
-    isPinned: isPinned(result),
+    ...(isPinned(result) && { expected: statedExpectationOf(result) }),
     decidesAll: flags.continue === true,
-    asExpected: `as expected${expected.of}`,
-    hints: [...otherScenariosHint(result), ...famousBugHints(result)],
+    hints: famousBugHints(result),
     limits: limitsFromFlags(flags),
     ...(expected.counts.states !== undefined && { pinnedStates: expected.counts.states }),
     hasAllCoverage: flags.coverage === true,
@@ -230,28 +237,57 @@ const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<Ch
       ),
     }),
     ...(report.problem?.trace && { next: nextAfterViolation([commandOf(name, flags)], saved) }),
-    ...(report.verdict === "holds-within-bounds" && { passRemedies: passRemedies(model, report) }),
+    ...(report.verdict === "holds-within-bounds" && {
+      passRemedies: passRemedies(model, report),
+      beyondPass: beyondBounds(model, report),
+      leftOut: leftOutOf(result),
+    }),
   };
 };
 
-/** Whether the user or the model has stated the expected result, which is otherwise a pass. */
+/**
+ * Whether the report compares its result with one that the user or the model has stated. A pinned
+ * pass matters only for its counts: if the check does not pass, its verdict says all.
+ */
 const isPinned = ({ flags, model, report, expected }: CheckRun): boolean =>
   flags.expect !== undefined ||
   expected.verdict !== "holds-within-bounds" ||
-  (expected.of !== "" && model.scenarios[report.scenario]?.expect !== undefined);
+  (report.verdict === expected.verdict &&
+    expected.of !== "" &&
+    model.scenarios[report.scenario]?.expect !== undefined);
+
+const statedExpectationOf = (result: CheckRun): StatedExpectation => ({
+  of: result.expected.of,
+  differences: result.differences,
+  remedy: mismatchRemedy(result),
+});
+
+const mismatchRemedy = ({ name, report, expected }: CheckRun): NextStep | undefined => {
+  if (isExpectedVerdict(expected, report) && report.problem === null)
+    return {
+      text: "if you meant to change the model, record its new counts:",
+      lines: [commandLine("check", "--all", name, "--update")],
+    };
+  if (report.verdict !== "holds-within-bounds") return undefined;
+  return { text: "find out why the expected failure does not occur, or change the expectation" };
+};
 
 /**
- * A hint that the model has more scenarios than the default one, which users may mistake for the
- * whole model. Omitted if the user chose a scenario.
+ * Names the properties and scenarios that a pass leaves out. Users may mistake the default scenario
+ * for the whole model, so the others are mentioned unless the user has chosen one.
  */
-const otherScenariosHint = ({ name, flags, model, expected }: CheckRun): readonly string[] => {
-  const { scenario, bug, from } = flags;
+const leftOutOf = ({ name, flags, model, expected }: CheckRun): Partial<Ending> => {
+  const { scenario, bug, from, property } = flags;
+  const unselected = nonEmptyTexts([property && "any property that --property leaves out"]);
   const scenarios = Object.values(model.scenarios);
-  const { length } = scenarios;
-  const allFlags = scenarios.some(({ nightly }) => nightly) ? ["--all", "--nightly"] : ["--all"];
   const isChosen = [scenario, bug, from].some((choice) => choice !== undefined);
-  if (isChosen || length < 2 || expected.of === "") return [];
-  return [`one of ${length} scenarios; ${commandLine("check", ...allFlags, name)} checks them all`];
+  if (isChosen || scenarios.length < 2 || expected.of === "") return { notCovered: unselected };
+
+  const allFlags = scenarios.some(({ nightly }) => nightly) ? ["--all", "--nightly"] : ["--all"];
+  return {
+    notCovered: [...unselected, counted(scenarios.length - 1, "other scenario")],
+    next: { text: "check all scenarios:", lines: [commandLine("check", ...allFlags, name)] },
+  };
 };
 
 /** Hints on how to enable a protocol's published bugs, shown when the model holds without them. */

@@ -7,10 +7,11 @@ import { forOption } from "../../io/files/errors.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { savingCommand } from "../../reports/check/next-command.ts";
-import type { NextCommand } from "../../reports/check/report-context.ts";
 import { limitWords } from "../../reports/check/stop-text.ts";
+import { coverEnding } from "../../reports/cover/cover-ending.ts";
 import { coverText } from "../../reports/cover/cover-text.ts";
 import { assignmentsOf, choiceWords } from "../../reports/render/command-lines.ts";
+import type { NextStep } from "../../reports/render/ending.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import { REDUCTIONS } from "../../results/constants.ts";
@@ -39,20 +40,20 @@ export const runCover = async (name: string, flags: Flags<"cover">): Promise<Exi
     const warn = () => warnIfNightly(model, name, flags, ["cover", name]);
     const progress = progressOfChecks(session, () => model.name, warn);
     const { files, ...report } = await cover(model, { ...options, ...limits, ...progress });
-    const next = nextCommandOf(name, flags, report);
+    const context = {
+      bounds: boundsOf(model, { ...report, fallbacks: UNREDUCED }),
+      inRounds: false,
+      hasOtherParameters: assignmentsOf(flags).length > 0,
+      limits,
+      verbose: flags.verbose === true,
+      again: [],
+      next: nextStepOf(name, flags, report),
+    };
     return {
       conclusion: conclusionOf(report.verdict),
       document: report,
-      text: () =>
-        coverText(report, {
-          bounds: boundsOf(model, { ...report, fallbacks: UNREDUCED }),
-          inRounds: false,
-          hasOtherParameters: assignmentsOf(flags).length > 0,
-          limits,
-          verbose: flags.verbose === true,
-          again: [],
-          ...(next !== null && { next }),
-        }),
+      text: () => coverText(report, context),
+      ending: () => coverEnding(report, context),
       files: (folder) => (report.runs.length === 0 ? "no runs" : outFilesOf(files, folder)),
       errors: problemErrors(report),
     };
@@ -73,11 +74,11 @@ const outFilesOf = (files: Readonly<Record<string, string>>, folder: string): Ou
   return { schema: "cover", texts: Object.fromEntries(texts) };
 };
 
-const nextCommandOf = (
+const nextStepOf = (
   name: string,
   flags: Flags<"cover">,
-  { runs, check }: CoverReport,
-): NextCommand | null => {
+  { verdict, check }: CoverReport,
+): NextStep => {
   const words = [name, ...choiceWords(flags), ...limitWords(limitsFromFlags(flags))];
   if (check.property !== null) {
     const violated = choiceWords({ ...flags, property: [check.property] });
@@ -85,9 +86,16 @@ const nextCommandOf = (
   }
   if (check.verdict === "budget-exceeded")
     return {
-      purpose: "learn why the check does not finish",
-      command: commandLine("check", ...words),
+      text: "learn why the check does not finish:",
+      lines: [commandLine("check", ...words)],
     };
-  if (runs.length === 0 || flags.out !== undefined) return null;
-  return { purpose: "write the runs", command: commandLine("cover", ...words, "--out", "runs") };
+  if (verdict === "budget-exceeded")
+    return { text: "bound the scenario, or let the search go further" };
+  if (verdict !== "covered")
+    return { text: "correct the model or the scenario, until check passes" };
+  if (flags.out !== undefined) return { text: `replay the runs in ${flags.out} against your code` };
+  return {
+    text: "write the runs, as tests for your code:",
+    lines: [commandLine("cover", ...words, "--out", "runs")],
+  };
 };

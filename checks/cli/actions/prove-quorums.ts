@@ -2,8 +2,10 @@
  * `strategos prove MODEL --quorums`: proves that the quorums that a model declares intersect. It
  * reads no rules, so the result is a lemma about the protocol and not a proof of it.
  */
+import { commandLine } from "../../base/text.ts";
 import { proveQuorums } from "../../proofs/quorums/quorums.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
+import { quorumsEnding } from "../../reports/quorums/quorums-ending.ts";
 import { quorumsText } from "../../reports/quorums/quorums-text.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import type { Flags } from "../commands/all.ts";
@@ -25,6 +27,7 @@ export const runProveQuorums = async (name: string, flags: Flags<"prove">): Prom
       conclusion: conclusionOf(report.verdict),
       document: report,
       text: () => quorumsText(report),
+      ending: () => quorumsEnding(report, commandLine("check", name)),
       files: () => ({ schema: "quorums", texts: { smt2: scripts.join("(reset)\n") } }),
     };
   });

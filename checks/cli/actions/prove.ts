@@ -17,7 +17,9 @@ import { loadModel } from "../../io/loaders/load-model.ts";
 import { withDefaults } from "../../model/instance/parameters.ts";
 import { sizeParametersOf } from "../../model/instance/thresholds.ts";
 import { print } from "../../model/schema/print.ts";
+import { nextAfterViolation } from "../../reports/check/next-command.ts";
 import { automatonJson } from "../../reports/prove/automaton-json.ts";
+import { proveEnding, resilienceEnding } from "../../reports/prove/prove-ending.ts";
 import { proveText, resilienceText } from "../../reports/prove/prove-text.ts";
 import { type Assignment, choiceWords, type Choices } from "../../reports/render/command-lines.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
@@ -64,10 +66,13 @@ export const runProve = async (name: string, flags: Flags<"prove">): Promise<Exi
     return {
       conclusion: conclusionOf(report.verdict),
       document: withModule(report, loaded),
-      text: (saved) => {
-        const replay = saved !== null && isReplayable ? [commandLine("replay", saved)] : [];
-        return proveText(report, [rerunCommand, ...replay], isSizeAllowed);
-      },
+      text: () => proveText(report, flags.verbose === true),
+      ending: (saved) =>
+        proveEnding(
+          report,
+          isReplayable ? nextAfterViolation([rerunCommand], saved) : undefined,
+          isSizeAllowed,
+        ),
       files: (folder) => ({
         schema: "prove",
         document: withModule(report, loaded, folder),
@@ -94,7 +99,12 @@ export const runForAll = async (name: string, flags: Flags<"bounds">): Promise<E
     return {
       conclusion: conclusionOf(report.verdict),
       document: report,
-      text: () => resilienceText(report, failureCommandsOf(name, flags, report)),
+      text: () => resilienceText(report, flags.verbose === true),
+      ending: () => {
+        const lines = failureCommandsOf(name, flags, report);
+        const text = "correct the resilience or the thresholds; this shows the violation:";
+        return resilienceEnding(report, lines.length === 0 ? undefined : { text, lines });
+      },
       files: () => ({ schema: "resilience", texts }),
     };
   });

@@ -4,17 +4,18 @@
  */
 import { modelDigest } from "../../analyses/check/identity.ts";
 import { rewordUsageError } from "../../base/errors.ts";
-import { commandLine, counted, sanitize } from "../../base/text.ts";
+import { commandLine } from "../../base/text.ts";
 import type { FailureFile } from "../../io/files/trace-file.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
-import { replay, type Replay } from "../../replay.ts";
-import { parametersText } from "../../reports/check/bounds-text.ts";
-import { lengthUnit } from "../../reports/render/numbers.ts";
-import { paint, wrapText } from "../../reports/render/terminal.ts";
+import { replay } from "../../replay.ts";
+import { problemText } from "../../reports/check/failure-text.ts";
+import { savedTraceEnding } from "../../reports/check/replay-ending.ts";
+import { savedTraceText } from "../../reports/check/replay-text.ts";
 import { recordedFailureOf } from "../../semantics/traces/recorded.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { failureFiles } from "../output/trace-files.ts";
+import { replayContextOf } from "./replay-context.ts";
 import { runWithinLimits } from "./replay-limits.ts";
 
 export const runReplayFailure = (
@@ -44,31 +45,21 @@ export const runReplayFailure = (
       // As for a violation, a replay passes if it reproduces what was recorded.
       conclusion: result.outcome === "fails" ? "passed" : "failed",
       document: { version: 1, model: model.name, scenario, bug, ...summary, sameModel, problem },
-      text: () => failureReplayText(saved, result, model.vocabulary.synchronous),
+      text: () =>
+        savedTraceText(
+          report,
+          problem ? problemText(problem, { verbose: flags.verbose === true }) : null,
+        ),
+      ending: () =>
+        savedTraceEnding(report, result, {
+          ...replayContextOf(loaded, report),
+          isOfError: true,
+          sameModel,
+        }),
       files: (folder) =>
         replayed === undefined
           ? "no longer an error"
           : failureFiles(replayed, loaded, { schema }, commandLine("replay", file), folder),
     };
   });
-};
-
-const failureReplayText = (
-  { report }: FailureFile,
-  { outcome, property, length, reason, story }: Replay,
-  inRounds: boolean | undefined,
-): string => {
-  const { model, scenario, bug, parameters } = report;
-  const subject = `${model}, scenario ${scenario}${bug === null ? "" : `, bug ${bug}`}`;
-  const heading = sanitize([subject, ...parametersText(parameters)].join("; "));
-  const after = `after ${counted(length, lengthUnit(inRounds))}`;
-  const rule = sanitize(property);
-
-  if (outcome === "fails")
-    return [heading, `${after}: ${paint("bad", `${rule} still fails`)}`, "", story, ""].join("\n");
-  const line =
-    reason === null
-      ? `${after}: ${paint("good", `${rule} no longer fails`)}`
-      : `${sanitize(reason)}. Only a check can tell whether ${rule} fails in another run.`;
-  return [heading, wrapText("", line), ""].join("\n");
 };

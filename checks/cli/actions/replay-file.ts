@@ -5,19 +5,20 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { modelDigest } from "../../analyses/check/identity.ts";
 import { UsageError } from "../../base/errors.ts";
-import { commandLine, counted, sanitize } from "../../base/text.ts";
+import { commandLine } from "../../base/text.ts";
 import { decodeJsonFile, readJson } from "../../io/files/json-file.ts";
 import { failureIn, isOfWorld, type TraceFile, traceIn } from "../../io/files/trace-file.ts";
 import { type Loaded, loadModel, recordedModule } from "../../io/loaders/load-model.ts";
 import { replay, type Replay } from "../../replay.ts";
-import { parametersText } from "../../reports/check/bounds-text.ts";
-import { paint, wrapText } from "../../reports/render/terminal.ts";
+import { savedTraceEnding } from "../../reports/check/replay-ending.ts";
+import { savedTraceText } from "../../reports/check/replay-text.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { GaveUp, replayTrace } from "../../semantics/traces/replay.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { violationFiles } from "../output/trace-files.ts";
+import { replayContextOf } from "./replay-context.ts";
 import { runReplayFailure } from "./replay-failure.ts";
 import { gaveUpText, runWithinLimits } from "./replay-limits.ts";
 
@@ -58,7 +59,13 @@ export const runReplayFile = async (file: string, flags: Flags<"replay">): Promi
     return {
       conclusion: CONCLUSIONS[result.outcome],
       document: { version: 1, model: model.name, scenario, bug, ...summary, sameModel },
-      text: () => replayText(trace, result, sameModel),
+      text: () => savedTraceText(trace, result.outcome === "violates" ? result.story : null),
+      ending: () =>
+        savedTraceEnding(trace, result, {
+          ...replayContextOf(loaded, trace),
+          isOfError: false,
+          sameModel,
+        }),
       files: replayedTrace
         ? replayedFiles(file, trace, loaded, replayedTrace)
         : () => (isUnknown ? "no result" : "no longer a violation"),
@@ -162,30 +169,4 @@ const replayFile = (
       : `; the trace was recorded for another version of ${model.name}`;
     throw new UsageError(`${file}: ${error.message}${changed}`);
   }
-};
-
-const replayText = (
-  { model, scenario, parameters, bug, property, counterexample }: TraceFile,
-  { outcome, length, reason, story }: ReplayResult,
-  sameModel: boolean,
-): string => {
-  const given = parametersText(parameters);
-  const variant = bug === null ? "" : `, bug ${bug}`;
-  const heading = sanitize([`${model}, scenario ${scenario}${variant}`, ...given].join("; "));
-
-  const stillViolates = outcome === "violates";
-  const summary = stillViolates
-    ? paint("bad", `still violates ${sanitize(property)}`)
-    : outcome === "unknown"
-      ? paint("doubtful", `${sanitize(property)} is not checked`)
-      : paint("good", `no longer violates ${sanitize(property)}`);
-
-  const changed = wrapText("", "The trace was recorded for another version of this model.");
-  const lines = [heading, ...(sameModel ? [] : [changed])];
-  const inRounds = counterexample.steps.some(({ action }) => action === "turn");
-  const unit = inRounds ? "message" : "step";
-  if (reason !== null) return [...lines, wrapText("", `${summary}: ${reason}`), ""].join("\n");
-
-  const storyLines = stillViolates ? ["", story] : [];
-  return [...lines, `after ${counted(length, unit)}: ${summary}`, ...storyLines, ""].join("\n");
 };

@@ -11,7 +11,9 @@ import { commandLine, optionWords } from "../../base/text.ts";
 import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
-import { followedPathText } from "../../reports/check/path-text.ts";
+import { nextAfterViolation } from "../../reports/check/next-command.ts";
+import { followedPathEnding } from "../../reports/check/replay-ending.ts";
+import { followedPathText } from "../../reports/check/replay-text.ts";
 import { choiceWords } from "../../reports/render/command-lines.ts";
 import type { Followed } from "../../results/simulate-report.ts";
 import type { Flags } from "../commands/all.ts";
@@ -19,6 +21,7 @@ import { execute, type ExitStatus } from "../execute.ts";
 import { configurationFromFlags } from "../options/given.ts";
 import type { OutFiles } from "../output/out-folder.ts";
 import { violationFiles, withModule, witnessFiles } from "../output/trace-files.ts";
+import { replayContextOf } from "./replay-context.ts";
 import { gaveUpText, runWithinLimits } from "./replay-limits.ts";
 
 export const runReplayPath = async (
@@ -84,7 +87,7 @@ const executeMoves = (
 
     const { model } = loaded;
     const inRounds = model.vocabulary.synchronous === true;
-    const gaveUp = followed.stopped && { gaveUp: gaveUpText(followed.stopped, flags) };
+    const gaveUp = followed.stopped && gaveUpText(followed.stopped, flags);
     return {
       conclusion: followed.outcome !== "holds" ? "passed" : gaveUp ? "incomplete" : "failed",
       document: followed,
@@ -93,7 +96,12 @@ const executeMoves = (
           inRounds,
           bounds: boundsOf(model, followed),
           verbose: flags.verbose === true,
-          ...gaveUp,
+        }),
+      ending: (saved) =>
+        followedPathEnding(followed, {
+          ...replayContextOf(loaded, followed),
+          gaveUp,
+          next: nextAfterViolation([command], saved),
         }),
       files: (folder) => filesOfMoves(followed, loaded, command, flags, folder),
     };

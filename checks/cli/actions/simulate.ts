@@ -7,12 +7,14 @@ import type { Loaded } from "../../io/loaders/load-model.ts";
 import { simulateOn } from "../../jobs/kinds/simulations.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
+import { beyondBounds } from "../../reports/check/beyond-bounds.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { problemText } from "../../reports/check/failure-text.ts";
-import { commandLinesOf, nextAfterViolation } from "../../reports/check/next-command.ts";
+import { nextAfterViolation } from "../../reports/check/next-command.ts";
 import { passRemedies } from "../../reports/check/pass-remedies.ts";
 import { assignmentsOf, choiceWords, replayCommands } from "../../reports/render/command-lines.ts";
-import { simulateText } from "../../reports/simulate/simulate-text.ts";
+import { simulateEnding } from "../../reports/simulate/simulate-ending.ts";
+import { simulateText, type SimulateTextOptions } from "../../reports/simulate/simulate-text.ts";
 import { conclusionOfSimulation } from "../../results/conclusion.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
@@ -51,35 +53,36 @@ export const runSimulate = async (
       searchCommand,
       ...(counterexample === null ? [] : replayCommandsOf(counterexample)),
     ];
-    const text = (saved: string | null): string =>
-      simulateText(report, {
-        inRounds: model.vocabulary.synchronous === true,
-        isBounded: (scenario?.within ?? scenario?.caps) !== undefined,
-        hasOtherParameters: assignmentsOf(flags).length > 0,
-        bounds: boundsOf(model, {
-          ...report,
-          // A simulation uses no symmetry reduction, so the printed bounds must not claim it.
-          fallbacks: [{ reduction: "symmetric", property: null }],
-        }),
-        limits: picked(flags, "maxMemory"),
-        expected,
-        verbose: flags.verbose === true,
-        again: [...commands, ...(saved === null ? [] : [commandLine("replay", saved)])],
-        next: nextAfterViolation(commands, saved),
-        ...(report.verdict === "nothing-found" && { passRemedies: passRemedies(model, report) }),
-      });
+    const contextOf = (saved: string | null): SimulateTextOptions => ({
+      inRounds: model.vocabulary.synchronous === true,
+      isBounded: (scenario?.within ?? scenario?.caps) !== undefined,
+      hasOtherParameters: assignmentsOf(flags).length > 0,
+      bounds: boundsOf(model, {
+        ...report,
+        // A simulation uses no symmetry reduction, so the printed bounds must not claim it.
+        fallbacks: [{ reduction: "symmetric", property: null }],
+      }),
+      limits: picked(flags, "maxMemory"),
+      expected,
+      verbose: flags.verbose === true,
+      again: [...commands, ...(saved === null ? [] : [commandLine("replay", saved)])],
+      next: nextAfterViolation(commands, saved),
+      ...(report.verdict === "nothing-found" && {
+        passRemedies: passRemedies(model, report),
+        beyondPass: beyondBounds(model, report),
+      }),
+    });
 
     const { problem } = report;
-    const verbose = flags.verbose === true;
-    const nextLines = (saved: string | null) =>
-      commandLinesOf({ verbose, again: commands, next: nextAfterViolation(commands, saved) });
+    const text = (saved: string | null): string =>
+      problem === null
+        ? simulateText(report, contextOf(saved))
+        : problemText(problem, contextOf(saved));
     return {
       conclusion: conclusionOfSimulation(report, isNamed(property, expected)),
       document: withModule(report, loaded),
-      ...(problem === null && { text }),
-      ...(problem?.trace && {
-        text: (saved: string | null) => problemText(problem, { verbose }, nextLines(saved)),
-      }),
+      ...((problem === null || problem.trace !== undefined) && { text }),
+      ending: (saved) => simulateEnding(report, contextOf(saved)),
       files: violationFiles(
         report,
         loaded,

@@ -6,8 +6,10 @@ import { commandLine } from "../../base/text.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { assertWitness } from "../../model/properties/witnesses.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
-import { problemText } from "../../reports/check/failure-text.ts";
+import { problemEnding, problemText } from "../../reports/check/failure-text.ts";
 import { savingCommand } from "../../reports/check/next-command.ts";
+import { subjectOfCheck } from "../../reports/check/titles.ts";
+import { witnessEnding } from "../../reports/check/witness-ending.ts";
 import { witnessText } from "../../reports/check/witness-text.ts";
 import { choiceWords, replayCommands } from "../../reports/render/command-lines.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
@@ -41,6 +43,7 @@ export const runWitness = async (
       return {
         conclusion: "invalid",
         text: () => problemText(problem, { verbose: flags.verbose === true }),
+        ending: () => problemEnding(subjectOfCheck(report), problem),
         files: violationFiles(report, loaded, { schema: "check" }, searchCommand),
         errors,
       };
@@ -53,19 +56,19 @@ export const runWitness = async (
       ...replayCommands(name, witness === null ? [] : [witness], choiceWords(flags)),
     ];
     const captions = { title: "witness", end: `meets ${property}`, commands };
-    const inRounds = model.vocabulary.synchronous === true;
+    const context = {
+      inRounds: model.vocabulary.synchronous === true,
+      bounds: boundsOf(model, report),
+      limits,
+      verbose: flags.verbose === true,
+      again: commands,
+      ...(flags.out === undefined && { next: savingCommand(commands, "a page") }),
+    };
     return {
       conclusion: conclusionOf(witnessReport.status),
       document: witnessReport,
-      text: () =>
-        witnessText(witnessReport, {
-          inRounds,
-          bounds: boundsOf(model, report),
-          limits,
-          verbose: flags.verbose === true,
-          again: commands,
-          ...(flags.out === undefined && { next: savingCommand(commands, "a page") }),
-        }),
+      text: () => witnessText(witnessReport, context),
+      ending: () => witnessEnding(witnessReport, context),
       files: () => {
         if (witness === null) return "no witness";
         const texts = witnessFiles(model, witnessReport, witness, captions, `${property} is met`);

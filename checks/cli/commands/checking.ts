@@ -289,6 +289,7 @@ const prove = {
     bug: shared.bug,
     param: shared.param,
     timeout: withHelpNote(shared.searchTimeout, " (default: 5m)"),
+    verbose: shared.verbose,
     ...shared.outFolderOptions(
       "proof.json, .automaton.json, the queries as .smt2, and a violation's trace",
     ),
@@ -333,6 +334,7 @@ const bounds = {
     ),
     bug: shared.bug,
     timeout: shared.searchTimeout,
+    verbose: shared.verbose,
     ...shared.pageOutputOptions("bounds"),
     ...shared.formats("markdown"),
     ...GRID_OPTIONS,

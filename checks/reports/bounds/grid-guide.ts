@@ -7,7 +7,7 @@ import { capitalised, nonEmptyTexts } from "../../base/text.ts";
 import { KINDS, type PropertyKind } from "../../model/kinds.ts";
 import { isSupported } from "../../model/validation/checkable.ts";
 import { chosenScenario } from "../../model/validation/named.ts";
-import { networkOf } from "../check/bounds-text.ts";
+import { networkOf, networkText } from "../check/bounds-text.ts";
 import { sanitizeDeep } from "../render/sanitize-report.ts";
 import {
   commentAbove,
@@ -91,7 +91,7 @@ const networkTermsOf = ({ bug }: Grid, model: Model): readonly TermView[] => {
   const kinds: readonly unknown[] =
     typeof network === "string" ? [network] : Object.values({ "*": "bag", ...network });
   return Object.entries(NETWORK_MEANINGS).flatMap(([kind, meaning]) =>
-    termIf(`network ${kind}`, kinds.includes(kind) && meaning),
+    termIf(networkText(kind as NetworkKind), kinds.includes(kind) && meaning),
   );
 };
 
@@ -128,13 +128,13 @@ const checkerTermsOf = ({ cells, axes, unit }: Grid, model: Model): readonly Ter
     "state, search":
       methods.has("search") &&
       "A state is a snapshot of all nodes and messages. A search visits the states that runs can reach.",
-    "composition, sub-instance":
+    "composition, recursive call":
       methods.has("composition") &&
-      "This protocol runs smaller copies of itself, its sub-instances. Where a search would be " +
+      "This protocol runs smaller copies of itself, its recursive calls. Where a search would be " +
         "slow, the checker works out how each copy can end, and combines the results.",
-    "outcome vector":
+    "decision vector":
       methods.has("composition") &&
-      "One way in which a sub-instance can end: a list of what each of its loyal nodes decides.",
+      "One way in which a recursive call can end: a list of what each of its loyal nodes decides.",
     "abstraction, abstract state":
       methods.has("abstraction") &&
       "The checker searched a simplified protocol that can do all that the real one can. " +

@@ -202,7 +202,7 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
 
   return nonEmptyTexts([
     composed.length > 0 &&
-      `* by composition of sub-instances, ${counted(vectors, "outcome vector")} in all${others}`,
+      `* by composition of recursive calls, ${counted(vectors, "decision vector")} in all${others}`,
     ...assumptionFootnotes("*", composed),
     proved.length > 0 && `‡ by the solver, whose runs are replayed but not minimal${others}`,
     ...assumptionFootnotes("‡", proved),

@@ -24,7 +24,7 @@ const METHOD_TEXTS = {
   proof: "an SMT solver, on the threshold automaton of the rules",
   search: "search",
   lemmas: "local lemmas, on each node's graph of local states",
-  composition: "composition of sub-instances; its states are outcome vectors, not global states",
+  composition: "composition of recursive calls; it computes what the nodes can decide in each",
   abstraction:
     "abstraction, which joins the states of a round in which the nodes' states are equal",
 };

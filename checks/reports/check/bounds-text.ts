@@ -1,10 +1,11 @@
 /**
  * Describes the bounds of a model's scenario: its network, timing, faults, limits and reductions. A
  * verdict is valid only within these bounds, so every report prints them, as a list of phrases such
- * as `network fifo` and `at most 1 crash`.
+ * as `messages in any order` and `at most 1 crash`.
  */
-import type { Model, Scenario } from "../../../models/language/protocol.ts";
-import { counted, nonEmptyTexts } from "../../base/text.ts";
+import type { Model, NetworkKind, Scenario } from "../../../models/language/protocol.ts";
+import { groupedBy } from "../../base/collections.ts";
+import { counted, listed, nonEmptyTexts } from "../../base/text.ts";
 import { orNull } from "../../base/values.ts";
 import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
 import { withUncappedEvents } from "../../model/default-event-cap.ts";
@@ -151,13 +152,13 @@ const clausesOf = (bounds: Bounds): readonly string[] => {
     clauseIfAny(bounds.down, (nodes) => `${nodes} initially down`),
     clauseIfAny(bounds.apart, (nodes) => `${nodes} initially partitioned from all others`),
     clauseIfAny(bounds.perfect, (timers) => `perfect failure detectors: ${timers}`),
-    clauseIfAny(bounds.unfair, (actions) => `no fairness for: ${actions}`),
+    clauseIfAny(bounds.unfair, (actions) => `${actions} need never happen`),
     clauseIfAny(bounds.stronglyFair, (actions) => `strong fairness for: ${actions}`),
     clauseIfAny(bounds.silence, (timers) => `timeouts on crash or partition: ${timers}`),
     ...limitsText(limits),
     inFlight !== Infinity && `at most ${counted(inFlight, "message")} in flight`,
     copies !== undefined && `at most ${copies} of each message`,
-    bounds.within !== undefined && "pruned by a state constraint",
+    bounds.within !== undefined && "only states that satisfy within",
     bounds.countsVotes === true && "vote-counting reduction (a quorum arrives in one step)",
     bounds.symmetric === true && "symmetry reduction over nodes",
   ]);
@@ -176,10 +177,20 @@ const timeText = (bounds: Bounds): readonly string[] => {
   return nonEmptyTexts([network !== null && delays, !isRefined && passing]);
 };
 
-const networkText = (network: ScenarioNetwork): string => {
+const DELIVERIES: Readonly<Record<NetworkKind, string>> = {
+  bag: "in any order",
+  set: "in any order, any number of times",
+  fifo: "in order (fifo)",
+  queue: "in order, waiting until accepted (queue)",
+  latest: "replaced by newer ones (latest)",
+};
+
+export const networkText = (network: ScenarioNetwork): string => {
   if (network === "rounds") return "synchronous rounds";
-  if (typeof network === "string") return `network ${network}`;
+  if (typeof network === "string") return `messages ${DELIVERIES[network]}`;
+
   const { "*": others = "bag", ...named } = network;
-  const kinds = Object.entries(named).map(([tag, kind]) => `${tag} ${kind}`);
-  return `network ${[...kinds, `all else ${others}`].join(", ")}`;
+  const tagsByKind = groupedBy(Object.keys(named), (tag) => named[tag] ?? others);
+  const phrases = [...tagsByKind].map(([kind, tags]) => `${listed(tags)} ${DELIVERIES[kind]}`);
+  return [...phrases, `other messages ${DELIVERIES[others]}`].join("; ");
 };

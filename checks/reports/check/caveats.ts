@@ -5,6 +5,7 @@
 import { counted, listed, sanitize } from "../../base/text.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { WorldReport } from "../../results/world-report.ts";
+import type { Ending } from "../render/ending.ts";
 import { wrapText } from "../render/terminal.ts";
 import { unexercisedNotes } from "./unexercised-text.ts";
 
@@ -126,14 +127,38 @@ const FALLBACK_TEXTS = {
  * Returns the notes below a verdict: the assumptions of individual properties, which state-space
  * reductions were used or disabled, and what was verified on a sample only.
  */
-export const caveatNotes = ({
+export const caveatNotes = (caveats: Caveats): readonly string[] => {
+  const { holdingAssumptions: assumptions, sampled = [] } = caveats;
+  return [
+    ...(assumptions ? [`some properties were decided${assumingText({ assumptions })}`] : []),
+    ...reductionNotes(caveats),
+    ...sampled.map((text) => `sampled ${text}`),
+  ];
+};
+
+/** Returns the phrases of the row `assumed` in an ending. */
+export const assumedPhrases = ({
+  assumptions = [],
+  holdingAssumptions = [],
+  sampled = [],
+}: Caveats): readonly string[] => [
+  ...assumptions,
+  ...holdingAssumptions.map((text) => `for some other properties, ${text}`),
+  ...sampled.map((text) => `a sample suffices for ${text}`),
+];
+
+/** Puts warnings into an ending. They come before any other next step, since they may hide a bug. */
+export const warningParts = (warnings: readonly string[] = []): Partial<Ending> =>
+  warnings.length === 0
+    ? {}
+    : { warnings, next: { text: "resolve each warning before you trust this result" } };
+
+/** Says which state-space reductions were used, and which had to be turned off. */
+export const reductionNotes = ({
   fastest,
   reduced,
   fallbacks = [],
-  sampled = [],
-  holdingAssumptions: assumptions,
 }: Caveats): readonly string[] => [
-  ...(assumptions ? [`some properties were decided${assumingText({ assumptions })}`] : []),
   ...(fastest ? [`--fastest uses ${fastest.length === 0 ? "no reduction" : listed(fastest)}`] : []),
   ...(reduced
     ? [
@@ -144,5 +169,4 @@ export const caveatNotes = ({
     ({ reduction, property, reason }) =>
       `${FALLBACK_TEXTS[reduction]}${property === null ? "" : ` for ${property}`}: ${reason}`,
   ),
-  ...sampled.map((text) => `sampled ${text}`),
 ];

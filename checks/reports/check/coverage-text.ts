@@ -30,37 +30,38 @@ export interface CoverageOptions extends Pick<ReportContext, "verbose"> {
 export const coverageLines = (report: CheckReport, options: CoverageOptions): readonly string[] => {
   const { states, generated, cut, depth, seconds, rules, method, coverage, verdict } = report;
   const isDetailed = options.verbose || options.hasAllCoverage;
-  // The counts of a search that has stopped at a violation say nothing about the model.
-  if (verdict === "violated" && !isDetailed) return [];
+  const growth =
+    verdict === "budget-exceeded" &&
+    method === "search" &&
+    states > 0 &&
+    coverage &&
+    growthText(report, coverage, options.pinnedStates);
+  if (!isDetailed) return rowLines(filledRows([["growth", growth]]));
   if ((isVacuousForLoyalty(report) || report.skipped !== undefined) && states === 0)
     return rowLines([["explored", "nothing"]]);
   if (method !== "search")
     return rowLines([["computed", `${statesText(states, method)}, ${secondsText(seconds)}`]]);
 
-  const rate = isDetailed ? rateText(states, seconds) : "";
+  const rate = rateText(states, seconds);
   const counts = [
     statesText(states, method),
-    counted(generated, "generated transition"),
-    ...(cut > 0 ? [`${grouped(cut)} pruned`] : []),
+    counted(generated, "transition"),
+    ...(cut > 0 ? [`${grouped(cut)} beyond the bounds`] : []),
     `depth ${depth}`,
     secondsText(seconds) + (rate === "" ? "" : ` (${rate})`),
   ];
-  const growth =
-    verdict === "budget-exceeded" && coverage && growthText(report, coverage, options.pinnedStates);
-  const rows = { explored: counts.join(", "), rules: rulesText(report, isDetailed), growth };
+  const rows = { explored: counts.join(", "), rules: rulesText(report), growth };
   return [
     ...rowLines(filledRows(Object.entries(rows))),
     ...(options.hasAllCoverage && coverage !== null ? coverageTables(rules, coverage) : []),
   ];
 };
 
-const rulesText = ({ rules, reduced }: CheckReport, isDetailed: boolean): string => {
+const rulesText = ({ rules, reduced }: CheckReport): string => {
   const unfired = rules.filter(({ fired }) => !fired).map(({ rule }) => rule);
   const rarest = rules.filter(({ times }) => times > 0).toSorted((a, b) => a.times - b.times)[0];
   const rarestText =
-    rarest === undefined || !isDetailed
-      ? ""
-      : `; rarest: ${rarest.rule}, ${timesText(rarest.times)}`;
+    rarest === undefined ? "" : `; rarest: ${rarest.rule}, ${timesText(rarest.times)}`;
   const mayHide = unfired.length > 0 && reduced?.includes("deadMessages") === true;
   return firedText(rules.length, unfired, rarestText) + (mayHide ? " (dead messages aside)" : "");
 };
@@ -70,7 +71,7 @@ const timesText = (times: number): string => (times === 1 ? "once" : `${grouped(
 /** Describes a state space that is too large: how fast it grows, and how large it may be. */
 const growthText = ({ states, diagnosis }: CheckReport, coverage: Coverage, pinned = 0): string => {
   const { levels, fields } = coverage;
-  const lastLevels = `the last BFS levels have ${levels.slice(-MAX_LEVELS).map(grouped).join(", ")} states`;
+  const lastLevels = `the last levels of the search have ${levels.slice(-MAX_LEVELS).map(grouped).join(", ")} states`;
   // If the diagnosis has found a cycle that keeps increasing something, the size of the state space
   // cannot be estimated from the BFS levels so far.
   if ((diagnosis?.growth.length ?? 0) > 0) return lastLevels;
@@ -120,5 +121,5 @@ const coverageTables = (
     fields.map(({ role, field, values }) => [`${role}.${field}`, grouped(values)]),
   ),
   "",
-  wrapText("states per BFS level  ", levels.map(grouped).join(", ")),
+  wrapText("states per level  ", levels.map(grouped).join(", ")),
 ];

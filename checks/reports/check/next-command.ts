@@ -1,7 +1,8 @@
-/** Chooses and renders the one command with which the report of a trace ends. */
-import { commandLine, sanitize } from "../../base/text.ts";
+/** Chooses the one command with which the report of a trace ends. */
+import { commandLine } from "../../base/text.ts";
+import type { NextStep } from "../render/ending.ts";
 import { reproductionLines } from "../render/summary-text.ts";
-import type { NextCommand, ReportContext } from "./report-context.ts";
+import type { ReportContext } from "./report-context.ts";
 
 /**
  * Returns the command to run after a counterexample: the one that saves it or, if `--out` has saved
@@ -10,29 +11,26 @@ import type { NextCommand, ReportContext } from "./report-context.ts";
  * needs no search, after the search.
  * @param saved the path of the trace's JSON file; null if none was written.
  */
-export const nextAfterViolation = (
-  commands: readonly string[],
-  saved: string | null,
-): NextCommand =>
+export const nextAfterViolation = (commands: readonly string[], saved: string | null): NextStep =>
   saved === null
     ? savingCommand(commands, "a page and a regression test")
-    : { purpose: "change the model, and replay this run", command: commandLine("replay", saved) };
+    : {
+        text: "change the model, and see whether this run still fails:",
+        lines: [commandLine("replay", saved)],
+      };
 
 /**
  * Returns the last of `commands`, extended to save its trace.
  * @param files says what the trace is saved as, such as "a page".
  */
-export const savingCommand = (commands: readonly string[], files: string): NextCommand => ({
-  purpose: `save this run as ${files}`,
-  command: `${commands.at(-1)} --out trace`,
+export const savingCommand = (commands: readonly string[], files: string): NextStep => ({
+  text: `save this run as ${files}:`,
+  lines: [`${commands.at(-1)} --out trace`],
 });
 
-/** Renders the next command or, with `--verbose`, all commands that reproduce the result. */
+/** Lists all commands that reproduce the result, if the report is verbose. */
 export const commandLinesOf = ({
   verbose,
   again,
-  next,
-}: Pick<ReportContext, "verbose" | "again" | "next">): readonly string[] => {
-  if (verbose) return reproductionLines(again);
-  return next === undefined ? [] : [`next, ${next.purpose}:`, `  ${sanitize(next.command)}`];
-};
+}: Pick<ReportContext, "verbose" | "again">): readonly string[] =>
+  reproductionLines(verbose ? again : []);

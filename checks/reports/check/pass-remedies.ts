@@ -16,11 +16,14 @@ import { limitsText, resolutionOf } from "./bounds-text.ts";
 import { allowsFaults } from "./fault-budgets-text.ts";
 import { storeRemedies } from "./store-bounds-text.ts";
 
-type Pass = Pick<CheckReport, "scenario" | "parameters" | "assumed" | "normalisedVersions"> &
+export type PassedScenario = Pick<
+  CheckReport,
+  "scenario" | "parameters" | "assumed" | "normalisedVersions"
+> &
   Partial<Pick<CheckReport, "method" | "uncappedEvents">>;
 
 /** Returns a row for each kind of bound and for each assumption: its name, and what to do. */
-export const passRemedies = (model: Model, pass: Pass): readonly Row[] => {
+export const passRemedies = (model: Model, pass: PassedScenario): readonly Row[] => {
   const scenario = model.scenarios[pass.scenario];
   if (scenario === undefined) return [];
 
@@ -48,11 +51,11 @@ export const passRemedyLines = (remedies: readonly Row[] = []): readonly string[
     ? []
     : ["to check more:", ...rowLines(remedies.map(([name, text]) => [`  ${name}`, text]))];
 
-const hasMessages = ({ vocabulary }: Model): boolean =>
+export const hasMessages = ({ vocabulary }: Model): boolean =>
   Object.values(vocabulary.roles).some(({ receives = {} }) => Object.keys(receives).length > 0);
 
 /** Proposes no value, since only the model's author knows which values make sense together. */
-const parametersRemedy = (parameters: Pass["parameters"]): string | null => {
+const parametersRemedy = (parameters: PassedScenario["parameters"]): string | null => {
   const [name] = Object.keys(parameters);
   return name === undefined ? null : `try other values, as with --param ${name}=VALUE`;
 };

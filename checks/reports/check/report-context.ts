@@ -1,12 +1,7 @@
 /** Declares the context that the text reports of `check`, `witness` and `simulate` share. */
 import type { LimitOptions } from "../../results/check-options.ts";
+import type { Ending, NextStep } from "../render/ending.ts";
 import type { Row } from "../render/summary.ts";
-
-export interface NextCommand {
-  /** What the command is for, as words that follow "next,". */
-  readonly purpose: string;
-  readonly command: string;
-}
 
 /** Facts from the model and the command line that rendering needs, but the report lacks. */
 export interface ReportContext {
@@ -25,8 +20,10 @@ export interface ReportContext {
   readonly verbose: boolean;
   /** Command lines that reproduce the result. Only a verbose report lists them all. */
   readonly again: readonly string[];
-  /** The command that is suggested at the end of a report, unless the report is verbose. */
-  readonly next?: NextCommand;
-  /** What to do about each bound and assumption, if the result is a pass. */
+  /** What to do with the trace of the report, if it has one. */
+  readonly next?: NextStep | undefined;
+  /** How to widen each bound of a pass, and remove each assumption. Only verbose reports say so. */
   readonly passRemedies?: readonly Row[];
+  /** What a pass leaves out, and what to check next. */
+  readonly beyondPass?: Partial<Ending>;
 }

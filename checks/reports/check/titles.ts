@@ -3,7 +3,8 @@ import { equal } from "../../../models/language/protocol.ts";
 import type { Instance } from "../../model/instance.ts";
 import { parametersOf } from "../../model/instance/parameters.ts";
 import type { CheckReport } from "../../results/report.ts";
-import type { Summary } from "../render/summary.ts";
+import { headLines } from "../render/summary-text.ts";
+import type { Row, Summary } from "../render/summary.ts";
 import { parametersText } from "./bounds-text.ts";
 import type { ReportContext } from "./report-context.ts";
 
@@ -32,5 +33,21 @@ export const bugText = (bug: string | null): string =>
   bug === null ? "" : `, with the bug ${bug}`;
 
 /** Names a check in the ending of its report: `paxos > three, with the bug forgets`. */
-export const subjectOfCheck = ({ model, scenario, bug }: Omit<CheckSubject, "parameters">): string =>
-  `${model} > ${scenario}${bugText(bug)}`;
+export const subjectOfCheck = ({
+  model,
+  scenario,
+  bug,
+}: Omit<CheckSubject, "parameters">): string => `${model} > ${scenario}${bugText(bug)}`;
+
+/**
+ * Renders the top of a report on a scenario.
+ * @param isCovered whether the ending lists the bounds as covered, so that they are left out here.
+ * @param setting further rows, such as the random seed.
+ */
+export const scenarioHeadLines = (
+  subject: CheckSubject,
+  context: Pick<ReportContext, "bounds" | "hasOtherParameters">,
+  isCovered = false,
+  setting: readonly Row[] = [],
+): readonly string[] =>
+  headLines({ ...scenarioHead(subject, context), ...(isCovered && { bounds: [] }), setting });

@@ -1,48 +1,32 @@
 /**
- * Renders the report of `prove --quorums`: whether a model's quorums intersect and stay available
- * at all sizes. The wording stresses that this lemma does not prove the protocol.
+ * Renders the body of the report of `prove --quorums`: whether a model's quorums intersect and stay
+ * available at all sizes.
  */
 import { counted, nonEmptyTexts, listed, sanitize } from "../../base/text.ts";
 import type { QuorumClaim, QuorumFailure, QuorumsReport } from "../../results/quorums-report.ts";
-import { roundingCaveat, roundingLines } from "../render/rounding-text.ts";
-import { rowLines, summaryText } from "../render/summary-text.ts";
-import { type Row, verdictSummary, type Wording } from "../render/summary.ts";
+import { roundingLines } from "../render/rounding-text.ts";
+import { headLines, rowLines } from "../render/summary-text.ts";
+import type { Row } from "../render/summary.ts";
+import { paragraphs } from "../render/terminal.ts";
 
 export const quorumsText = (report: QuorumsReport): string => {
   const { model, condition, least, hasFaults, sizes, verdict, claims } = report;
   const sizeTexts = Object.entries(sizes).map(
     ([name, text]) => `${name}: ${text ?? "any of 1..n"}`,
   );
-  const summary = {
+  const head = {
     title: model,
     subtitle: ", a lemma about its quorums",
     bounds: nonEmptyTexts([`all n >= ${least}`, hasFaults && "all t < n", condition]),
     setting: [["sizes", sizeTexts.join("; ")] as const],
-    ...verdictSummary(verdict, wordingOf(report)),
-    rows: claims
-      .filter(() => verdict !== "vacuous")
-      .map((claim): Row => [claim.status, claimText(claim, hasFaults)]),
   };
-  const sections = claims.map((claim) => failureLines(claim, hasFaults));
-  return summaryText(summary, { details: roundingLines(report), sections });
-};
-
-const wordingOf = (report: QuorumsReport): Wording => {
-  const { verdict, condition, reason } = report;
-  const caveat = roundingCaveat(report);
-  if (verdict === "vacuous") return ["vacuous: no sizes satisfy the condition"];
-  if (verdict === "unknown") return [`unknown: ${reason}`];
-  if (verdict === "violated")
-    return [
-      `the lemma about quorums fails${caveat}; the protocol itself was not checked`,
-      ...nonEmptyTexts([reason]),
-    ];
-
-  const where = condition === null ? "at all sizes" : `whenever ${condition}`;
-  return [
-    `the lemma about quorums holds ${where}${caveat}; the protocol is not proved`,
-    "No rule was read. Whether the rules use these quorums correctly is a question for check.",
-  ];
+  const rows = claims.map((claim): Row => [claim.status, claimText(claim, hasFaults)]);
+  return `${paragraphs([
+    headLines(head),
+    roundingLines(report),
+    verdict === "vacuous" ? [] : rowLines(rows),
+    ...claims.map((claim) => failureLines(claim, hasFaults)),
+  ])}\n`;
 };
 
 const claimText = ({ kind, quorums }: QuorumClaim, hasFaults: boolean): string => {

@@ -46,6 +46,22 @@ export interface Ending {
   readonly next?: NextStep | undefined;
 }
 
+/** Adds parts to an ending. Lists are concatenated, and the first `next` and `kind` win. */
+export const extendEnding = (ending: Ending, ...more: readonly Partial<Ending>[]): Ending => {
+  const parts = [ending, ...more];
+  const kind = parts.find((part) => part.kind)?.kind;
+  return {
+    ...ending,
+    ...(kind && { kind }),
+    details: parts.flatMap(({ details = [] }) => details),
+    covered: parts.flatMap(({ covered = [] }) => covered),
+    notCovered: parts.flatMap(({ notCovered = [] }) => notCovered),
+    assumed: parts.flatMap(({ assumed = [] }) => assumed),
+    warnings: parts.flatMap(({ warnings = [] }) => warnings),
+    next: parts.find(({ next }) => next)?.next,
+  };
+};
+
 const WORDS: Readonly<Record<Conclusion, string>> = {
   passed: "PASS",
   failed: "FAIL",
@@ -90,7 +106,10 @@ const statusOf = (conclusion: Conclusion, { kind, warnings = [] }: Ending): stri
   const plain: Status = [WORDS[conclusion], TONES[conclusion]];
   const [word, tone] = (kind && QUALIFIED[kind][conclusion]) ?? plain;
   if (warnings.length === 0) return paint(tone, word);
-  return paint(tone === "good" ? "doubtful" : tone, `${word}, ${counted(warnings.length, "warning")}`);
+  return paint(
+    tone === "good" ? "doubtful" : tone,
+    `${word}, ${counted(warnings.length, "warning")}`,
+  );
 };
 
 const rowsOf = ({ covered, notCovered, assumed, warnings = [], next }: Ending): readonly Row[] => [

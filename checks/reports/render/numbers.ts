@@ -8,7 +8,7 @@ export const liesText = (lies: number): string => (lies === 0 ? "no lies" : coun
 
 /**
  * Formats the size of a check in the unit of its method: `12 states`, `12 abstract states` or, for
- * composition, `12 outcome vectors` (combinations of the nodes' decisions).
+ * composition, `12 decision vectors` (combinations of the nodes' decisions).
  */
 export const statesText = (states: number, method: Method): string =>
   counted(states, STATE_NOUNS[method]);
@@ -16,7 +16,7 @@ export const statesText = (states: number, method: Method): string =>
 const STATE_NOUNS = {
   proof: "state",
   search: "state",
-  composition: "outcome vector",
+  composition: "decision vector",
   abstraction: "abstract state",
   lemmas: "local state",
 };

@@ -9,6 +9,7 @@ import type {
   RoundingDifference,
   RoundingReading,
 } from "../../results/rounding-report.ts";
+import type { Ending } from "./ending.ts";
 import { nonBreaking, wrapText } from "./terminal.ts";
 
 interface WithReadings {
@@ -27,6 +28,16 @@ interface WithReadings {
 export const roundingCaveat = ({ rounding }: WithReadings): string =>
   rounding === undefined ? "" : ", with exact division";
 
+/** Warns in an ending that a formula has two readings, and gives the result of the other one. */
+export const roundingParts = ({ rounding, sampled }: WithReadings): Partial<Ending> => {
+  if (rounding === undefined) return {};
+  const other = resultText(rounding.integer, sampled === undefined ? "proved" : "sampled");
+  return {
+    warnings: [`a formula means something else with integer division; then: ${other}`],
+    next: { text: "write floor or ceil to say which you mean" },
+  };
+};
+
 /**
  * Renders the warning that a threshold such as `(n + 1) / 2` means different things with exact and
  * with integer division. It gives a size at which they differ and, for each kind of division, the
@@ -38,9 +49,8 @@ export const roundingLines = ({ rounding, sampled }: WithReadings): readonly str
 
   const differences = rounding.differences.map(differenceText).join("; ");
   const passWord = sampled === undefined ? "proved" : "sampled";
-  const advice = "Write floor or ceil to say which you mean.";
   return [
-    wrapText("  rounding: ", sanitize(`with integer division, ${differences}. ${advice}`), 4),
+    wrapText("  rounding: ", sanitize(`with integer division, ${differences}.`), 4),
     ...readingLines("exact division, rounded up", rounding.exact, passWord),
     ...readingLines("integer division, as in Go or Rust", rounding.integer, passWord),
   ];

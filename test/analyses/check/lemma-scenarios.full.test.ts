@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { strategos } from "../../cli/strategos.ts";
 import { project } from "../../jobs/cache/project.ts";
+import { unwrapped } from "../../support/unwrapped.ts";
 
 /** `Jump` fires only with at least `jumpsFrom` nodes. `ends-low` is false, but only in `large`. */
 const modelText = (jumpsFrom: number, searched = "small: { parameters: { nodes: 1 } }") => `
@@ -37,19 +38,19 @@ const runOn = (text: string) => {
 };
 
 it.for([
-  ["check jumps.mjs", "with ends-low not checked"],
+  ["check jumps.mjs", "ends-low (not checked)"],
   ["check jumps.mjs --all --format junit", "with ends-low not checked"],
   ["bounds jumps.mjs --param nodes=1..2", "not checked in this scenario: ends-low"],
   ["list jumps.mjs", "by lemmas; skips ends-low"],
   ["cover jumps.mjs", "not checked: ends-low"],
 ] as const)("%s names the skipped property", async ([command, text]) => {
-  expect((await runOn(modelText(2))(command)).out).toContain(text);
+  expect(unwrapped((await runOn(modelText(2))(command)).out)).toContain(text);
 });
 
 it("check --all keeps to lemmas despite options for searches, and keeps the searches' notes", async () => {
   const run = runOn(modelText(2));
   const { out, status } = await run("check jumps.mjs --all --max-depth 9 --checkpoint saved");
-  expect(out).toContain("no step changes node.spare");
+  expect(unwrapped(out)).toContain("no step changes node.spare");
   expect(status).toBe(0);
 });
 

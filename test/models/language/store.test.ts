@@ -168,7 +168,7 @@ describe("the faults of a store", () => {
   it("are named in the bounds", () => {
     const one = running([], never(""), { faults: { lostReply: Infinity, staleRead: 1 } });
     expect(boundsOf(one, { scenario: "only" })).toEqual([
-      "network bag",
+      "messages in any order",
       "any number of lost replies",
       "at most 1 stale read, up to 2 writes behind",
       "versions that never recur",

@@ -8,6 +8,7 @@ import { describe, expect, it } from "vitest";
 import { prove } from "../../../checks/index.ts";
 import { always, atLeast, equal, type Model } from "../../../models/language/protocol.ts";
 import { root, strategosHere } from "../../cli/strategos.ts";
+import { unwrapped } from "../../support/unwrapped.ts";
 import { type Broadcast, finalityWith, finals, observe, onVote, to } from "./quorum-vote.ts";
 import type { VoteContext } from "./quorum-vote.ts";
 
@@ -262,14 +263,14 @@ describe("a pass that rests on a sample", () => {
   const file = join(root, "test/proofs/prove/quorum-vote.ts");
 
   it.each([
-    [["prove"], "sampled: agreement holds for all n > 3t"],
-    [["bounds", "--for-all"], "sampled: all properties hold for all n"],
-    [["bounds", "--nodes", "13", "--traitors", "1"], "sampled‡"],
+    [["prove"], /PASS \(a sample\).*: agreement holds for all n > 3t/],
+    [["bounds", "--for-all"], /PASS \(a sample\).*: all properties hold for all n/],
+    [["bounds", "--nodes", "13", "--traitors", "1"], /sampled‡/],
   ])("has status 0, names its line, and is not called proved: %j", async (words, verdict) => {
     const [command, ...flags] = words;
     const { status, out } = await strategosHere([command!, file, ...flags]);
     expect(status).toBe(0);
-    expect(out).toContain(verdict);
+    expect(unwrapped(out)).toMatch(verdict);
     expect(out).toMatch(/quorum-vote\.ts:\d+\):\s+it\s+reads\s+\[startsWith\]/);
     expect(out).not.toContain("proved");
   });

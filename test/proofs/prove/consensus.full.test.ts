@@ -5,7 +5,6 @@ import { describe, expect, it } from "vitest";
 import { prove, resilience } from "../../../checks/index.ts";
 import { openFlowAbstraction } from "../../../checks/proofs/prove/flows/flow-abstraction.ts";
 import { ProofSession } from "../../../checks/proofs/prove/proof-session.ts";
-import { proveText } from "../../../checks/reports/prove/prove-text.ts";
 import paxos from "../../../models/consensus/paxos.ts";
 import {
   atLeast,
@@ -21,11 +20,11 @@ import pbft from "../../../models/traitors/pbft.ts";
 import tendermint from "../../../models/traitors/tendermint.ts";
 import { strategosHere, temporaryFolder } from "../../cli/strategos.ts";
 import { runs } from "../../support/tiers.ts";
+import { unwrapped } from "../../support/unwrapped.ts";
 import { toyModelOf } from "../flows/toy.ts";
 import finality from "./finality.ts";
 import relay, { to } from "./relay.ts";
-
-const unwrapped = (text: string): string => text.replaceAll(/\s+/g, " ");
+import { textOfProof } from "./report-text.ts";
 
 describe("agreement", () => {
   it.each<[string, string, number, string, Model]>([
@@ -39,8 +38,8 @@ describe("agreement", () => {
     const rounds = runs({ usual: 2, nightly: byDefault });
     // Each of Paxos's three proposers has a value of its own, but needs a ballot to propose it.
     const values = model === paxos ? Math.min(3, rounds) : 2;
-    expect(unwrapped(proveText(report, [], true))).toContain(
-      `proved: agreement holds ${sizes}, for ${rounds} ${noun} and ${values} values`,
+    expect(textOfProof(report)).toContain(
+      `proved that agreement holds ${sizes}, for ${rounds} ${noun} and ${values} values`,
     );
     expect(report).toMatchObject({ network: "any", assumptions: [] });
     expect(report.unreachedRounds).toBeUndefined();
@@ -53,7 +52,7 @@ describe("agreement", () => {
     const report = await prove(pbft, { scenario: "one-view", properties });
 
     expect([report.verdict, report.leftOut]).toEqual(["unknown", undefined]);
-    expect(unwrapped(proveText(report, [], true))).toMatch(
+    expect(textOfProof(report)).toMatch(
       /But agreement holds for all n > 3t, for 1 view and 2 values\..*proof\.properties/,
     );
   });
@@ -73,7 +72,7 @@ describe("the bound of PBFT", () => {
     const { status, out } = await strategosHere([...command, "--out", folder]);
 
     expect(status).toBe(0);
-    expect(unwrapped(out)).toContain("Not proved: answers, window, progress and gets-there.");
+    expect(unwrapped(out)).toContain("answers, window, progress and gets-there (not proved)");
     expect(unwrapped(out)).toContain("Progress was not examined, and may need more nodes.");
     expect(out).not.toContain("is tight");
     expect(read("resilience.json")).toMatchObject({
@@ -104,7 +103,7 @@ describe("the bound of PBFT", () => {
 
     expect(status).toBe(1);
     expect(unwrapped(out)).toMatch(
-      /agreement fails at n = 5, t = 1\..*violates agreement.*prove pbft --assume .n = 5, t = 1.*views=1/,
+      /violates agreement.*agreement fails at n = 5, t = 1\..*prove pbft --assume .n = 5, t = 1.*views=1/,
     );
   });
 });

@@ -3,7 +3,6 @@ import { describe, expect, it } from "vitest";
 import { prove, resilience } from "../../../checks/index.ts";
 import { Family } from "../../../checks/proofs/prove/family.ts";
 import { decideProofVerdict } from "../../../checks/proofs/prove/verdict.ts";
-import { proveText, resilienceText } from "../../../checks/reports/prove/prove-text.ts";
 import {
   add,
   always,
@@ -21,8 +20,7 @@ import {
 import type { Any } from "../../laws/table-models.ts";
 import { to, toyModelOf } from "../flows/toy.ts";
 import relay, { seen } from "./relay.ts";
-
-const unwrapped = (text: string): string => text.replaceAll(/\s+/g, " ");
+import { textOfProof, textOfResilience } from "./report-text.ts";
 
 /** Nodes move to the next view once a quorum has asked for it. In the last view, they can finish. */
 const changingViews = ({ field = "view", ahead = 1, asksAll = true, quorum = "n - t" }): Model => {
@@ -87,7 +85,7 @@ describe("a proof", () => {
   it.each([{ ahead: 0 }, { asksAll: false }, { quorum: "n + 1", field: "v" }])(
     "names the views and rules that a slip cuts off: %j",
     async (slip) => {
-      const text = unwrapped(proveText(await prove(changingViews(slip)), [], true));
+      const text = textOfProof(await prove(changingViews(slip)));
       expect(text).toContain("for only 1 of 3 views");
       expect(text).toContain("views 1 and 2 are never reached");
       expect(text).toContain("never fired, or only without effect: node.Finish");
@@ -131,7 +129,7 @@ describe("a proof", () => {
 it("a bound is not called tight if progress was not examined", async () => {
   const report = await resilience(changingViews({ quorum: "2t + 1" }));
   expect(report).toMatchObject({ verdict: "proved", condition: "n > 3t", tight: false });
-  expect(unwrapped(resilienceText(report, []))).toMatch(
+  expect(textOfResilience(report)).toMatch(
     /Fewer nodes are not enough: quorum availability .* Progress was not examined/,
   );
 });

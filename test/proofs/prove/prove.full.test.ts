@@ -14,6 +14,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import { root, strategos, strategosHere, temporaryFolder } from "../../cli/strategos.ts";
 import { Project } from "../../docs/project.ts";
+import { unwrapped } from "../../support/unwrapped.ts";
 import relay, { observe, onYes, seen, to, withRule, type YesRule } from "./relay.ts";
 import uniformBroadcast from "./uniform-broadcast.ts";
 
@@ -56,7 +57,7 @@ describe("prove", () => {
     const out = join(temporaryFolder(), "out");
     const found = await strategosHere(["prove", FILE, "--assume", "n >= 3t", "--out", out]);
     expect(found.status).toBe(1);
-    expect(found.out).toContain("violated: together, at n = 3, t = 1\n  No smaller size");
+    expect(unwrapped(found.out)).toMatch(/together is violated at n = 3, t = 1 .*No smaller size/);
     const [report, schema] = [
       join(out, "proof.json"),
       join(root, "docs/schemas/prove.schema.json"),
@@ -160,7 +161,10 @@ describe("prove", () => {
     const { status, out } = await strategos(["prove", "reliable-broadcast"], {
       isInterrupted: true,
     });
-    expect([status, out]).toEqual([3, expect.stringContaining("unknown: consistency")]);
+    expect([status, unwrapped(out)]).toEqual([
+      3,
+      expect.stringContaining("could not decide consistency"),
+    ]);
   });
 
   it.each([

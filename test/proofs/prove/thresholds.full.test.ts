@@ -4,11 +4,11 @@ import { describe, expect, it } from "vitest";
 import { proveWith } from "../../../checks/proofs/prove/prove.ts";
 import { proveQuorums } from "../../../checks/proofs/quorums/quorums.ts";
 import { check, prove, resilience } from "../../../checks/index.ts";
-import { proveText } from "../../../checks/reports/prove/prove-text.ts";
 import paxos from "../../../models/consensus/paxos.ts";
 import srikanthToueg from "../../../models/traitors/srikanth-toueg.ts";
 import { root, strategosHere } from "../../cli/strategos.ts";
 import finality, { finalityFrom } from "./finality.ts";
+import { textOfProof } from "./report-text.ts";
 
 const FILE = join(root, "test/proofs/prove/finality.ts");
 const AGREEMENT = { properties: ["agreement"] };
@@ -162,7 +162,7 @@ describe("a large violation", () => {
         notReplayed: expect.stringContaining("more than 200 nodes"),
       },
     ]);
-    expect(proveText(report, [], true)).toMatch(/violated: progress, at n = 10003[^]*not replayed/);
+    expect(textOfProof(report)).toMatch(/progress is violated at n = 10003[^]*not replayed/);
   });
 
   it("is replayed at 103 nodes", async () => {

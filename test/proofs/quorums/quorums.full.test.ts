@@ -24,7 +24,7 @@ describe("prove --quorums", () => {
     const folder = temporaryFolder();
     const { status, out } = await run("paxos", "--out", folder);
     expect(status).toBe(0);
-    expect(out).toContain("lemma about quorums holds whenever n > 2t; the protocol is not proved");
+    expect(out).toMatch(/lemma about quorums holds whenever n > 2t\n.*the protocol is not proved/);
     const read = (extension: string) => readFileSync(join(folder, `quorums.${extension}`), "utf8");
     const { verdict } = S.decodeUnknownSync(QuorumsDocument)(JSON.parse(read("json")));
     expect(verdict).toBe("lemma-holds");
@@ -39,7 +39,7 @@ describe("prove --quorums", () => {
 
   it.each([
     ["paxos", "--assume=n < 0", 1, "vacuous"],
-    ["paxos", "--timeout=0.001ms", 3, "unknown: the time limit"],
+    ["paxos", "--timeout=0.001ms", 3, "could not decide the lemma about quorums\n  the time limit"],
     ["paxos", "--assume=prepare * accept > n", 2, "not linear"],
     ["paxos", "--scenario=duel", 2, "cannot be combined with --scenario"],
     ["raft", "--assume=n > 2t", 2, "none are declared"],

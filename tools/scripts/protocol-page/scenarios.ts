@@ -104,7 +104,9 @@ const countsOf = ({ method, states, generated, depth }: CheckReport): readonly s
   method === "search"
     ? [states, generated, depth].map(grouped)
     : [
-        method === "lemmas" ? "none: [lemmas](../LEMMAS.md)" : `${grouped(states)} outcome vectors`,
+        method === "lemmas"
+          ? "none: [lemmas](../LEMMAS.md)"
+          : `${grouped(states)} decision vectors`,
         "",
         "",
       ];

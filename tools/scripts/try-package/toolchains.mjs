@@ -30,7 +30,7 @@ export function tryFolders(tarball) {
       /rules in models\/lock\.js\n[^]* line \d+/,
     );
     expectIn(strategos(1, "simulate", "sim/shop.world.js"), /violated: never oversold/);
-    expectIn(strategos(0, "prove", "reliable-broadcast"), /^proved/m);
+    expectIn(strategos(0, "prove", "reliable-broadcast"), /^PASS .*: proved that/m);
     expectIn(run(project, process.execPath, "proof.js"), /^proved$/m);
   }
   console.log("the package works in folders with Chinese and Polish names");

@@ -223,7 +223,7 @@ describe("the command", () => {
     const file = fileOf("echo.js", { ...ECHO, parameters: "nodes: 2" });
     const { out } = await strategosHere(["check", file, "--max-states=300"]);
     expect(out.replaceAll(/\s+/g, " ")).toContain("probably infinite: the counter a.n grows");
-    expect(out).toContain("\n      within: within(observe({ a: (state) => state.n <= 3 }),");
+    expect(out).toContain("      within: within(observe({ a: (state) => state.n <= 3 }),");
     expect(out).not.toMatch(/--reduce|symmetric|latest/);
   });
 
@@ -232,9 +232,9 @@ describe("the command", () => {
     const { out } = await strategosHere(words);
     const [, command = ""] = /npx strategos (check .* --param nodes=\d.*)\n/.exec(out) ?? [];
     const again = await strategosHere([...command.split(" "), "--max-states=300"]);
-    expect(again.out).toContain("holds within these bounds");
+    expect(again.out).toMatch(/^PASS\b/m);
 
     const { diagnosis } = JSON.parse((await strategosHere([...words, "--format=json"])).out);
-    expect(again.out).toContain(`explored  ${diagnosis.largest.states} states`);
+    expect(again.out).toMatch(new RegExp(`\\(${diagnosis.largest.states}\\s+states\\)`));
   });
 });

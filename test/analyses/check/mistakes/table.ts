@@ -86,14 +86,14 @@ const OF_LOCK: readonly Mistake[] = [
   ["spreads the old state after the new fields", "passes", "no step changes store.fence", ["Save: ({ fence }, { lease }) => become({ fence: Math.max(fence, lease), saved: lease })", "Save: (node, { lease }) => become({ fence: lease, ...node, saved: lease })"], ["saved === fence", "saved >= fence"]],
   ["compares records with ===", "passes", `fenced ${UNFAILING}`, ["store.every(({ fence, saved }) => saved === fence)", "store.every((node) => node !== { fence: 2, saved: 1 })"]],
   ["has a role without nodes", "passes", "no node has the role store", ["clients, store: 1", "clients, store: 0"], ['    "saves-twice"', '    // "saves-twice"']],
-  ["cuts the bug off with a cap", "passes", "Every state within the scenario's bound", ["limits: { Lock: 3 },", "limits: { Lock: 3 }, caps: { inFlight: 1 },"]],
+  ["cuts the bug off with a cap", "passes", "any state within the scenario's bound", ["limits: { Lock: 3 },", "limits: { Lock: 3 }, caps: { inFlight: 1 },"]],
   ["declares its invariant, and lists only another", "passes", "is not listed in properties", ["export default", "const fenced = always(stores, ({ store }) => store[0].saved === store[0].fence);\nexport default"], ["saved === fence)", "saved <= fence)"]],
 ];
 
 // oxfmt-ignore
 const OF_SAGA: readonly Mistake[] = [
   ["discards the result of add", "passes", "no step changes bank.charged", ["Charge: (node, { from, order }) => become({ ...node, charged: add(node.charged, order) }, to(from, \"Charged\", { order }))", "Charge: (node, { from, order }) => { add(node.charged, order); return become(node, to(from, \"Charged\", { order })); }"], ['    "done-is-paid"', '    // "done-is-paid"']],
-  ["assumes that messages arrive in order", "passes", "network fifo", ["limits: { Retry: 1 }", 'limits: { Retry: 1 }, network: "fifo"']],
+  ["assumes that messages arrive in order", "passes", "messages in order (fifo)", ["limits: { Retry: 1 }", 'limits: { Retry: 1 }, network: "fifo"']],
   ["never arms its timeout", "passes", "no node ever sends Release or Refund", ['status.get(order) === "reserving" || status.get(order) === "charging"', 'status[order] === "reserving" || status[order] === "charging"']],
   ["iterates over a set with Object.keys", "passes", "what cancelled-is-free observes", ["[...charged]", "Object.keys(charged)"], ['    "done-is-paid"', '    // "done-is-paid"'], ["bank[0].every((order) => saga[0].get(order) === \"done\")", "bank[0].length === 0 && saga[0].size > 0"]],
   ["checks the end of runs that never end", "vacuous", "no reachable state is quiescent", ["timers: { Retry: { order },", "timers: { Tick: {}, Retry: { order },"], ["  Place: (", '  Tick: (node, _, { nodes }) => become(node, to(nodes.stock, "Release", { order: 1 })),\n  Place: ('], ["limits: { Retry: 1 }", "limits: { Retry: 1 }, caps: { copies: 1 }"]],

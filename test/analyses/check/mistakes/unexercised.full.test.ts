@@ -282,7 +282,7 @@ describe("the assumptions of a violation", () => {
     expect(report.assumptions).toBeUndefined();
 
     const { out, text } = await runOn(source, "check", "--continue");
-    expect(out).toMatch(/^violated: once$/m);
-    expect(text).toContain("note: some properties were decided, assuming that fairness is strong");
+    expect(out).toMatch(/^FAIL.*: once is violated/m);
+    expect(text).toContain("assumed for some other properties, fairness is strong");
   });
 });

@@ -1,0 +1,212 @@
+/** Words the ending of the report of `check`: the verdict, its scope, and the next step. */
+import { listed, nonEmptyTexts } from "../../base/text.ts";
+import { isWitnessKind } from "../../model/kinds.ts";
+import type { CheckReport, PropertyReport } from "../../results/report.ts";
+import { type Ending, extendEnding } from "../render/ending.ts";
+import { statesText } from "../render/numbers.ts";
+import { unbrokenIfShort } from "../render/terminal.ts";
+import { specificationText } from "../trace/refinement-view.ts";
+import { isVacuousForLoyalty } from "./adversary-text.ts";
+import { adviceParts, otherAdviceText } from "./advice-text.ts";
+import { assumedPhrases, warningParts } from "./caveats.ts";
+import type { CheckTextOptions } from "./check-text.ts";
+import { withExpectation } from "./expectation-ending.ts";
+import { problemEnding } from "./failure-text.ts";
+import { problemLine, stopText } from "./stop-text.ts";
+import { scenarioHead, subjectOfCheck } from "./titles.ts";
+import { unexaminedNotes } from "./unexamined-text.ts";
+import { unexercisedParts } from "./unexercised-text.ts";
+import { violationEnding } from "./violation-ending.ts";
+
+export const checkEnding = (report: CheckReport, options: CheckTextOptions): Ending => {
+  const ending = extendEnding(
+    verdictEnding(report, options),
+    {
+      details: otherViolationTexts(report),
+      notCovered: report.problem === null ? uncheckedPhrases(report, options) : [],
+      assumed: assumedPhrases(report),
+    },
+    warningParts(report.warnings),
+    unexercisedParts(report),
+    options.leftOut ?? {},
+    options.beyondPass ?? {},
+  );
+  // An interrupted search has no result that could be compared with the expected one.
+  const isInterrupted = report.verdict === "budget-exceeded" && report.stopped === "interrupt";
+  return isInterrupted ? ending : withExpectation(ending, report.verdict, options.expected);
+};
+
+const verdictEnding = (report: CheckReport, options: CheckTextOptions): Ending => {
+  const subject = subjectOfCheck(report);
+  const advice = adviceParts(report, options.remedies);
+
+  switch (report.verdict) {
+    case "holds-within-bounds":
+      return {
+        subject,
+        result: `${noViolationText(report)} ${scopeText(report, options)}`,
+        covered: scenarioHead(report, options).bounds.map(unbrokenIfShort),
+        notCovered: [...passGaps(report), ...unfiredPhrases(report)],
+      };
+    case "violated":
+      return extendEnding(
+        violationEnding(subject, report.property!, report.counterexample, options.inRounds),
+        { details: nonEmptyTexts([minimalityText(report, options)]), next: options.next },
+      );
+    case "budget-exceeded": {
+      const [result, ...details] = nonEmptyTexts([advice.result, ...stopTexts(report, options)]);
+      const hasAdvice =
+        report.problem === null && otherAdviceText(report, options.remedies).length > 0;
+      return extendEnding({ subject, result: result!, details }, advice, {
+        next: { text: hasAdvice ? TAKE_ADVICE : stopRemedy(report) },
+      });
+    }
+    case "vacuous": {
+      const isTrivial = isVacuousForLoyalty(report);
+      return extendEnding(
+        {
+          subject,
+          result: isTrivial ? AGREEMENT_IS_TRIVIAL : TOO_LITTLE_HAPPENS,
+          details: isTrivial ? [] : report.vacuity,
+          notCovered: isTrivial ? [] : unfiredPhrases(report),
+        },
+        advice,
+        { next: { text: isTrivial ? "check with more nodes or fewer traitors" : VACUITY_REMEDY } },
+      );
+    }
+    case "invalid-model":
+      return problemEnding(subject, report.problem!, advice.next ?? options.next);
+  }
+};
+
+const TAKE_ADVICE = 'follow a suggestion under "what may help" above';
+const TOO_LITTLE_HAPPENS = "too little happens in the model for a pass (vacuous)";
+const AGREEMENT_IS_TRIVIAL = "fewer than two loyal nodes remain, so agreement is trivial (vacuous)";
+const VACUITY_REMEDY = "find the rule or bound that keeps this from happening, and correct it";
+
+const namesWith = ({ properties }: CheckReport, status: PropertyReport["status"]) =>
+  properties.filter((property) => property.status === status).map(({ name }) => name);
+
+/** With an injected bug, a violation of any property but the bug's target sets no verdict. */
+const noViolationText = (report: CheckReport): string =>
+  `no violation${namesWith(report, "violated").length > 0 ? " of the bug's target property" : ""}`;
+
+const scopeText = (
+  { method, states, cut, reduced }: CheckReport,
+  options: CheckTextOptions,
+): string => {
+  if (method === "abstraction") return "in a superset of the reachable states";
+  if (method === "lemmas") return "in any run, by a checked proof";
+  if (method !== "search") return "in any outcome of any recursive call";
+
+  const size = statesText(states, method);
+  if (cut > 0) return `in any state within the scenario's bound (${size})`;
+  if (reduced !== undefined) return `in ${size}, which stand for all reachable ones`;
+  return `in any ${options.continuesTrace ? "state after the saved trace" : "reachable state"} (${size})`;
+};
+
+const passGaps = (report: CheckReport): readonly string[] => {
+  const { properties } = report;
+  const hasWitness = properties.some(({ kind }) => isWitnessKind(kind) || kind === "refines");
+  const outOfReach = namesWith(report, "out-of-reach");
+  return nonEmptyTexts([
+    !hasWitness && "whether the model does anything, since no sometimes property was checked",
+    outOfReach.length > 0 && `${listed(outOfReach)} (in outOfReach)`,
+  ]);
+};
+
+const unfiredPhrases = ({ rules, method, reduced }: CheckReport): readonly string[] => {
+  const unfired = rules.filter(({ fired }) => !fired).map(({ rule }) => rule);
+  if (method !== "search" || unfired.length === 0) return [];
+  const aside = reduced?.includes("deadMessages") ? " (dead messages aside)" : "";
+  return [`rules that never fired: ${unfired.join(", ")}${aside}`];
+};
+
+/** Names the properties that a check with any verdict has decided only in part, or not at all. */
+const uncheckedPhrases = (report: CheckReport, options: CheckTextOptions): readonly string[] => {
+  const unknown = namesWith(report, "unknown");
+  const skipped = namesWith(report, "not-judged");
+  return nonEmptyTexts([
+    unknown.length > 0 && `${listed(unknown)} (${whyUnknown(report, options)})`,
+    skipped.length > 0 && `${listed(skipped)} (not checked)`,
+    ...report.properties.map(refinementGap),
+    ...unexaminedNotes(report),
+  ]);
+};
+
+const whyUnknown = (report: CheckReport, { inRounds, limits }: CheckTextOptions): string => {
+  if (report.verdict !== "violated" || inRounds) return "not decided";
+  return report.stopped === null
+    ? "--continue checks the rest"
+    : `the search was stopped by ${stopText(report, limits)}`;
+};
+
+const refinementGap = ({ name, refinement }: PropertyReport): string | null => {
+  if (refinement === undefined) return null;
+  const { untaken } = refinement;
+  const untakenText = untaken.length === 0 ? "" : `; no step implements ${untaken.join(", ")}`;
+  return `${name} refines ${specificationText(refinement)} in safety only${untakenText}`;
+};
+
+const otherViolationTexts = (report: CheckReport): readonly string[] => {
+  const others = namesWith(report, "violated").filter((name) => name !== report.property);
+  if (others.length === 0) return [];
+  return [
+    report.property === null
+      ? `Violated instead: ${listed(others)}; --property ${others[0]} shows that violation.`
+      : `Also violated: ${listed(others)}; --property ${others[0]} shows another counterexample.`,
+  ];
+};
+
+const NOT_MINIMAL = {
+  size: ", but there are too many of this length to minimise the faults",
+  limit: ", but a limit was reached before the faults were minimised",
+};
+
+/** Says in which sense the counterexample is minimal; null if there is none. */
+const minimalityText = (
+  { property, properties, counterexample, notLeast, method }: CheckReport,
+  { continuesTrace }: CheckTextOptions,
+): string | null => {
+  if (counterexample === null) return null;
+  const { minimal, loop, trap, lies } = counterexample;
+  const kind = properties.find(({ name }) => name === property)?.kind;
+  if (loop !== undefined && method === "search") {
+    // For `eventuallyAlways`, the printed cycle starts where the goal is false, but the run may have
+    // joined it earlier. The automaton of a temporal formula may need extra steps to reach its cycle.
+    const mayStartEarlier = kind === "eventuallyAlways" || kind === "temporal";
+    const isEarliest = !continuesTrace && loop > 0 && !mayStartEarlier && notLeast === null;
+    if (isEarliest) return "No counterexample stops or loops sooner.";
+  }
+
+  if (!minimal || loop !== undefined) return "The counterexample may not be the shortest.";
+  if (trap !== undefined || kind === "temporal") return "The counterexample is minimal.";
+  if (lies > 0) return "The counterexample is minimal in lies, then in length.";
+  return `No shorter counterexample exists${notLeast === null ? "" : NOT_MINIMAL[notLeast]}.`;
+};
+
+/** Says why a check has no verdict, and then what is known nevertheless. */
+const stopTexts = (report: CheckReport, { limits }: CheckTextOptions): readonly string[] => {
+  const { depth, states, method, problem, skipped } = report;
+  if (method === "lemmas" && report.stopped === null)
+    return [`local lemmas give no verdict: ${skipped ?? "they leave a property unknown"}`];
+  if (method === "composition" && report.stopped === null)
+    return ["composition gives no verdict: it leaves a property unknown"];
+  if (skipped !== undefined) return [`nothing is known at this size: ${skipped}`];
+
+  const stopped = `stopped by ${stopText(report, limits)}`;
+  if (problem !== null)
+    return [`${stopped} in a function that did not return`, problemLine(problem)];
+  if (method === "lemmas") return [`${stopped} before a proof was found`];
+  return [
+    `${stopped} ${method === "composition" ? "with recursive calls left to compute" : `at depth ${depth}`}`,
+    `${noViolationText(report)} among the ${statesText(states, method)} found so far; the rest is unknown`,
+  ];
+};
+
+const stopRemedy = ({ problem, stopped, method }: CheckReport): string => {
+  if (problem !== null) return `look for an endless loop in ${problem.rule}, or allow more time`;
+  if (stopped === null && method !== "search")
+    return "use --method search, at a smaller size if need be";
+  return "check a smaller scenario, or let the search go further";
+};

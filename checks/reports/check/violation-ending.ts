@@ -1,0 +1,28 @@
+/** Words a violated property for the ending of any report that shows a counterexample. */
+import { counted, listed, nonEmptyTexts } from "../../base/text.ts";
+import type { Counterexample } from "../../results/report.ts";
+import type { Ending } from "../render/ending.ts";
+import { lengthUnit, liesText } from "../render/numbers.ts";
+import { violationDetails } from "../trace/violation-details.ts";
+
+export const violationEnding = (
+  subject: string,
+  property: string,
+  trace: Counterexample | null,
+  inRounds: boolean,
+): Ending => ({
+  subject,
+  result: `${property} is violated${trace === null ? "" : ` ${whenText(trace, inRounds)}`}`,
+  details: trace === null ? [] : violationDetails(trace),
+});
+
+const whenText = ({ length, faults, lies, loop }: Counterexample, inRounds: boolean): string => {
+  const steps = counted(length, lengthUnit(inRounds));
+  const causes = nonEmptyTexts([
+    faults > 0 && counted(faults, "fault"),
+    lies > 0 && liesText(lies),
+  ]);
+  const causeText = causes.length === 0 ? "" : `, with ${listed(causes)}`;
+  if (loop === undefined) return `after ${steps}${causeText}`;
+  return `by a run that ${loop === length ? "stops for good" : "loops forever"} (${steps}${causeText})`;
+};

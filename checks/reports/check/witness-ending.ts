@@ -1,0 +1,42 @@
+/** Words the ending of the report of `witness`. */
+import { counted } from "../../base/text.ts";
+import type { WitnessReport } from "../../results/report.ts";
+import type { Ending } from "../render/ending.ts";
+import { lengthUnit } from "../render/numbers.ts";
+import { assumedPhrases } from "./caveats.ts";
+import type { ReportContext } from "./report-context.ts";
+import { stopText } from "./stop-text.ts";
+import { scenarioHead, subjectOfCheck } from "./titles.ts";
+
+export const witnessEnding = (report: WitnessReport, context: ReportContext): Ending => {
+  const { property, witness, states } = report;
+  const subject = subjectOfCheck(report);
+  const assumed = assumedPhrases(report);
+
+  switch (report.status) {
+    case "met":
+      return {
+        subject,
+        result: `${property} is met after ${counted(witness?.length ?? 0, lengthUnit(context.inRounds))}`,
+        details: [
+          witness?.minimal ? "No shorter witness exists." : "The witness may not be the shortest.",
+        ],
+        assumed,
+        next: context.next,
+      };
+    case "not-met":
+      return {
+        subject,
+        result: `no run within these bounds meets ${property} (${counted(states, "state")})`,
+        covered: scenarioHead(report, context).bounds,
+        assumed,
+        next: { text: `widen the bounds, or correct the rules that should lead to ${property}` },
+      };
+    case "unknown":
+      return {
+        subject,
+        result: `stopped by ${stopText(report, context.limits)} before a witness of ${property} was found`,
+        next: { text: "let the search go further, or try a smaller scenario" },
+      };
+  }
+};
