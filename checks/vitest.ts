@@ -34,6 +34,8 @@ declare module "vitest" {
     /**
      * Passes if every reachable state was visited, no property is violated, and the result is not
      * vacuous. For a world: if no run violates a property, and the result is not vacuous.
+     * It checks one scenario of a model: by default the first, and then it names the others on
+     * standard error.
      *
      * @example
      * ```ts

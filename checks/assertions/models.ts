@@ -10,7 +10,7 @@ import { diagnose } from "../analyses/check/diagnosis/diagnose.ts";
 import { UsageError } from "../base/errors.ts";
 import { fileOf } from "../base/host/locate-model.ts";
 import { unknownName } from "../base/names.ts";
-import { commandLine, counted, grouped, sanitize } from "../base/text.ts";
+import { commandLine, counted, grouped, listed, sanitize } from "../base/text.ts";
 import { isCompound, isRecord, withoutUndefined } from "../base/values.ts";
 import { assertNotWitness, assertWitness } from "../model/properties/witnesses.ts";
 import { adviceText, warnOfUnboundedChannel } from "../reports/check/advice-text.ts";
@@ -73,7 +73,24 @@ export const checkHolds = async (
   options: AssertionOptions,
 ): Promise<MatcherResult> => {
   const checked = await runCheck(context, model, options);
-  return resultOf(context, checked, "hold", allPropertiesHold(checked.report));
+  const holds = allPropertiesHold(checked.report);
+  if (holds === true) warnOfOtherScenarios(context, checked);
+  return resultOf(context, checked, "hold", holds);
+};
+
+/** A test that chooses no scenario gets the first, and its author may take that for the whole model. */
+const warnOfOtherScenarios = (
+  { name }: AssertionContext,
+  { model, options, report }: CompletedCheck,
+): void => {
+  const others = Object.keys(model.scenarios).filter((scenario) => scenario !== report.scenario);
+  const isChosen = (options.scenario ?? options.bug ?? options.from) !== undefined;
+  if (isChosen || others.length === 0) return;
+  printSubjectWarning(
+    model.name,
+    `warning: ${name} checked only ${report.scenario}, the first of ${others.length + 1} scenarios, ` +
+      `and skipped ${listed(others)}; pass { scenario } for each of Object.keys(model.scenarios)`,
+  );
 };
 
 /**

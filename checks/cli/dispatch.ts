@@ -5,6 +5,8 @@
  */
 import type { Command } from "commander";
 import { UsageError } from "../base/errors.ts";
+import { packageRoot } from "../base/host/paths.ts";
+import { listed } from "../base/text.ts";
 import type { CommandName, Flags } from "./commands/all.ts";
 import {
   CHECK_ALL_OPTIONS,
@@ -27,26 +29,45 @@ type Action<F> =
   | ((operand: never, flags: F, command: Command) => ActionResult)
   | ((first: never, second: never, flags: F) => ActionResult);
 
-const dispatchCheck = async (model: string | undefined, flags: Flags<"check">): Promise<number> => {
+const dispatchCheck = async (names: readonly string[], flags: Flags<"check">): Promise<number> => {
   assertCheckpointFlags(flags);
-  if (flags.watch) return dispatchWatch(model, flags);
+  // The models of Strategos' own repository are the catalogue, among many fixtures of tests.
+  if (names.length === 0 && !flags.all && process.cwd() === packageRoot)
+    throw new UsageError("check: name a MODEL, or give --all");
+  if (flags.watch) return dispatchWatch(names, flags);
 
-  if (flags.all) {
-    refuseOptions(
-      flags,
-      SINGLE_CHECK_OPTIONS,
-      (option) => `--all cannot be combined with ${option}`,
-    );
-    return (await import("./actions/check-all.ts")).runCheckAll(model ?? null, flags);
-  }
+  const model = await singleModelOf(names, flags);
+  if (model === null) return (await import("./actions/check-all.ts")).runCheckAll(names, flags);
 
   refuseOptions(flags, CHECK_ALL_OPTIONS, (option) => `${option} is for --all only`);
   const { format = "text" } = flags;
   if (format !== "text" && format !== "json")
     throw new UsageError(`--format ${format} is for --all only`);
-  if (model === undefined) throw new UsageError("check: name a MODEL, or give --all");
 
   return (await import("./actions/check.ts")).runCheck(model, flags);
+};
+
+/**
+ * Returns the model of which `check` runs one scenario; null if it runs all checks of its models.
+ * An option such as `--scenario` needs no MODEL in a project that has only one.
+ */
+const singleModelOf = async (operands: readonly string[], flags: Flags<"check">) => {
+  const refuse = (messageFor: (option: string) => string): null => {
+    refuseOptions(flags, SINGLE_CHECK_OPTIONS, messageFor);
+    return null;
+  };
+  if (flags.all) return refuse((option) => `--all cannot be combined with ${option}`);
+
+  const [first = ".", ...others] = operands;
+  const { isFolderOperand } = await import("../io/loaders/load-model.ts");
+  if (others.length === 0 && !(await isFolderOperand(first))) return first;
+  if (!Object.keys(flags).some((name) => name in SINGLE_CHECK_OPTIONS)) return null;
+
+  const { selectModels } = await import("../io/loaders/select-models.ts");
+  const { names, doubtful } = await selectModels([first, ...others]);
+  const choices = [...names, ...doubtful];
+  if (choices.length === 1) return choices[0]!;
+  return refuse((option) => `${option} is for one model; name ${listed(choices, "or")}`);
 };
 
 /** The options that need `--checkpoint`. Only the keys matter. */
@@ -78,7 +99,7 @@ const assertCheckpointFlags = (flags: Flags<"check">): void => {
  * @throws UsageError with `--update`, which would hide the changes being watched for, or if an
  * output file is named without `--force`, since the second check could not overwrite that file.
  */
-const dispatchWatch = async (model: string | undefined, flags: Flags<"check">): Promise<number> => {
+const dispatchWatch = async (names: readonly string[], flags: Flags<"check">): Promise<number> => {
   if (flags.update)
     throw new UsageError("--watch cannot be combined with --update, which would hide changes");
   const fileFlag = (["dump", "outputFile"] as const).find((name) => flags[name] !== undefined);
@@ -86,7 +107,8 @@ const dispatchWatch = async (model: string | undefined, flags: Flags<"check">): 
     throw new UsageError(`--watch overwrites ${flagOf(fileFlag)} on every run; add --force`);
 
   const args = process.argv.slice(2).filter((word) => word !== "--watch");
-  return (await import("./actions/watch.ts")).runWatch(model, args);
+  const operands = names.length === 0 && !flags.all ? ["."] : names;
+  return (await import("./actions/watch.ts")).runWatch(operands, args);
 };
 
 const dispatchSimulate = async (name: string, flags: Flags<"simulate">): Promise<number> => {

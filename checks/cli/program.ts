@@ -12,7 +12,10 @@ const OVERVIEW = `Usage: strategos COMMAND [options]
 ${DESCRIPTION}
 
 Check a model:
-  check         explore all states; print a shortest counterexample
+  init          add a starter model, a simulation or CI to this project
+  check         check this project's models, or those named, in every state
+  bounds        find the numbers of nodes and faults at which a model holds
+  explore       play a model in the browser, step by step
 Simulate async code:
   simulate      run ordinary code, or a large model, under delays and faults
 Test a real program under faults:
@@ -21,14 +24,12 @@ Check a recorded history or log:
   linearize     check a history of calls for linearizability
   transactions  check a database history against isolation levels
   validate      check that a model explains the logs of a system
-
 Other commands:
-  bounds, prove, explore, replay, witness, scenes, synthesize, conform, cover,
-  cluster, serve, node, list, gallery, compare, split-brain, init, merge, worker
+  prove, replay, witness, scenes, synthesize, conform, cover, cluster, serve,
+  node, list, gallery, compare, split-brain, merge, worker
 
 Example:
   $ strategos check two-phase-commit
-
 "strategos help" describes all commands and exit statuses, and
 "strategos help COMMAND" the options of one. --version prints the version.
 `;

@@ -17,6 +17,9 @@ describe("compare", () => {
     const { status, out } = await strategos(["compare", "two-phase-commit"]);
     expect(status).toBe(0);
     expect(out).toMatch(/^participant1, participant2( +●){5}( +·){3}$/m);
+    expect(out).toContain(
+      "DONE  two-phase-commit: a first decision takes 4 messages; 0 of 3 servers may crash",
+    );
   });
 
   it("shows side by side what the CP and BASE registers lose in a partition", async () => {

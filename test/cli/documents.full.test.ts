@@ -240,7 +240,7 @@ describe("the output of --json matches its schema:", () => {
     expect(written).toEqual({
       version: 1,
       files: ["models/lock.mjs", "test/lock.test.mjs"],
-      scripts: { check: "strategos check models/lock.mjs" },
+      scripts: { check: "strategos check" },
     });
   });
 

@@ -62,7 +62,7 @@ describe("strategos gallery", () => {
   it("lists the bugs, each with its year and where it was found", async () => {
     const { status, out } = await strategos(["gallery"]);
     expect(status).toBe(0);
-    expect(out.trimEnd().split("\n")).toHaveLength(gallery.length);
+    expect(out.split("\n\nDONE")[0]!.split("\n")).toHaveLength(gallery.length);
     expect(out).toMatch(/^figure-8 +2013 +LogCabin/m);
   });
 

@@ -59,7 +59,7 @@ describe("a project after init", () => {
       const [model, test] = [`models/ticket-lock.${ending}`, `test/ticket-lock.test.${ending}`];
       const { status, out, err } = await strategos(["init", "ticket-lock"], { cwd: made.folder });
       expect({ status, err }).toEqual({ status: 0, err: "" });
-      const next = `\nnext:\n  npx strategos check ${model}\n  npx vitest run\n`;
+      const next = `\nnext:\n  npx strategos check\n  npx vitest run\n`;
       expect(out.startsWith(`wrote ${model}\nwrote ${test}\n`)).toBe(true);
       expect(out.endsWith(next)).toBe(true);
       const [checked, bug, tested, compiled] = await made.run([
@@ -200,15 +200,14 @@ describe("a subfolder of a project", () => {
         "wrote models/lock.ts",
         "wrote test/lock.test.ts",
         "the files are in parts/my lock, a folder of the project",
-        "added to ../../package.json: the script check, which runs strategos check " +
-          "'parts/my lock/models/lock.ts'",
+        "added to ../../package.json: the script check, which runs strategos check",
         "",
         "next:",
-        "  npx strategos check models/lock.ts",
+        "  npx strategos check",
       ].join("\n"),
     );
     expect([init?.status, checked?.status]).toEqual([0, 0]);
-    expect(checked?.text).toMatch(/^PASS .* > two-clients: .*\s+as\s+expected$/m);
+    expect(checked?.text).toContain("PASS  lock: 2 checks, all as expected");
   });
 
   it("is a separate project if it has its own package.json, as a workspace does", async () => {
@@ -237,14 +236,12 @@ describe("package.json", () => {
     ['{\r\n  "type": "module",\r\n  "name": "mine"\r\n}\r\n', "  ", "\r\n"],
   ])("keeps its indentation, key order and final newline: %j", async (manifest, indent, end) => {
     const { now, out } = await init(manifest);
-    const script = `${indent}${indent}"check": "strategos check models/lock.js"`;
+    const script = `${indent}${indent}"check": "strategos check"`;
     const line = manifest.includes("\r") ? "\r\n" : "\n";
     const [before] = manifest.split(`${line}}`);
     const added = [`${before},`, `${indent}"scripts": {`, script, `${indent}}`, "}"].join(line);
     expect(now).toBe(added + end);
-    expect(out).toContain(
-      "added to package.json: the script check, which runs strategos check models/lock.js\n",
-    );
+    expect(out).toContain("added to package.json: the script check, which runs strategos check\n");
   });
 
   it("keeps an existing script named check, and the file's formatting", async () => {

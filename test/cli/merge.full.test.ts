@@ -60,12 +60,13 @@ describe("shards of one run", () => {
     const { status, out } = await strategos(["check", "--all", "--shard", shard]);
     expect(status).toBe(0);
     const lines = timeless(out).split("\n");
-    expect(lines.filter((line) => !line.startsWith("skip "))).toEqual([
-      "ok    le-lann queues  holds-within-bounds, 50 states, 0.00 s, 9 MiB",
+    expect(lines.slice(0, 4)).toEqual([
+      "ok    le-lann queues  holds-within-bounds, 50 states",
       expect.stringMatching(`^ok    ${last.name} --bug ${bug}  violated: `),
       "",
-      expect.stringMatching(`^shard ${shard}: 2 of ${checks} checks, all as expected`),
-      "",
+      expect.stringMatching(
+        `^PASS  \\d+ models: shard ${shard}: 2 of ${checks} checks, all as expected`,
+      ),
     ]);
   });
 
@@ -85,9 +86,9 @@ describe("shards of one run", () => {
   it("report that they are empty if they have no checks", async () => {
     for (const reporter of ["text", "dot", "github", "markdown"]) {
       const { status, out } = await run("counter", "--shard", "5/6", "--reporter", reporter);
-      expect([status, out.trim()]).toEqual([
+      expect([status, out.trim().split("\n")[0]]).toEqual([
         0,
-        `${reporter === "markdown" ? "## " : ""}shard 5/6 has none of 4 checks`,
+        `${reporter === "markdown" ? "## " : "PASS  counter: "}shard 5/6 has none of 4 checks`,
       ]);
     }
   });
@@ -147,7 +148,9 @@ describe("merge", () => {
   it("writes a file with --output-file, but does not overwrite one", async () => {
     const [file] = await shardsOf("king", 1);
     const args = [file ?? "", "--reporter", "junit", "--output-file", "king.xml"];
-    expect((await merge(...args)).out).toMatch(/\n4 checks, 1 not as expected\nwrote king\.xml\n$/);
+    expect((await merge(...args)).out).toMatch(
+      /\nwrote king\.xml\n\n.* king: 4 checks, 1 not as expected\n/,
+    );
     expect(readFileSync(join(folder, "king.xml"), "utf8")).toContain('<testsuite name="king"');
     await merge("nowhere.json", "--output-file", "never/there.xml");
     expect(existsSync(join(folder, "never"))).toBe(false);
@@ -168,7 +171,9 @@ describe("merge of an interrupted run", () => {
     change("cut.json", cut);
     const { status, out } = await merge(first, "cut.json");
     expect(out).not.toContain("vacuous");
-    expect(out).toContain("\n3 checks, 2 not as expected; interrupted before the end\n");
+    expect(out).toContain(
+      "\nFAIL  silent: 3 checks, 2 not as expected; interrupted before the end\n",
+    );
     expect(status).toBe(1);
     const { interrupted } = JSON.parse((await merge(first, "cut.json", "--json")).out);
     expect(interrupted).toBe(true);
@@ -176,10 +181,9 @@ describe("merge of an interrupted run", () => {
     change("good.json", { version: 1, results: good, interrupted: true });
     expect((await merge("good.json")).status).toBe(3);
     const github = (await merge("good.json", "--reporter", "github")).out;
-    expect(github.split("\n").slice(-3)).toEqual([
-      "1 check, all as expected; interrupted before the end",
-      "::error title=strategos check::interrupted before the end",
-      "",
-    ]);
+    expect(github).toContain(
+      "\n::error title=strategos check::interrupted before the end\n\n" +
+        "INCOMPLETE  silent: 1 check, all as expected; interrupted before the end\n",
+    );
   });
 });

@@ -43,10 +43,8 @@ describe("the metrics of a model", () => {
   it("are printed below the verdicts, each by the parameters that affect it", async () => {
     const { status, out, err } = await boundsOf("dice");
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out.slice(out.indexOf("all 6 verdicts"))).toBe(
+    expect(out.slice(out.indexOf("all show a six"), out.indexOf("\nDONE"))).toBe(
       [
-        "all 6 verdicts are those that theory predicts",
-        "",
         "all show a six, by dice and sides",
         "        sides",
         "  dice  5         6",

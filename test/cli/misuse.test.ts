@@ -44,7 +44,7 @@ describe("wrong usage exits with 2 and a one-line error", () => {
     [["check", "two-phase-commit", "--update"], "--update is for --all only"],
     [["check", "--all", "nowhere.ts", "--update"], "nowhere.ts: no such file"],
     [["check", "x", "--scenario"], "option '--scenario <S>' argument missing"],
-    [["check", "a", "b"], "too many arguments for 'check'"],
+    [["bounds", "a", "b"], "too many arguments for 'bounds'"],
     [["check", "x", "--max-states", "0"], "--max-states: expected a whole number of at least 1"],
     [
       ["check", "x", "--nodes", "three"],
@@ -82,7 +82,7 @@ describe("wrong usage exits with 2 and a one-line error", () => {
     [["check", "test/reference/two-phase"], "test/reference/two-phase: no such file"],
     [["check", "vitest.config"], "end in .ts or .js: did you mean vitest.config.ts?"],
     [["check", "nowhere.ts"], "nowhere.ts: no such file"],
-    [["check", "test/cli/"], "test/cli/: not a file"],
+    [["bounds", "test/cli/"], "test/cli/: not a file"],
     [
       ["check", twoPhase, "--scenario", "rms-4"],
       'scenario "rms-4" of two-phase; did you mean "rms-',

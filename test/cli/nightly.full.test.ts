@@ -30,10 +30,13 @@ const LEFT = [
   "skip  night --bug leaps  nightly: npx strategos check night.ts --bug leaps",
 ];
 const DEFAULT_RUN = [
-  "ok    night few  holds-within-bounds, 3 states, 0.00 s, 9 MiB",
+  "ok    night few  holds-within-bounds, 3 states",
   ...LEFT,
   "",
-  "1 check, all as expected; 2 nightly checks skipped",
+  "PASS  night: 1 check, all as expected; 2 nightly checks skipped",
+  "  covered      no violation in 1 scenario (night few)",
+  "  not covered  the slow checks marked nightly; sizes and faults that no scenario has",
+  "  next         add --nightly to include the slow checks",
   "",
 ];
 
@@ -87,11 +90,15 @@ describe("check --all", () => {
     expect([status, linesOf(out)]).toEqual([
       0,
       [
-        "ok    night few  holds-within-bounds, 3 states, 0.00 s, 9 MiB",
-        "ok    night three  holds-within-bounds, 4 states, 0.00 s, 9 MiB",
-        "ok    night --bug leaps  violated: low, 3 states, 0.00 s, 9 MiB",
+        "ok    night few  holds-within-bounds, 3 states",
+        "ok    night three  holds-within-bounds, 4 states",
+        "ok    night --bug leaps  violated: low, 3 states",
         "",
-        "3 checks, all as expected",
+        "PASS  night: 3 checks, all as expected",
+        "  covered      no violation in 2 scenarios (night few, night three); 1 deliberate bug detected",
+        "  not covered  sizes and faults that no scenario has",
+        "  next         see what a scenario covers, and what to add:",
+        "               npx strategos check night.ts --scenario few",
         "",
       ],
     ]);
@@ -110,7 +117,7 @@ describe("check --all", () => {
   });
 
   it.each([
-    ["dot", ["·", "", ...DEFAULT_RUN.slice(1, 3), ...DEFAULT_RUN.slice(4)]],
+    ["dot", ["·", "", ...DEFAULT_RUN.slice(1)]],
     ["github", DEFAULT_RUN],
   ])("lists skipped nightly checks with the reporter %s", async (reporter, lines) => {
     expect(linesOf((await run("night", "--reporter", reporter)).out)).toEqual(lines);

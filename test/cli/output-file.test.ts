@@ -13,7 +13,9 @@ describe("--output-file", () => {
     const { status, out } = await run("counter", ...flags);
     const lines = await reportLines("counter", "text");
     expect(status).toBe(1);
-    expect(timeless(out).split("\n")).toEqual([...lines.slice(0, -1), "wrote a/j.xml", ""]);
+    expect(timeless(out).split("\n")).toEqual(
+      lines.toSpliced(lines.indexOf(""), 0, "wrote a/j.xml"),
+    );
     expect(timeless(fileOf("a/j.xml")).split("\n")).toEqual(await reportLines("counter", "junit"));
     expect(readdirSync(join(folder, "a"))).toEqual(["j.xml"]);
   });
@@ -25,7 +27,12 @@ describe("--output-file", () => {
       const flags = ["--verbose", "--reporter", reporter, "--output-file", file];
       const { out } = await run("counter", ...flags);
       const lines = await reportLines("counter", reporter);
-      expect(timeless(out).split("\n")).toEqual([...lines.slice(0, -1), `wrote ${file}`, ""]);
+      expect(out).toContain(`\nwrote ${file}\n\nFAIL  counter: `);
+      expect(
+        timeless(out)
+          .replace(/\n+wrote .*/, "")
+          .split("\n"),
+      ).toEqual(lines);
       expect(JSON.parse(fileOf(file)).results).toHaveLength(4);
     },
   );

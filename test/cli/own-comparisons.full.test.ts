@@ -77,7 +77,7 @@ describe("split-brain FILE", () => {
     ]);
     expect(out.match(/(?<=simultaneous leaders: )\w+/g)).toEqual(Array(6).fill("two"));
     expect(out).toMatch(
-      /^cuts +one in 1; two in 2\n +two: server1 server3 \| server2\n +two: server2 server3 \| server1$/m,
+      /^partitions +one in 1; two in 2\n +two: server1 server3 \| server2\n +two: server2 server3 \| server1$/m,
     );
   });
 

@@ -32,12 +32,12 @@ describe.each([
 ])("%s --out", (name, args, expected) => {
   const files = [`${name}.json`, `${name}.html`];
 
-  it("writes the JSON file and the page, and lists them after the report", async () => {
+  it("writes the JSON file and the page, and lists them before the ending", async () => {
     const out = join(folder, name, "new", "folder");
     const { status, out: text, err } = await strategosHere([...args, "--out", out]);
     const [json = "", html = ""] = files.map((file) => join(out, file));
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(text.endsWith(`\n\nwrote ${json}\nwrote ${html}\n`)).toBe(true);
+    expect(text).toContain(`\n\nwrote ${json}\nwrote ${html}\n\nDONE  `);
     expect(readdirSync(out).toSorted()).toEqual(files.toSorted());
     expect(jsonIn(json)).toMatchObject({
       $schema: `strategos/schemas/${name}.schema.json`,

@@ -4,19 +4,20 @@ import { afterEach, describe, expect, it } from "vitest";
 import { counter, king } from "./counter.ts";
 import { change, fileOf, merge, saved, timelessJson } from "./merge-fixtures.ts";
 import { write } from "./strategos.ts";
-import {
-  folder,
-  many,
-  picture,
-  run,
-  SHOWN,
-  three,
-  timeless,
-  reportLines,
-} from "./reporter-fixtures.ts";
+import { folder, many, picture, run, SHOWN, three, reportLines } from "./reporter-fixtures.ts";
 
 const indented = (lines: readonly string[]): readonly string[] =>
   lines.map((line) => (line === "" ? "" : `      ${line}`));
+
+const ENDING = [
+  "FAIL  counter: 4 checks, 2 not as expected",
+  "  counter many violates low (counter.ts:16)",
+  "  counter three has changed (states: expected 5, actual 4)",
+  "  covered      no violation in 1 scenario (counter few); 1 deliberate bug detected",
+  "  not covered  sizes and faults that no scenario has",
+  "  next         read the counterexample:",
+  "               npx strategos check counter.ts --scenario many",
+];
 
 describe("the reporter text", () => {
   it("is the default: a line for each check, with its differences", async () => {
@@ -28,11 +29,11 @@ describe("the reporter text", () => {
       ...indented(many),
       "ok    counter --bug leaps  violated: low, 3 states, 0.00 s, 9 MiB",
       "",
-      "4 checks, 2 not as expected",
+      ...ENDING,
       "",
     ];
     expect(await reportLines("counter", "text")).toEqual(lines);
-    expect(timeless((await run("counter")).out).split("\n")).toEqual(lines);
+    expect((await run("counter")).out).toBe(lines.join("\n").replaceAll(", 0.00 s, 9 MiB", ""));
   });
 });
 
@@ -47,7 +48,7 @@ describe("the reporter dot", () => {
       "FAIL  counter many",
       ...indented([...many, ...picture]),
       "",
-      "4 checks, 2 not as expected",
+      ...ENDING,
       "",
     ]);
   });
@@ -59,7 +60,7 @@ describe("the reporter dot", () => {
     const silent = await reportLines("silent", "dot");
     expect(silent[0]).toBe("·xx·");
     expect(silent).toContain("      vacuous: no scenario fires one.Clear");
-    expect(silent.at(-2)).toBe("4 checks, 3 not as expected");
+    expect(silent).toContain("FAIL  silent: 4 checks, 3 not as expected");
   });
 });
 

@@ -105,7 +105,7 @@ describe("a model whose parameter nodes counts only one role", () => {
   it("is not reported to match a prediction of n/a", async () => {
     const { out } = await run("bounds --nodes 3 --traitors 2", 'predicts: () => "n/a",');
     expect(out).toContain("violated: 2 lies");
-    expect(out).toContain("\nno prediction for 1 cell (1 violated)\n");
+    expect(out).toContain("\n  no prediction for 1 cell (1 violated)\n");
   });
 
   it("has the nodes of all roles counted by check", async () => {

@@ -7,8 +7,10 @@ describe("split-brain", () => {
     const { status, out } = await strategos(["split-brain", "le-lann"]);
     expect(status).toBe(0);
     expect(out).toContain("2 | 1, simultaneous leaders: none\nno leader in any of 12 states\n");
-    expect(out).toContain("\ncuts    none in all 44\n");
-    expect(out).toContain("\nNot checked: partitions that begin or heal");
+    expect(out).toContain("\npartitions  none in all 44\n");
+    expect(out).toContain(
+      "\nDONE  le-lann: no split brain in 69 partitions, no leader at all in 69\n  not covered  partitions that begin or heal",
+    );
   });
 
   it("names the cuts that allow two leaders, in JSON too", async () => {
@@ -47,6 +49,8 @@ describe("split-brain", () => {
       "node3 takes step Elect alone",
     ]);
     expect(first).toContain("bounds  nodes = 3; minimum = 1; no Cut");
+    expect(out.match(/simultaneous leaders: two: /g)).toHaveLength(1);
+    expect(out).toContain("with minimum_master_nodes = 1, it can elect two leaders");
   });
 
   it("checks a protocol in each of its settings", async () => {

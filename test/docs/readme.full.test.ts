@@ -35,7 +35,7 @@ describe("docs/BYZANTINE.md", () => {
     const four = ["--nodes", "4", "--traitors", "1"];
     const { out, status } = await strategos(["scenes", "oral-messages", ...four]);
     expect(fourGenerals).toContain("case 5");
-    expect(out.endsWith(`\n\n${fourGenerals}`)).toBe(true);
+    expect(out).toContain(`\n\n${fourGenerals}\nDONE  `);
     expect(status).toBe(0);
   });
 });

@@ -4,7 +4,7 @@ import { scenes, type ScenesReport } from "../../checks/index.ts";
 import { htmlOf } from "../../checks/reports/html.ts";
 import type { RunPicture, ScenesPage } from "../../checks/reports/scenes/page-data.ts";
 import { pageOfScenes } from "../../checks/reports/scenes/scenes-page.ts";
-import { scenesText } from "../../checks/reports/scenes/scenes-text.ts";
+import { wholeText } from "../analyses/scenes/whole-text.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import { highlightAfter } from "../../checks/pages/scenes/highlight.ts";
@@ -82,7 +82,7 @@ describe("the page of an indistinguishability chain", () => {
   it("has exactly the sentences of the terminal", async () => {
     const report = await reportOf({ nodes: 7, traitors: 2, m: 1 });
     const page = pageOfScenes({ ...report, minimal: false }, {}, COMMAND);
-    const text = scenesText({ ...report, minimal: false }, {}).replaceAll(/\s+/g, " ");
+    const text = wholeText({ ...report, minimal: false }, {}).replaceAll(/\s+/g, " ");
     const { headline, looked, doubt, impossibility, bounds, chain, argument, duties } = page;
     const sentences = [
       page.title,
@@ -215,7 +215,7 @@ describe("the page of all traitor behaviours", () => {
   it("has a table for each choice of traitors, with the sentences of the terminal", async () => {
     const report = await reportOf({ nodes: 4, traitors: 1 });
     const page = pageOfScenes(report, {}, COMMAND);
-    const text = scenesText(report, {}).replaceAll(/\s+/g, " ");
+    const text = wholeText(report, {}).replaceAll(/\s+/g, " ");
     const { title, headline, looked, cases } = page;
     const sentences = [title, headline, ...page.sentences, ...looked].concat(
       cases.flatMap((view) => [
@@ -241,7 +241,7 @@ describe("the page without an indistinguishability chain", () => {
   it.each([
     ["passed", "no chain: some decision rule works", { nodes: 4, traitors: 1, m: 2 }],
     ["vacuous", "vacuous", { nodes: 3, traitors: 2 }],
-    ["incomplete", "budget exceeded", { nodes: 6, traitors: 2 }],
+    ["incomplete", "stopped at a limit", { nodes: 6, traitors: 2 }],
   ])("shows the outcome and no proof: %s, %s", async (conclusion, headline, parameters) => {
     const page = await pageOf(parameters);
     expect(page).toMatchObject({ conclusion, headline, chain: [], argument: [], duties: [] });

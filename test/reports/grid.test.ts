@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { gridEnding } from "../../checks/reports/bounds/grid-ending.ts";
 import { gridMarkdown } from "../../checks/reports/bounds/grid-markdown.ts";
 import { gridText } from "../../checks/reports/bounds/grid-text.ts";
 import type { Grid } from "../../checks/reports/bounds/grid.ts";
+import { withEnding } from "../../checks/reports/render/ending.ts";
 import type { Cell } from "../../checks/results/bounds-report.ts";
 
 const cell = (nodes: number, traitors: number, part: Partial<Cell> = {}): Cell => ({
@@ -47,11 +49,14 @@ const cells = [
   cell(4, 2, { ...violated(2, 8), method: "composition", states: 1234 }),
 ];
 
+const wholeText = (grid: Grid): string =>
+  withEnding(gridText(grid, true), "passed", gridEnding(grid));
+
 const linesOf = (text: string): readonly string[] => text.trimEnd().split("\n");
 
 describe("the text of a grid", () => {
   it("has verdicts by nodes and traitors, a legend, and a command for each counterexample", () => {
-    expect(linesOf(gridText(gridOf(cells)))).toEqual([
+    expect(linesOf(wholeText(gridOf(cells)))).toEqual([
       "oral-messages: verdicts by nodes and traitors",
       "bounds  m = traitors; synchronous rounds; no crashes",
       "",
@@ -60,18 +65,22 @@ describe("the text of a grid", () => {
       "  3      violated: 1 lie  n/a",
       "  4      holds            violated: 2 lies*",
       "",
-      "n > 3m: the checked cells hold exactly where nodes > 3 × traitors",
-      "",
       "* by composition of recursive calls, 1,234 decision vectors in all; the others by search",
       "holds: no violation at this size; larger sizes are not covered",
       "n/a: fewer than two loyal nodes, so agreement is trivial",
       "",
       "4 cells, 0.75 s of search",
-      "all 4 verdicts are those that theory predicts",
       "",
       "counterexamples",
       "  nodes 3, traitors 1  ic2, 1 lie, 2 messages   check --nodes 3 --traitors 1",
       "  nodes 4, traitors 2  ic2, 2 lies, 8 messages  check --nodes 4 --traitors 2",
+      "",
+      "DONE  oral-messages: of 3 sizes, it holds at 1 and violates ic2 at 2",
+      "  n > 3m: the checked cells hold exactly where nodes > 3 × traitors",
+      "  all 4 verdicts are those that theory predicts",
+      "  not covered  sizes outside the table, and the faults of other scenarios",
+      "  next         read a counterexample:",
+      "               check --nodes 3 --traitors 1",
     ]);
   });
 
@@ -88,9 +97,9 @@ describe("the text of a grid", () => {
 
   it("lists the cells that contradict the theory", () => {
     const stopped = { verdict: "budget-exceeded" } as const;
-    const text = gridText(gridOf([cell(3, 1), cell(4, 1, violated(0, 3)), cell(5, 1, stopped)]));
+    const text = wholeText(gridOf([cell(3, 1), cell(4, 1, violated(0, 3)), cell(5, 1, stopped)]));
     const surprising = { ...cell(4, 1, violated(0, 3)), expected: "holds-within-bounds" } as const;
-    const worse = gridText(gridOf([cell(3, 1), surprising, cell(5, 1, stopped)], { bug: "tie" }));
+    const worse = wholeText(gridOf([cell(3, 1), surprising, cell(5, 1, stopped)], { bug: "tie" }));
     expect(text).toContain("as theory predicts: 2 of 3 verdicts; the others are unknown\n");
     expect(text).toContain("unknown: stopped at a limit");
     expect(text).toContain("4      violated: no lies\n");
@@ -102,16 +111,16 @@ describe("the text of a grid", () => {
   });
 
   it("uses the singular for a single cell", () => {
-    const text = gridText(gridOf([cell(4, 1, { method: "composition" })]));
+    const text = wholeText(gridOf([cell(4, 1, { method: "composition" })]));
     expect(text).toContain("* by composition of recursive calls, 10 decision vectors in all\n");
     expect(text).toContain(
-      "1 cell, 0.25 s of search\nthe verdict is the one that theory predicts\n",
+      "1 cell, 0.25 s of search\n\nDONE  oral-messages: of 1 size, it holds at 1\n  the verdict is the one that theory predicts\n",
     );
   });
 
   it("makes no comparison if the model predicts nothing", () => {
-    const text = gridText(gridOf([cell(3, 1, { ...violated(1, 2), expected: null })]));
-    expect(text).toContain("the model predicts nothing, so nothing was compared");
+    const text = wholeText(gridOf([cell(3, 1, { ...violated(1, 2), expected: null })]));
+    expect(text).toContain("of 1 size, it violates ic2 at 1\n  not covered");
   });
 
   it.each([
@@ -124,7 +133,7 @@ describe("the text of a grid", () => {
       ...it,
       parameters: { ...it.parameters, m: values[at]! },
     }));
-    expect(gridText(gridOf(with_))).toContain(`bounds  ${wording}; synchronous rounds`);
+    expect(wholeText(gridOf(with_))).toContain(`bounds  ${wording}; synchronous rounds`);
   });
 
   it("never claims a proof, and escapes control characters", () => {
@@ -136,7 +145,7 @@ describe("the text of a grid", () => {
       bounds: [evil],
       commandOf: () => evil,
     });
-    for (const text of [gridText(grid), gridMarkdown(grid)]) {
+    for (const text of [wholeText(grid), gridMarkdown(grid)]) {
       expect(text).not.toContain("\u001b");
       expect(text).not.toMatch(/prove[dn]/);
     }
@@ -152,7 +161,7 @@ describe("the resilience bound of a grid", () => {
       ),
     );
   const boundOf = (some: readonly Cell[], part: Partial<Grid> = {}): string | null =>
-    /^n > \d+m/m.exec(gridText(gridOf(some, part)))?.[0] ?? null;
+    /(?<=^ +)n > \d+m/m.exec(wholeText(gridOf(some, part)))?.[0] ?? null;
 
   it.each([2, 3, 4])("is n > %im if the cells hold exactly there", (factor) => {
     const some = cellsWhere((nodes, traitors) => nodes > factor * traitors);

@@ -14,6 +14,8 @@ import {
   evidenceOf,
   HEADS,
 } from "../../checks/reports/compare/compare-text.ts";
+import { sideBySideEnding } from "../../checks/reports/compare/compare-ending.ts";
+import { withEnding } from "../../checks/reports/render/ending.ts";
 import { sideBySideText } from "../../checks/reports/compare/side-by-side-text.ts";
 import { block, markdownTable } from "../../checks/reports/render/markdown.ts";
 import type { ComparedProtocol } from "../../checks/results/compare-report.ts";
@@ -44,7 +46,13 @@ export const comparisonPage = async (): Promise<string> => {
     CHOICE,
     "## CAP and BASE",
     `\`${commandLine("compare", capAndBase.model)}\` shows what a register loses in a partition:`,
-    block("text", sideBySideText(registers).trimEnd()).join("\n"),
+    block(
+      "text",
+      withEnding(sideBySideText(registers), "passed", {
+        ...sideBySideEnding(registers),
+        kind: "survey",
+      }).trimEnd(),
+    ).join("\n"),
     "## Your own protocol",
     ...OWN,
     "## Not in the table",

@@ -83,7 +83,7 @@ const pageOf = (paragraphs: readonly string[]): string =>
 
 const RUNS =
   "These are the runs behind the table of [split brain](split-brain.md): for each election " +
-  "protocol and each kind of partition, the cuts that were tried, and an example of what " +
+  "protocol and each kind of partition, the partitions that were tried, and an example of what " +
   "can happen.";
 
 const INTRODUCTION =
@@ -91,10 +91,10 @@ const INTRODUCTION =
   "writes, and the replicas diverge. For every election protocol in [the " +
   "catalogue](../protocols/README.md), the table shows how many nodes can lead simultaneously if " +
   "the network is permanently partitioned before the election. Every partition of 3, 4 and 5 " +
-  "nodes is tried: 25 cuts into two sides, by the number of nodes on each, and 44 into more. A " +
-  "cell has the worst result, and says in how many cuts if not in all. " +
+  "nodes is tried: 25 partitions into two sides, by the number of nodes on each, and 44 into more. A " +
+  "cell has the worst result, and says in how many partitions if not in all. " +
   "The checker explored every interleaving of messages and timeouts; " +
-  "where elections can repeat forever, it bounded them to two. Each row links to its cuts and " +
+  "where elections can repeat forever, it bounded them to two. Each row links to its partitions and " +
   "runs. `npx strategos split-brain` recomputes the table.";
 
 const OLD_LEADER_NOTE =

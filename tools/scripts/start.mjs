@@ -17,7 +17,12 @@ const CHAPTERS = [
   {
     question: "How many traitors (m) can n generals tolerate?",
     command: "bounds oral-messages --nodes 3..7 --traitors 0..2",
-    excerpts: [/^ +traitors\n(?:.+\n)+/m, /^n > 3m: .*\n/m, /^(?:\* .*\n)+/m, /^n\/a: .*\n/m],
+    excerpts: [
+      /^ +traitors\n(?:.+\n)+/m,
+      /(?<=^ +)n > 3m: .*\n/m,
+      /^(?:\* .*\n)+/m,
+      /^n\/a: .*\n/m,
+    ],
     folder: ".strategos/bounds",
   },
   {

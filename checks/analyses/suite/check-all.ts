@@ -33,7 +33,13 @@ import {
   withPinWarnings,
 } from "./expectation.ts";
 import { isWonByLemmas, markLateRules } from "./late-rules.ts";
-import { checksOfModel, checkNameOf, type ModelCheck } from "./model-checks.ts";
+import {
+  checksOfModel,
+  checkNameOf,
+  distinctNameOf,
+  type ModelCheck,
+  type SuiteModel,
+} from "./model-checks.ts";
 import { type CheckOutcome, type CheckRunner, runSequentially, type SuiteCheck } from "./runner.ts";
 import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
 
@@ -96,12 +102,6 @@ export const checkAll = (
     options,
   );
 
-export interface SuiteModel {
-  readonly model: Model;
-  /** The model's file path as shown in results; null for a catalogue model. */
-  readonly module: string | null;
-}
-
 /** Callbacks that `check --all` invokes after the last check of each model. */
 export interface ModelListener {
   /**
@@ -115,17 +115,23 @@ export interface ModelListener {
   readonly onModelEnd?: (subject: SuiteModel, deadRules: readonly SilentRule[]) => void;
 }
 
-/** Like `checkAll`, but accepts models loaded from files and a custom check runner. */
+/**
+ * Like `checkAll`, but accepts models loaded from files and a custom check runner.
+ * @param deadRuleLimits further limits for the searches that only look for dead rules.
+ */
 export const checkSubjects = async (
   subjects: readonly SuiteModel[],
   options: CheckAllOptions,
   listener: ModelListener = {},
   runner: CheckRunner = runSequentially,
+  deadRuleLimits: LimitOptions = {},
 ): Promise<CheckAllReport> => {
   if (subjects.length === 0) throw new UsageError("checkAll: there is no model to check");
   if (options.shard !== undefined) assertShard(options.shard);
 
-  const planned = subjects.map((subject) => planSubject(subject, options.nightly === true));
+  const planned = subjects.map((subject) =>
+    planSubject(subject, distinctNameOf(subject, subjects), options.nightly === true),
+  );
   const nightly = planned.flatMap(({ leftOut }) => leftOut);
   if (nightly.length > 0 && planned.every(({ checks }) => checks.length === 0))
     throw new UsageError(`${planned.map(({ model }) => model.name).join(", ")}: ${ALL_NIGHTLY}`);
@@ -143,11 +149,12 @@ export const checkSubjects = async (
 
       // A rule that never fired here may fire in another shard, or in a skipped or nightly check.
       const hasRunAllChecks = (): boolean => !isInterrupted() && subject.leftOut.length === 0;
+      const limited = { ...options, ...deadRuleLimits };
       const marked = hasRunAllChecks()
         ? await repeatEndedSearches(
             subject,
-            await markLateRules(subject.model, accepted, options),
-            options,
+            await markLateRules(subject.model, accepted, limited),
+            limited,
           )
         : accepted;
       const located = withRuleSources(marked, locateDeadRules(subject.model, marked));
@@ -172,25 +179,30 @@ export const checkSubjects = async (
 const ALL_NIGHTLY = "all scenarios and bugs are nightly; --nightly checks them";
 
 interface PlannedSubject extends SuiteModel {
+  /** The model's name in results. */
+  readonly title: string;
   readonly checks: readonly ModelCheck[];
   /** The nightly-only checks that this run skips. */
   readonly leftOut: readonly NightlyCheck[];
 }
 
-const planSubject = (subject: SuiteModel, withNightly: boolean): PlannedSubject => {
+const planSubject = (subject: SuiteModel, title: string, withNightly: boolean): PlannedSubject => {
   const { model, module } = subject;
   validateParts(model);
 
-  const allChecks = checksOfModel(model);
+  const allChecks = checksOfModel(model).map((check) => ({
+    ...check,
+    name: { ...check.name, model: title },
+  }));
   const checks = allChecks.filter(({ isNightly }) => withNightly || !isNightly);
   const leftOut = allChecks
     .filter((check) => !checks.includes(check))
     .map(({ name }) => (module === null ? name : { ...name, module }));
-  return { ...subject, checks, leftOut };
+  return { ...subject, title, checks, leftOut };
 };
 
 const shardOf = (subjects: readonly PlannedSubject[], { index, count }: ShardChoice): Shard => {
-  const models = subjects.map(({ model }) => model.name);
+  const models = subjects.map(({ title }) => title);
   const labels = subjects.flatMap(({ checks }) => checks.map(({ name }) => checkNameOf(name)));
   return { index, count, checks: labels.length, models, labels };
 };
@@ -279,7 +291,7 @@ const repeatEndedSearches = async (
 };
 
 const resultOf = (
-  { model, module }: SuiteModel,
+  { model, module, title }: PlannedSubject,
   selection: CheckOptions,
   { report, memory, marks }: CheckOutcome,
 ): CheckResult => {
@@ -287,6 +299,7 @@ const resultOf = (
   const differences = unmetExpectations(expected, report);
   return {
     ...withPinWarnings(expected, report),
+    model: title,
     ...(module !== null && { module }),
     expected: expected.verdict,
     memory,

@@ -4,6 +4,21 @@ import { isSupported } from "../../model/validation/checkable.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
 
+export interface SuiteModel {
+  readonly model: Model;
+  /** The model's file path as shown in results; null for a catalogue model. */
+  readonly module: string | null;
+}
+
+/**
+ * A model's name in the results of a run. Reports and `merge` group results by that name, so models
+ * that share one get their files added: `lock (drafts/lock.ts)`.
+ */
+export const distinctNameOf = ({ model, module }: SuiteModel, all: readonly SuiteModel[]): string =>
+  module !== null && all.some((other) => other.model !== model && other.model.name === model.name)
+    ? `${model.name} (${module})`
+    : model.name;
+
 export interface ModelCheck {
   readonly name: Pick<CheckReport, "model" | "scenario" | "bug">;
   readonly options: Pick<CheckOptions, "scenario" | "bug">;

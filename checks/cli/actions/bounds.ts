@@ -21,6 +21,7 @@ import { parametersFromJson } from "../../model/instance/parameters.ts";
 import { sizeParametersOf } from "../../model/instance/thresholds.ts";
 import { print } from "../../model/schema/print.ts";
 import { type CellFailure, pageOfGrid } from "../../reports/bounds/bounds-page.ts";
+import { gridEnding } from "../../reports/bounds/grid-ending.ts";
 import { gridGuideOf } from "../../reports/bounds/grid-guide.ts";
 import { gridMarkdown } from "../../reports/bounds/grid-markdown.ts";
 import { gridText } from "../../reports/bounds/grid-text.ts";
@@ -54,7 +55,7 @@ export const runBounds = async (name: string, typedFlags: Flags<"bounds">): Prom
     const checked = await checkGrid(session, runner, model, options, { name, axes });
     if (checked === null) return { conclusion: "invalid" };
 
-    const { report, failures } = checked;
+    const { report, failures, warnings } = checked;
     const { limits, signal } = session;
     const cases =
       flags.out === undefined
@@ -79,7 +80,8 @@ export const runBounds = async (name: string, typedFlags: Flags<"bounds">): Prom
     return {
       conclusion: worstConclusion(report.cells.map(conclusionOfCell)),
       document: report,
-      text: () => gridText(grid),
+      text: () => gridText(grid, flags.verbose),
+      ending: () => gridEnding(grid, warnings),
       formats: { markdown: () => gridMarkdown(grid) },
       page: () => ({
         ...pageOfGrid(grid, failures, pages),
@@ -167,7 +169,7 @@ const checkGrid = async (
   { name, axes }: { readonly name: string; readonly axes: readonly string[] },
 ) => {
   const reports = new Map<string, CheckReport>();
-  const warned = new Set<string>();
+  const warned = new Map<string, string>();
   const labelOf = (values: Readonly<Record<string, unknown>>): string =>
     `${model.name}, ` +
     axes.flatMap((axis) => (axis in values ? [`${axis} ${String(values[axis])}`] : [])).join(", ");
@@ -180,8 +182,8 @@ const checkGrid = async (
     if (report.problem !== null && report.verdict === "budget-exceeded")
       printWarning(`${label}: ${problemLine(report.problem)}`);
     for (const text of report.warnings.filter((warning) => !warned.has(warning))) {
-      warned.add(text);
-      printWarning(`${label}: warning: ${text}`);
+      warned.set(text, `${label}: ${text}`);
+      if (!session.isText) printWarning(`${label}: warning: ${text}`);
     }
   };
 
@@ -206,7 +208,7 @@ const checkGrid = async (
       const parameters = parametersFromJson(model, cell.parameters);
       return { trace, instance: instanceOf(model, { parameters, ...bug }, trace) };
     });
-    return { report, failures };
+    return { report, failures, warnings: [...warned.values()] };
   } catch (error) {
     const [label, last] = [...reports].at(-1) ?? [];
     if (!(error instanceof InvalidModel) || !last?.problem) throw error;

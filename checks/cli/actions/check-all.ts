@@ -1,18 +1,29 @@
-/** `strategos check --all [MODEL]`: checks every scenario and bug against its expected result. */
+/**
+ * `strategos check` of a project, a folder or several models, and `check --all`: checks every
+ * scenario and bug against its expected result.
+ */
 import {
   checkSubjects,
   type ModelListener,
   type RunningCheck,
 } from "../../analyses/suite/check-all.ts";
-import { checkNameOf } from "../../analyses/suite/model-checks.ts";
+import { checkNameOf, distinctNameOf } from "../../analyses/suite/model-checks.ts";
 import { UsageError } from "../../base/errors.ts";
+import { folderWith, packageRoot } from "../../base/host/paths.ts";
 import { picked } from "../../base/values.ts";
 import { loadCatalogue } from "../../io/loaders/catalogue.ts";
-import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
+import {
+  loadModels,
+  pathToProjectRoot,
+  type SelectedModel,
+  selectModels,
+} from "../../io/loaders/select-models.ts";
 import { prepareCountUpdates } from "../../io/pins/rewrite.ts";
+import { printWarning } from "../../io/process/print-error.ts";
 import { checkRunnerFor } from "../../jobs/kinds/checks.ts";
 import { checkCommand } from "../../reports/render/command-lines.ts";
-import type { RerunCommand } from "../../reports/suite/reporter.ts";
+import { catalogueOnly, selectionGaps, unpinnedWarnings } from "../../reports/suite/left-out.ts";
+import type { RerunCommand, SuiteContext } from "../../reports/suite/reporter.ts";
 import { uncheckableText } from "../../reports/suite/text.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 import type { Flags } from "../commands/all.ts";
@@ -22,20 +33,41 @@ import { executeSuite } from "../output/suite-output.ts";
 import { progressOfChecks } from "../run-checks.ts";
 
 /**
- * Runs `check --all`.
- * @param name the model to check; null for all models of the built-in catalogue.
+ * @param operands models and folders. None stands for the current folder or, with `--all`, for the
+ * built-in catalogue.
  */
-export const runCheckAll = (name: string | null, flags: Flags<"check">): Promise<ExitStatus> => {
+export const runCheckAll = (
+  operands: readonly string[],
+  flags: Flags<"check">,
+): Promise<ExitStatus> => {
   assertUpdateFlags(flags);
-  const rerunCommand: RerunCommand = (check) => checkCommand(name ?? check.model, check);
+  let subjects: readonly SelectedModel[] = [];
+  const subjectNamed = (name: string) =>
+    subjects.find((subject) => distinctNameOf(subject, subjects) === name)!;
+  const rerunCommand: RerunCommand = (check) =>
+    checkCommand(subjectNamed(check.model).operand, check);
 
   return executeSuite(flags, rerunCommand, async (session, { reporter, hasLines }) => {
     const { cache, queue } = flags;
+    const isProject = operands.length === 0 && !flags.all;
+    const { names, doubtful, unsearched } = await selectModels(isProject ? ["."] : operands);
+    if (queue !== undefined && names.length > 1)
+      throw new UsageError("--queue takes one MODEL, or the whole catalogue");
+    const outside = isProject && pathToProjectRoot() !== "" ? ["the project's other folders"] : [];
+    const project = names.length === 0 ? await announceCatalogue() : {};
+
     const withCache =
       cache === undefined
         ? null
-        : (await import("../../jobs/cache/check-cache.ts")).openCache(cache, name, !!queue);
-    const subjects = name === null ? await loadWholeCatalogue() : [await loadModel(name)];
+        : (await import("../../jobs/cache/check-cache.ts")).openCache(cache, names, !!queue);
+    const errors: string[] = [];
+    subjects =
+      names.length === 0
+        ? await loadWholeCatalogue()
+        : await loadModels(names, (error) => errors.push(error));
+    // A document has no place for a model without results, and would look like a pass.
+    const canGoOn = subjects.length > 0 && hasLines && flags.outputFile === undefined;
+    if (errors.length > 0 && !canGoOn) throw new UsageError(errors[0]!);
     const updates = flags.update ? prepareCountUpdates(subjects) : null;
 
     const options = {
@@ -47,8 +79,9 @@ export const runCheckAll = (name: string | null, flags: Flags<"check">): Promise
     };
     const listener: ModelListener = {
       finaliseResults: ({ model }, results) => updates?.write(model, results) ?? results,
-      onModelEnd: ({ model }, deadRules) => {
-        session.print(reporter.silentRules(model.name, deadRules));
+      onModelEnd: (subject, deadRules) => {
+        const { model } = subject;
+        session.print(reporter.silentRules(distinctNameOf(subject, subjects), deadRules));
         if (hasLines) session.print(uncheckableText(model) + (updates?.textOf(model) ?? ""));
       },
     };
@@ -59,9 +92,56 @@ export const runCheckAll = (name: string | null, flags: Flags<"check">): Promise
       runner = withSubfolders(runner, subjects, flags);
     }
 
-    const report = await checkSubjects(subjects, options, listener, withCache?.(runner) ?? runner);
-    return updates === null ? report : { ...report, updated: updates.all() };
+    runner = withCache?.(runner) ?? runner;
+    const quick = isQuick(flags) ? await import("../../analyses/suite/second-attempts.ts") : null;
+    const report = await checkSubjects(
+      subjects,
+      options,
+      listener,
+      quick?.withSecondAttempts(runner) ?? runner,
+      quick === null ? {} : { timeout: quick.ATTEMPT_SECONDS.search },
+    );
+
+    const modelOf = (result: CheckResult) => subjectNamed(result.model).model;
+    const trials = quick !== null && hasLines ? await import("./project-trials.ts") : null;
+    const further = await trials?.tryBeyondPasses(
+      report.results,
+      modelOf,
+      rerunCommand,
+      session.signal,
+    );
+    const gaps = selectionGaps({ subjects, doubtful, unsearched: [...unsearched, ...outside] });
+    const unpinned = (updates === null ? [] : report.results).flatMap((result) =>
+      unpinnedWarnings(modelOf(result), result),
+    );
+    return {
+      run: updates === null ? report : { ...report, updated: updates.all() },
+      context: {
+        errors,
+        next: project.next ?? further?.next,
+        notCovered: [...(project.notCovered ?? []), ...gaps.notCovered],
+        warnings: [...(further?.warnings ?? []), ...gaps.warnings, ...unpinned],
+      },
+    };
   });
+};
+
+/** The options with which the user asks for whole searches, or chooses how long to wait. */
+const PATIENT_OPTIONS = ["all", "timeout", "nightly", "update", "shard", "queue", "checkpoint"];
+
+const isQuick = (flags: Flags<"check">): boolean => !PATIENT_OPTIONS.some((name) => name in flags);
+
+/** Says that a check of the catalogue leaves out the user's models, and returns that for the ending. */
+const announceCatalogue = async (): Promise<SuiteContext> => {
+  const root = folderWith("package.json", process.cwd());
+  if (root === packageRoot) return {};
+  const { files, doubtful } = (await import("../../io/loaders/find-models.ts")).findModels(".");
+  const models = [...files, ...doubtful];
+  if (root === undefined && models.length === 0) return {};
+
+  const { notice, context } = catalogueOnly(models);
+  printWarning(notice);
+  return context;
 };
 
 /**
@@ -83,5 +163,10 @@ const assertUpdateFlags = (flags: Flags<"check">): void => {
 const titleOf = (check: RunningCheck): string =>
   `${check.place} of ${check.count}, ${checkNameOf(check)}`;
 
-const loadWholeCatalogue = async (): Promise<readonly Loaded[]> =>
-  (await loadCatalogue()).map((model) => ({ model, module: null }));
+const loadWholeCatalogue = async (): Promise<readonly SelectedModel[]> =>
+  (await loadCatalogue()).map((model) => ({
+    model,
+    module: null,
+    operand: model.name,
+    otherExports: [],
+  }));

@@ -9,7 +9,6 @@ import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { importUserModule, isPath, loadModel, modelIn } from "../../io/loaders/load-model.ts";
 import { modelsMeant } from "../../io/loaders/topics.ts";
-import { uncheckedText } from "../../reports/check/caveats.ts";
 import {
   distinctAssumptions,
   assumptionSentences,
@@ -17,6 +16,7 @@ import {
 } from "../../reports/compare/underlying-checks.ts";
 import type { ComparisonPage } from "../../reports/compare/page-data.ts";
 import { sanitize } from "../../base/text.ts";
+import type { Ending } from "../../reports/render/ending.ts";
 import { wrapText } from "../../reports/render/terminal.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
@@ -76,6 +76,7 @@ interface ComparisonOutput {
   readonly isComplete: boolean;
   readonly document: object;
   readonly text: () => string;
+  readonly ending: () => Ending;
   readonly page: () => ComparisonPage;
   /** Descriptions of the faults that the analysis does not try, which the report lists. */
   readonly unchecked?: readonly string[];
@@ -92,9 +93,9 @@ export const executeComparison = <Result>(
     const analysed: Analysed<Result>[] = [];
     for (const analysis of analyses) analysed.push(await runAnalysis(session, analysis));
 
-    const { isComplete, document, text, page, unchecked = [] } = outputOf(analysed);
+    const { isComplete, document, text, ending, page, unchecked = [] } = outputOf(analysed);
     const assumptions = distinctAssumptions(analysed.flatMap(({ checks }) => checks));
-    const uncheckedNote = uncheckedText(unchecked);
+    const uncheckedNote = unchecked.length === 0 ? "" : `Not checked: ${unchecked.join("; ")}.`;
     const userBounds = analyses.map(({ name }, index) =>
       analyses.length > 1 && isPath(name) ? userBoundsText(name, analysed[index]!) : "",
     );
@@ -106,7 +107,21 @@ export const executeComparison = <Result>(
         ...(assumptions.length > 0 && { assumptions }),
         ...(unchecked.length > 0 && { unchecked }),
       },
-      text: () => text() + userBounds.join("") + (uncheckedNote && `\n${uncheckedNote}`),
+      text: () => text() + userBounds.join(""),
+      ending: () => {
+        const { notCovered = [], next, ...answer } = ending();
+        return {
+          ...answer,
+          kind: "survey",
+          notCovered: [
+            ...(isComplete ? [] : ['the results marked "unknown"']),
+            ...notCovered,
+            ...unchecked,
+          ],
+          assumed: assumptions,
+          next: isComplete ? next : { text: "run it again, and give its searches more time" },
+        };
+      },
       page: () => withUncheckedNote(page(), uncheckedNote),
     };
   });
@@ -142,7 +157,7 @@ const runAnalysis = async <Result>(
   });
 
   session.progress(name).clear();
-  for (const text of isPath(name) ? assumptionSentences(checks) : [])
+  for (const text of isPath(name) && !session.isText ? assumptionSentences(checks) : [])
     process.stderr.write(`${sanitize(name)}: ${text}\n`);
   return { result, checks };
 };

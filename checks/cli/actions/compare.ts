@@ -8,6 +8,11 @@ import { compareOwn } from "../../analyses/compare/own-agreement.ts";
 import { checkSideBySide } from "../../analyses/compare/side-by-side.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/text.ts";
+import {
+  protocolEnding,
+  protocolsEnding,
+  sideBySideEnding,
+} from "../../reports/compare/compare-ending.ts";
 import { checkedBounds } from "../../reports/compare/underlying-checks.ts";
 import { protocolDetailText, comparisonText } from "../../reports/compare/compare-text.ts";
 import { sideBySideText } from "../../reports/compare/side-by-side-text.ts";
@@ -44,6 +49,8 @@ export const runCompare = (
         new Set(names).size === 1
           ? protocolDetailText(protocols[0]!, checkedBounds(analysed[0]!.checks[0]!))
           : comparisonText(protocols),
+      ending: () =>
+        new Set(names).size === 1 ? protocolEnding(protocols[0]!) : protocolsEnding(protocols),
       page: () => pageOfComparison(analysed, command),
       unchecked: ["crashes and partitions in other runs than one shortest run to a decision"],
     };
@@ -59,6 +66,7 @@ const runSideBySide = (flags: Flags<"compare">, command: string): Promise<ExitSt
       isComplete: !only!.result.sides.some(({ statuses }) => statuses.includes("unknown")),
       document: { version: 1, protocols: [], sideBySide: only!.result },
       text: () => sideBySideText(only!.result),
+      ending: () => sideBySideEnding(only!.result),
       page: () => pageOfSideBySide(only!, command),
     }),
   );

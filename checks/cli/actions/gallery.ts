@@ -11,6 +11,11 @@ import {
   type FoundBug,
   foundBug,
 } from "../../reports/gallery/found-bug.ts";
+import {
+  famousBugEnding,
+  galleryEnding,
+  stoppedGalleryEnding,
+} from "../../reports/gallery/gallery-ending.ts";
 import { pageOfGallery } from "../../reports/gallery/gallery-page.ts";
 import { famousBugText, galleryText } from "../../reports/gallery/gallery-text.ts";
 import type { Flags } from "../commands/all.ts";
@@ -29,13 +34,19 @@ export const runGallery = (
     for (const famousBug of shouldReproduce ? bugs : []) {
       const reproduced = await reproduce(session, famousBug);
       if (reproduced === null)
-        return { conclusion: "incomplete", errors: ["stopped before all bugs were reproduced"] };
+        return {
+          conclusion: "incomplete",
+          text: () => "",
+          ending: () => stoppedGalleryEnding(famousBug),
+          errors: session.isText ? [] : ["stopped before all bugs were reproduced"],
+        };
       found.push(reproduced);
     }
 
     return {
       document: { version: 1, bugs: shouldReproduce ? found.map(withReproduction) : bugs },
       text: () => (name === undefined ? galleryText(bugs) : found.map(famousBugText).join("")),
+      ending: () => (name === undefined ? galleryEnding(bugs) : famousBugEnding(found[0]!)),
       page: () => pageOfGallery(found),
     };
   });

@@ -6,7 +6,7 @@ import { decodeJsonFile, readJson } from "../../io/files/json-file.ts";
 import { AllDocument } from "../../reports/documents/documents.ts";
 import { checkCommand } from "../../reports/render/command-lines.ts";
 import type { RerunCommand } from "../../reports/suite/reporter.ts";
-import type { CheckResult } from "../../results/check-all-report.ts";
+import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import type { Flags } from "../commands/all.ts";
 import type { ExitStatus } from "../execute.ts";
 import { executeSuite } from "../output/suite-output.ts";
@@ -36,12 +36,13 @@ export const runMerge = (files: readonly string[], flags: Flags<"merge">): Promi
       );
     }
 
-    return {
+    const run: CheckAllReport = {
       version: 1,
       ...(interrupted && { interrupted }),
       ...(nightly.length > 0 && { nightly }),
       results,
     };
+    return { run };
   });
 };
 

@@ -8,6 +8,7 @@ import { commandLine } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { assignmentsOf, choiceWords } from "../../reports/render/command-lines.ts";
+import { scenesEnding } from "../../reports/scenes/scenes-ending.ts";
 import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
 import { scenesText } from "../../reports/scenes/scenes-text.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
@@ -35,7 +36,8 @@ export const runScenes = async (name: string, flags: Flags<"scenes">): Promise<E
     return {
       conclusion: conclusionOf(report.outcome),
       document: report,
-      text: () => scenesText(report, limits),
+      text: () => scenesText(report, flags.verbose),
+      ending: () => scenesEnding(report, limits),
       page: () => pageOfScenes(report, limits, command, fourth),
     };
   });

@@ -8,6 +8,7 @@ import type { Analysed } from "../../analyses/compare/run-check.ts";
 import { checkSplitBrain } from "../../analyses/compare/split-brain.ts";
 import { commandLine } from "../../base/text.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
+import { electionEnding, electionsEnding } from "../../reports/compare/compare-ending.ts";
 import { partitionBounds } from "../../reports/compare/underlying-checks.ts";
 import { pageOfSplitBrain } from "../../reports/compare/comparison-page.ts";
 import {
@@ -26,6 +27,8 @@ export const runSplitBrain = (
 ): Promise<ExitStatus> => {
   const catalogue = elections.map((election) => catalogueAnalysis(election, checkSplitBrain));
   const analyses = selectAnalyses("election", names, catalogue, splitOwn);
+  const isOne = new Set(names).size === 1;
+  const { verbose = false } = flags;
   return executeComparison("split-brain", analyses, flags, (analysed) => {
     const results = analysed.map(({ result }) => result);
     return {
@@ -34,7 +37,10 @@ export const runSplitBrain = (
         .every(({ cuts }) => cuts.every(({ leaders }) => leaders !== null)),
       document: { version: 1, elections: results },
       text: () =>
-        new Set(names).size === 1 ? analysed.map(detailsOf).join("\n") : splitBrainText(results),
+        isOne
+          ? analysed.map((election) => detailsOf(election, verbose)).join("\n")
+          : splitBrainText(results),
+      ending: () => (isOne ? electionEnding(results, verbose) : electionsEnding(results)),
       page: () => pageOfSplitBrain(analysed, commandLine("split-brain", ...names)),
       unchecked: [
         "partitions that begin or heal during an election",
@@ -48,7 +54,7 @@ export const runSplitBrain = (
  * Renders the detailed report on one election. For a user's model it includes all bounds of the
  * checks, since the user's scenario may limit the search in any way.
  */
-const detailsOf = ({ result, checks }: Analysed<PartitionedElection>): string =>
+const detailsOf = ({ result, checks }: Analysed<PartitionedElection>, verbose: boolean): string =>
   isPath(result.model)
-    ? electionDetailText(result, (division) => partitionBounds(checks, division))
-    : electionDetailText(result);
+    ? electionDetailText(result, verbose, (division) => partitionBounds(checks, division))
+    : electionDetailText(result, verbose);

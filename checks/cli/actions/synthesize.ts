@@ -6,6 +6,7 @@ import { synthesize } from "../../proofs/synthesize/synthesize.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { counted } from "../../base/text.ts";
+import { synthesizeEnding } from "../../reports/synthesize/synthesize-ending.ts";
 import { synthesizeText } from "../../reports/synthesize/synthesize-text.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import type { SynthesisQuestion } from "../../results/synthesize-report.ts";
@@ -50,7 +51,8 @@ export const runSynthesize = async (
     return {
       conclusion: conclusionOf(report.outcome),
       document: report,
-      text: () => synthesizeText(report),
+      text: () => synthesizeText(report, flags.verbose),
+      ending: () => synthesizeEnding(report),
       files: () => ({ schema: "synthesize", texts: { smt2: scripts.join("(reset)\n") } }),
     };
   });

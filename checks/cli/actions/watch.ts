@@ -1,5 +1,5 @@
 /**
- * `check --watch`: repeats the check whenever a file of the model is saved. Each check runs in a
+ * `check --watch`: repeats the check whenever a file of a model is saved. Each check runs in a
  * child process, since Node never unloads a module.
  */
 import { spawn } from "node:child_process";
@@ -8,6 +8,7 @@ import { existsSync } from "node:fs";
 import { UsageError } from "../../base/errors.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
+import { selectModels } from "../../io/loaders/select-models.ts";
 import { NO_STAMP, waitForSave, stampSources } from "../../io/modules/watch-files.ts";
 import { onInterrupt } from "../../io/process/interrupt.ts";
 import { exitWith, INTERRUPTED, TERMINATED } from "../../io/process/process-exit.ts";
@@ -19,16 +20,16 @@ import { sanitize } from "../../base/text.ts";
  * @param args the command-line arguments without `--watch`.
  */
 export const runWatch = async (
-  name: string | undefined,
+  operands: readonly string[],
   args: readonly string[],
 ): Promise<number> => {
-  if (name === undefined || !isPath(name))
-    throw new UsageError("--watch needs the path of a model file");
-  if (!existsSync(name)) throw new UsageError(`${name}: no such file`);
+  const files = new Set(await filesOf(operands));
+  if (files.size === 0) throw new UsageError("--watch needs the path of a model file");
+  for (const file of files) if (!existsSync(file)) throw new UsageError(`${file}: no such file`);
 
   const { signal } = onInterrupt();
   for (;;) {
-    const sources = stampSources(name);
+    const sources = new Map([...files].flatMap((file) => Array.from(stampSources(file))));
     const child = startCheck(args, signal);
     void child.ended.then((status) => {
       if (status !== null && !signal.aborted) printStatus(`watching ${filesText(sources)}`);
@@ -39,7 +40,14 @@ export const runWatch = async (
     child.stop();
     await child.ended;
     printStatus(`${saved.map(shownPath).join(", ")} changed:`);
+    // A folder may have gained a model. If it has lost its last, the next check says so.
+    for (const file of await filesOf(operands).catch(() => [])) files.add(file);
   }
+};
+
+const filesOf = async (operands: readonly string[]): Promise<readonly string[]> => {
+  const { names, doubtful } = await selectModels(operands);
+  return [...names.filter(isPath), ...doubtful];
 };
 
 /**

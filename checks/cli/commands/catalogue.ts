@@ -47,10 +47,14 @@ const splitBrain = {
   operands: {
     "[MODEL...]": "elections of the catalogue, or files (default: all of the catalogue)",
   },
-  options: { timeout, ...shared.pageOutputOptions("split-brain") },
+  options: {
+    timeout,
+    ...shared.pageOutputOptions("split-brain"),
+    verbose: withHelpNote(shared.verbose, "; with one MODEL, a run for each size of the sides"),
+  },
   note: `
 Every partition of 3, 4 and 5 nodes is tried. It starts before the election, and never heals. "two"
-means that two nodes lead at once: a split brain. With one MODEL, the cuts and shortest runs are
+means that two nodes lead at once: a split brain. With one MODEL, a shortest run is
 shown. The catalogue's protocols are limited to two elections, if they can repeat them.
 
 A file exports, beside its model, which nodes lead (docs/generated/split-brain.md):

@@ -45,32 +45,15 @@ const METHODS = [
 
 const fastest = flag(
   "--fastest",
-  "reach the verdict by the fastest sound means; counts may differ",
+  "the one option for speed: combine all sound methods; counts and traces may differ",
 );
 
-export const SINGLE_CHECK_OPTIONS = underHeading("Options for one check:", {
+const CHOICE_OPTIONS = underHeading("Options for one check:", {
   ...shared.configuration,
   bug: withHelpNote(shared.bug, ", and expect it to violate its property"),
   property: shared.property,
-  method: option(
-    "--method <METHOD>",
-    "search; composition, which solves a recursive protocol from its recursive calls; " +
-      "abstraction, which tries to prove synchronous rounds before it searches; or " +
-      "lemmas, which proves invariants without global states; " +
-      "the default depends on the model and its size",
-    choice(METHODS),
-  ),
   from: textOption("--from <FILE>", "start from the last state of a saved trace"),
   continue: flag("--continue", "continue after the first violation, to check every property"),
-  reduce: toggle(
-    "--reduce",
-    "skip interleavings that cannot change the verdict (partial-order reduction)",
-    "no partial-order reduction, whatever else asks for it",
-  ),
-  verifyReductions: flag(
-    "--verify-reductions",
-    "verify exhaustively that symmetry reduction and vote counting preserve the verdict",
-  ),
   expect: option(
     "--expect <VERDICT>",
     `exit with 0 if the verdict is this one (${VERDICTS.join(", ")})`,
@@ -97,7 +80,31 @@ export const SINGLE_CHECK_OPTIONS = underHeading("Options for one check:", {
   coverage: flag("--coverage", "print full coverage, by rule and by state field"),
 });
 
-export const CHECK_ALL_OPTIONS = underHeading("Options for --all:", {
+const TUNING = "Rarely needed (for speed, use --fastest):";
+
+const METHOD_OPTIONS = underHeading(TUNING, {
+  method: option(
+    "--method <METHOD>",
+    "search; composition, which solves a recursive protocol from its recursive calls; " +
+      "abstraction, which tries to prove synchronous rounds before it searches; or " +
+      "lemmas, which proves invariants without global states; " +
+      "the default depends on the model and its size",
+    choice(METHODS),
+  ),
+  reduce: toggle(
+    "--reduce",
+    "skip interleavings that cannot change the verdict (partial-order reduction)",
+    "no partial-order reduction, whatever else asks for it",
+  ),
+  verifyReductions: flag(
+    "--verify-reductions",
+    "verify exhaustively that symmetry reduction and vote counting preserve the verdict",
+  ),
+});
+
+export const SINGLE_CHECK_OPTIONS = { ...CHOICE_OPTIONS, ...METHOD_OPTIONS };
+
+export const CHECK_ALL_OPTIONS = underHeading("Options for a project, several models, or --all:", {
   nightly: shared.nightly,
   update: flag("--update", "rewrite changed expected counts in the model's source"),
   shard: option(
@@ -116,19 +123,18 @@ export const CHECK_ALL_OPTIONS = underHeading("Options for --all:", {
 
 const check = {
   description: "explore all states; print the verdict and a shortest counterexample",
-  operands: { "[MODEL]": shared.MODEL },
+  operands: { "[MODEL...]": `${shared.MODEL}; or a folder (default: the current one)` },
   options: {
     all: flag(
       "--all",
-      "check every scenario and bug of MODEL (default: all models) against its expected result",
+      "check every scenario and bug of MODEL (default: the catalogue), however long it takes",
     ),
     watch: flag(
       "--watch",
-      "check again whenever the MODEL file, or a file that it imports by path, changes",
+      "check again whenever a model's file, or a file that it imports by path, changes",
     ),
     fastest,
     ...shared.limits,
-    workers: shared.threads,
     checkpoint: textOption(
       "--checkpoint <DIR>",
       "save the search in DIR as it goes, and when a limit or Ctrl-C stops it",
@@ -142,13 +148,18 @@ const check = {
     ...shared.reporters(...shared.SUITE_FORMATS),
     verbose: shared.verbose,
     force: shared.force,
-    ...SINGLE_CHECK_OPTIONS,
+    ...CHOICE_OPTIONS,
     ...CHECK_ALL_OPTIONS,
+    ...METHOD_OPTIONS,
+    ...underHeading(TUNING, { workers: shared.threads }),
   },
   note: `
-A check that hits a limit has no verdict. It then lists what may help, such as a reduction that
-applies, and the simulate command for the same scenario. With --all, limits apply to each check.
-Formats other than text and json need --all.
+With one MODEL, it checks one scenario. With none, a folder or several, it checks every scenario and
+bug of each model. A check without pinned counts then gets 5 s of search and 10 s of --fastest;
+--all or --timeout lifts that limit. Limits apply to each check.
+
+If a check is slow, add --fastest. One that hits a limit has no verdict, and says what may help.
+Formats other than text and json are not for a single check.
 `,
   examples: ["check two-phase-commit --bug decides-on-first-vote --out trace"],
 } satisfies DeclaredCommand;
@@ -250,6 +261,7 @@ export const GRID_OPTIONS = underHeading("Options for a grid:", {
   },
   searchOnly: flag("--search-only", "answer no cell by a proof, even if z3-solver is installed"),
   fastest,
+  verbose: shared.verbose,
   maxStates: shared.maxStates,
   maxDepth: shared.limits.maxDepth,
   maxMemory: shared.maxMemory,

@@ -100,7 +100,12 @@ search.
 const scenes = {
   description: "show why no decision rule tolerates the traitors, or why the model's does",
   operands: { "<MODEL>": shared.MODEL },
-  options: { ...shared.parameters, ...shared.limits, ...shared.pageOutputOptions("scenes") },
+  options: {
+    ...shared.parameters,
+    ...shared.limits,
+    ...shared.pageOutputOptions("scenes"),
+    verbose: shared.verbose,
+  },
   note: `
 Searches for an indistinguishability argument: a chain of runs that nodes cannot tell apart, which
 shows that no decision rule works. If the model's rule works and the model has scenes.vote, lists
@@ -135,6 +140,7 @@ const synthesize = {
       "synthesize.json with the tables, and synthesize.smt2 with the queries",
     ),
     ...shared.formats(),
+    verbose: shared.verbose,
   },
   note: `
 Covers every deterministic algorithm in which each node sends each other one bit a round. One that

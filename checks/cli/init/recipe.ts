@@ -2,8 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import { packageRoot, withSlashes } from "../../base/host/paths.ts";
-import { quoted } from "../../base/text.ts";
+import { packageRoot } from "../../base/host/paths.ts";
 import { modelsMeant } from "../../io/loaders/topics.ts";
 import type { Project, ProjectAddition } from "./project.ts";
 
@@ -17,7 +16,7 @@ const COUNTS = /^ *expect: \{\s*verdict: "holds-within-bounds"[^}]*\},\r?\n/gm;
 export const copyOfRecipe = (
   word: string,
   given: string | undefined,
-  { folder, isModule }: Project,
+  { isModule }: Project,
 ): ProjectAddition => {
   const recipes = join(packageRoot, "models/recipes");
   const known = readdirSync(recipes).map((file) => basename(file, ".ts"));
@@ -29,12 +28,11 @@ export const copyOfRecipe = (
     .replaceAll(COUNTS, "");
 
   const file = `models/${name}.${isModule ? "ts" : "mts"}`;
-  const path = withSlashes(join(folder, file));
   return {
     files: [{ file, text }],
-    script: { name: "check", line: `strategos check --all ${quoted(path)}` },
+    script: { name: "check", line: "strategos check" },
     devDependencies: ["strategos"],
-    next: [`npx strategos check --all ${file}`, `npx strategos list ${file}`],
+    next: ["npx strategos check", `npx strategos list ${file}`],
     advice: [
       "The model is the fixed design. Each of its bugs is a typical mistake: see one with check --bug.",
     ],

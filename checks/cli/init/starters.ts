@@ -122,15 +122,18 @@ export const starterOf = (
   const types = extension.endsWith("ts")
     ? packages.map((packageName) => `@types/${packageName}`)
     : [];
+  // Without a file, `check` covers every scenario, and the models that the project adds later.
+  const lineFor = (file: string): string =>
+    command === "check" ? "strategos check" : `strategos ${command} ${file}${flags}`;
 
   return {
     files,
     ...(command && {
-      script: { name: command, line: `strategos ${command} ${quoted(path)}${flags}` },
+      script: { name: command, line: lineFor(quoted(path)) },
     }),
     dependencies: packages,
     devDependencies: ["strategos", "vitest", ...types],
-    next: [...(command ? [`npx strategos ${command} ${paths[0]}${flags}`] : []), "npx vitest run"],
+    next: [...(command ? [`npx ${lineFor(paths[0]!)}`] : []), "npx vitest run"],
     advice: starter.advice(paths),
   };
 };

@@ -3,11 +3,12 @@
  * `init --ci`. It searches the source text, so that none of this code is run.
  */
 import { readdirSync } from "node:fs";
-import { basename, join, posix, relative } from "node:path";
+import { basename, join, relative } from "node:path";
 import { readLeniently } from "../../base/host/encoding.ts";
 import { withSlashes } from "../../base/host/paths.ts";
 import { forOption, inPath } from "../../io/files/errors.ts";
 import { isModule } from "../../io/loaders/load-model.ts";
+import { withDependents } from "../../io/modules/dependents.ts";
 
 export interface TestSource {
   readonly file: string;
@@ -34,7 +35,6 @@ const IS_TEST = /\.(?:test|spec)\.\w+$/;
 const DECLARES_TESTS = /^(?:await )?(?:describe|suite|it|test)(?:\.\w+)*\(/m;
 const IS_WORLD = /\.world\.\w+$/;
 const IMPORTS_PACKAGE = /["']strategos(?:\/[\w/-]+)?["']/;
-const IMPORTED_PATH = /\b(?:from|import|require) ?\(?["']([^"'\n]+)["']/g;
 const IMPORTS_VITEST = /["'](?:strategos\/)?vitest["']/;
 const IMPORTS_NODE_TEST = /["']node:test["']/;
 
@@ -71,37 +71,6 @@ export const testSourcesIn = (root: string): TestSources => {
       .map(([name]) => name),
     startsApp: importers.some(({ text }) => text.includes(".app(")),
   };
-};
-
-interface ModuleText {
-  readonly file: string;
-  readonly text: string;
-}
-
-/** Reduces `test/db.js`, `test/db/` and `test/db/index.ts` to `/test/db`, as imports may name them. */
-const moduleIdOf = (...paths: readonly string[]): string =>
-  posix.join("/", ...paths).replace(/(?:\/index)?(?:\.[cm]?[jt]s|\/)?$/, "");
-
-/** Whether an import in the file `from` names a module. An alias such as `@/db` matches by its end. */
-const refersTo = (specifier: string, from: string, id: string): boolean =>
-  specifier.startsWith(".")
-    ? moduleIdOf(from, "..", specifier) === id
-    : /[#/]/.test(specifier) && id.endsWith(moduleIdOf(specifier.replace(/^[@~#]/, "")));
-
-/** Adds the modules that import any of `roots`, directly or not. */
-const withDependents = (roots: readonly ModuleText[], modules: readonly ModuleText[]) => {
-  const imports = modules.flatMap((module) =>
-    [...module.text.matchAll(IMPORTED_PATH)].map(([, specifier = ""]) => ({ module, specifier })),
-  );
-
-  // The loop also visits the modules that it adds to the set.
-  const found = new Set(roots);
-  for (const { file } of found) {
-    const id = moduleIdOf(file);
-    for (const { module, specifier } of imports)
-      if (refersTo(specifier, module.file, id)) found.add(module);
-  }
-  return [...found];
 };
 
 const runnerImportedBy = (text: string): TestSource["runner"] => {

@@ -10,14 +10,19 @@ import {
   prepareDestination,
   discardingOnError,
 } from "../../io/files/destination.ts";
-import { sanitize } from "../../base/text.ts";
+import { printWarning } from "../../io/process/print-error.ts";
 import { githubReporter } from "../../reports/suite/github.ts";
 import { junitReporter } from "../../reports/suite/junit.ts";
 import { markdownReporter } from "../../reports/suite/markdown.ts";
-import { jsonReporter, type Reporter, type RerunCommand } from "../../reports/suite/reporter.ts";
+import {
+  conclusionOfSuite,
+  jsonReporter,
+  type Reporter,
+  type RerunCommand,
+  type SuiteContext,
+} from "../../reports/suite/reporter.ts";
 import { dotReporter, textReporter } from "../../reports/suite/text.ts";
 import type { CheckAllReport } from "../../results/check-all-report.ts";
-import { conclusionOfAll } from "../../results/conclusion.ts";
 import type { Flags } from "../commands/all.ts";
 import { type CommandSession, execute, type ExitStatus, withConclusion } from "../execute.ts";
 
@@ -33,6 +38,11 @@ interface SuiteOutput {
   readonly reporter: Reporter;
 }
 
+interface SuiteOutcome {
+  readonly run: CheckAllReport;
+  readonly context?: SuiteContext;
+}
+
 /**
  * Executes `check --all` or `merge`, with the reporters that the flags choose.
  * @throws UsageError before the first check, if the file of `--output-file` cannot be written.
@@ -40,7 +50,7 @@ interface SuiteOutput {
 export const executeSuite = (
   flags: Flags<"merge">,
   rerunCommand: RerunCommand,
-  work: (session: CommandSession, output: SuiteOutput) => CheckAllReport | Promise<CheckAllReport>,
+  work: (session: CommandSession, output: SuiteOutput) => SuiteOutcome | Promise<SuiteOutcome>,
 ): Promise<ExitStatus> => {
   const { outputFile, force, verbose = false, format: requested = "text" } = flags;
   const destination =
@@ -54,22 +64,27 @@ export const executeSuite = (
   const reporter = REPORTERS[goesToFileOnly ? "text" : requested](rerunCommand, verbose);
 
   return execute({}, null, async (session) => {
-    const run = await discardingOnError(destination, async () =>
+    const { run, context = {} } = await discardingOnError(destination, async () =>
       work(session, { hasLines, reporter }),
     );
-    const conclusion = conclusionOfAll(run);
+    const conclusion = conclusionOfSuite(run, context);
     const report = withConclusion(run, conclusion);
 
-    const finish = (): void => {
-      if (destination === null) return;
-      const fileReporter = REPORTERS[isDocument(requested) ? requested : "json"](
-        rerunCommand,
-        verbose,
-      );
-      destination.write([fileReporter.end(report)]);
-      if (hasLines) process.stdout.write(`wrote ${sanitize(destination.files[0]!)}\n`);
-    };
-    return { conclusion, text: () => reporter.end(report), finish };
+    if (!hasLines) {
+      for (const gap of context.notCovered ?? []) printWarning(`not covered: ${gap}`);
+      for (const warning of context.warnings ?? []) printWarning(`warning: ${warning}`);
+    }
+
+    try {
+      const fileReporter = REPORTERS[isDocument(requested) ? requested : "json"];
+      destination?.write([fileReporter(rerunCommand, verbose).end(report)]);
+    } catch (error) {
+      // A full disk must not lose the results too.
+      session.print(reporter.end(report, context));
+      throw error;
+    }
+    const written = destination?.files[0];
+    return { conclusion, text: () => reporter.end(report, { ...context, written }) };
   });
 };
 
@@ -83,7 +98,7 @@ type ReporterFactory = (rerunCommand: RerunCommand, verbose: boolean) => Reporte
 const REPORTERS: Readonly<Record<ReporterName, ReporterFactory>> = {
   text: textReporter,
   dot: dotReporter,
-  github: (rerunCommand) => githubReporter(rerunCommand, folderInWorkspace()),
+  github: (rerunCommand, verbose) => githubReporter(rerunCommand, folderInWorkspace(), verbose),
   junit: (rerunCommand, verbose) => junitReporter(rerunCommand, folderInRepository(), verbose),
   "junit-strict": (rerunCommand, verbose) => junitReporter(rerunCommand, null, verbose),
   markdown: markdownReporter,

@@ -8,7 +8,14 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
 import { encodingOf } from "../../base/host/encoding.ts";
 import { loadedFrom } from "../../base/host/locate-model.ts";
-import { implFiles, isFile, moduleFile, readManifest, shownPath } from "../../base/host/paths.ts";
+import {
+  implFiles,
+  isFile,
+  isFolder,
+  moduleFile,
+  readManifest,
+  shownPath,
+} from "../../base/host/paths.ts";
 import { throwLocation } from "../../base/host/stack.ts";
 import { watchLoading } from "../../base/host/watchdog/stuck-calls.ts";
 import { unknownName } from "../../base/names.ts";
@@ -46,6 +53,10 @@ export const withModuleExtension = (name: string): string | null =>
 
 export const isModule = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
 export const isPath = (name: string): boolean => /[\\/]/.test(name) || isModule(name);
+
+/** Whether an argument names a folder. `raft` means the catalogue's model, and `./raft` the folder. */
+export const isFolderOperand = async (name: string): Promise<boolean> =>
+  isFolder(name) && (isPath(name) || !(await catalogueNames()).includes(name));
 
 const loadModelFile = async (path: string): Promise<Loaded> => {
   // The validators are imported concurrently with the user's module, to save time.

@@ -34,7 +34,7 @@ export const stampSources = (module: string): ReadonlyMap<string, string> => {
     const text = isModule(file) ? textAt(file) : null;
     if (text === null) return;
     for (const path of sourceOutlineOf(text)?.relativePaths ?? mentionedPaths(text))
-      for (const candidate of candidatesOf(resolve(dirname(file), path))) visit(candidate);
+      for (const candidate of importCandidates(resolve(dirname(file), path))) visit(candidate);
   };
 
   visit(resolve(module));
@@ -42,7 +42,7 @@ export const stampSources = (module: string): ReadonlyMap<string, string> => {
 };
 
 /** The files that an import path may resolve to. */
-const candidatesOf = (path: string): readonly string[] => [
+export const importCandidates = (path: string): readonly string[] => [
   path,
   path.replace(/js(x?)$/, "ts$1"),
   `${path}.ts`,

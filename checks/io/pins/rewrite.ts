@@ -15,6 +15,7 @@ import {
   expectationOfResult,
   outdatedPinWarnings,
 } from "../../analyses/suite/expectation.ts";
+import { distinctNameOf } from "../../analyses/suite/model-checks.ts";
 import { UsageError } from "../../base/errors.ts";
 import { fileNamed, packageRoot, shownPath } from "../../base/host/paths.ts";
 import { grouped, sanitize } from "../../base/text.ts";
@@ -33,7 +34,9 @@ import { writePin } from "./pins.ts";
  * @throws UsageError if a file is missing, or part of an installed package.
  */
 export const prepareCountUpdates = (subjects: readonly Loaded[]) => {
-  const models = new Map(subjects.map(({ model }) => [model.name, model]));
+  const models = new Map(
+    subjects.map((loaded) => [distinctNameOf(loaded, subjects), loaded.model]),
+  );
   const sources = new Map(subjects.map((loaded) => [loaded.model, readModelSource(loaded)]));
   const written = new Map<Model, readonly Update[]>();
   const changesOf = (result: CheckResult) => changedCounts(models.get(result.model)!, result);

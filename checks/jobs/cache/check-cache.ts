@@ -4,11 +4,12 @@
  * is stored only if it cannot depend on anything else, such as the clock or an environment
  * variable.
  */
-import { join, relative } from "node:path";
+import { join, relative, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { modelDigest } from "../../analyses/check/identity.ts";
 import type { CheckOutcome, CheckRunner, SuiteCheck } from "../../analyses/suite/runner.ts";
 import { cached } from "../../base/collections.ts";
+import { loadedFrom } from "../../base/host/locate-model.ts";
 import { packageRoot, shownPath } from "../../base/host/paths.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
 import { changeTimeOf, wasSavedSinceStart, trackUnchanged } from "../../io/modules/watch-files.ts";
@@ -27,19 +28,19 @@ interface Inputs extends SourceSnapshot {
 }
 
 /**
- * Opens the folder of cached check results. Call it before loading the model. Returns a wrapper for
+ * Opens the folder of cached check results. Call it before loading the models. Returns a wrapper for
  * a check runner, which passes on only the checks that are not cached.
- * @param name the MODEL argument; null for the whole catalogue.
+ * @param names the names and paths of the models; those of the catalogue may be left out.
  * @param isDeferred whether to write results only at the end, as a job queue requires. The queue
  * recognises a restarted run by its list of checks, and results cached before a crash would shorten
  * that list.
  * @throws UsageError if the path is not that of a folder.
  */
-export const openCache = (path: string, name: string | null, isDeferred: boolean) => {
+export const openCache = (path: string, names: readonly string[], isDeferred: boolean) => {
   const entries = new EntryFolder<CheckOutcome>(path);
-  const userSnapshot = name !== null && isPath(name) ? snapshotOf(name) : null;
+  const snapshots = new Map(names.filter(isPath).map((name) => [resolve(name), snapshotOf(name)]));
   const inputsOf = cached((model: Model): Inputs => {
-    const snapshot = userSnapshot ?? snapshotOf(model.name);
+    const snapshot = snapshots.get(loadedFrom.get(model) ?? "") ?? snapshotOf(model.name);
     return { ...snapshot, key: snapshot.isCurrent() ? keyOf(model, snapshot.sources) : null };
   });
   const keyOfCheck = ({ model, options }: SuiteCheck): string | null => {

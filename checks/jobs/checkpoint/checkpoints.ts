@@ -5,6 +5,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { reportIdentityOf } from "../../analyses/check/identity.ts";
+import { distinctNameOf } from "../../analyses/suite/model-checks.ts";
 import type { CheckRunner } from "../../analyses/suite/runner.ts";
 import { cached } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
@@ -61,9 +62,10 @@ export const withSubfolders =
         if (model.scenarios[chosenScenario(model, options)]?.method) return { model, options };
 
         const { bug, scenario = "" } = options;
-        const words = [model.name, ...(bug === undefined ? [scenario] : ["bug", bug])];
-        const folder = join(flags.checkpoint!, words.map(encodeURIComponent).join("+"));
         const loaded = subjects.find((subject) => subject.model === model)!;
+        const name = distinctNameOf(loaded, subjects);
+        const words = [name, ...(bug === undefined ? [scenario] : ["bug", bug])];
+        const folder = join(flags.checkpoint!, words.map(encodeURIComponent).join("+"));
         const checkpoints = folderOf(folder, loaded, options, flags);
         return { model, options: { ...options, checkpoints } };
       }),

@@ -6,22 +6,17 @@ import { alignColumns, paint, paragraphs, wrapText } from "../render/terminal.ts
 import { type Grid, type GridTexts, gridTexts } from "./grid.ts";
 import { type GridLayout, mapCells } from "./layout.ts";
 
-export const gridText = (sweep: Grid): string => {
+export const gridText = (sweep: Grid, verbose = false): string => {
   const grid = gridTexts(sweep);
   const verdicts = mapCells(grid, ({ verdict, word }) =>
     paint(verdict === "n/a" ? "faint" : TONES[conclusionOf(verdict)], word),
-  );
-  const { agreement } = grid;
-  const differing = grid.differing.map((cell) =>
-    wrapText("  ", `${cell.place}: ${cell.difference}`),
   );
 
   const parts = [
     headLines({ title: grid.model, subtitle: `: ${grid.subject}`, bounds: grid.bounds }),
     tableOf(verdicts),
-    grid.resilience === null ? [] : [paint("strong", wrapText("", grid.resilience, 2))],
     grid.legend.map((line) => wrapText("", line, 2)),
-    [grid.time, differing.length === 0 ? agreement : paint("bad", agreement), ...differing],
+    verbose ? [grid.time] : [],
     ...grid.metrics.map((metric) => [paint("strong", metric.title), ...tableOf(metric)]),
     failureLines(grid),
   ];

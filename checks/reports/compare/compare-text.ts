@@ -2,7 +2,7 @@
  * Renders the report of `compare`: a table of protocols by message cost and fault tolerance, or one
  * protocol in detail. The HTML page uses the same phrases.
  */
-import { commandLine, counted, nonEmptyTexts, sanitize } from "../../base/text.ts";
+import { counted, nonEmptyTexts, sanitize } from "../../base/text.ts";
 import type { ComparedProtocol, Remaining } from "../../results/compare-report.ts";
 import { assumingText } from "../check/caveats.ts";
 import { alignColumns, paint, paragraphs, wrapText } from "../render/terminal.ts";
@@ -89,9 +89,6 @@ export const comparisonText = (protocols: readonly ComparedProtocol[]): string =
     "",
     ...COLUMNS.map(([head, meaning]) => wrapText(`${paint("strong", head)}: `, meaning, 2)),
     ...protocols.flatMap(toleranceAssumptions).map((text) => wrapText("", text, 2)),
-    "",
-    "to see why, with the shortest run:",
-    `  ${sanitize(commandLine("compare", protocols[0]!.model))}`,
   ].join("\n")}\n`;
 
 /**

@@ -106,7 +106,7 @@ export const pageOfSplitBrain = (
   pageOf(elections.map(electionRow), {
     kind: "split-brain",
     title: "Split brain",
-    about: `${capitalised(split.SPLIT_BRAIN_SUBJECT)}, by the number of nodes on each side, in the worst of all such cuts. ${BOUNDS_HINT}`,
+    about: `${capitalised(split.SPLIT_BRAIN_SUBJECT)}, by the number of nodes on each side, in the worst of all such partitions. ${BOUNDS_HINT}`,
     heads: ["election", ...split.partitionResultsOf(elections[0]!.result).map(split.sidesText)],
     legend: split.LEADERS_LEGEND,
     command,
@@ -126,7 +126,10 @@ const electionRow = ({ result, checks }: Analysed<PartitionedElection>): Compare
         : findingOf(partition.run, checks, { title, end, isBad, commands });
     return {
       ...finding,
-      bounds: [...finding.bounds, `of all such cuts: ${split.cutsText(partition).join("; ")}`],
+      bounds: [
+        ...finding.bounds,
+        `of all such partitions: ${split.cutsText(partition).join("; ")}`,
+      ],
     };
   });
 

@@ -1,5 +1,4 @@
 /** Renders scenarios of one model side by side: each property's status, and the counterexamples. */
-import { commandLine } from "../../base/text.ts";
 import type { SideBySide } from "../../results/compare-report.ts";
 import { alignColumns, paint, paragraphs, wrapText } from "../render/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
@@ -16,12 +15,6 @@ export const sideBySideText = ({ model, about, properties, sides }: SideBySide):
     [paint("strong", model), wrapText("", about)],
     alignColumns([["", ...sides.map(({ title }) => title)], ...rows]),
     ...runs,
-    [
-      "the properties hold only within the bounds that these commands print:",
-      ...sides.map(
-        ({ scenario }) => `  ${commandLine("check", model, "--scenario", scenario, "--continue")}`,
-      ),
-    ],
   ];
   return `${paragraphs(parts)}\n`;
 };

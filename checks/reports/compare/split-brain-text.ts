@@ -4,7 +4,7 @@
  * to sides of those sizes.
  */
 import { groupedBy } from "../../base/collections.ts";
-import { commandLine, counted, sanitize } from "../../base/text.ts";
+import { counted, sanitize } from "../../base/text.ts";
 import type { PartitionedElection, PartitionResult } from "../../results/compare-report.ts";
 import { limitsText, parametersText } from "../check/bounds-text.ts";
 import { alignColumns, paint, paragraphs, wrapText } from "../render/terminal.ts";
@@ -78,30 +78,35 @@ export const splitBrainText = (elections: readonly PartitionedElection[]): strin
     ]),
     "",
     ...LEADERS_LEGEND.slice(0, 2).map(([term, meaning]) => wrapText("", `${term}: ${meaning}`, 2)),
-    "",
-    "to see why, with the cuts and the shortest runs:",
-    `  ${sanitize(commandLine("split-brain", first!.model))}`,
-    "to see how split brain is prevented:",
-    `  ${commandLine("check", "--all", "failover")}`,
   ].join("\n")}\n`;
 };
 
 /**
- * Renders one election protocol in detail, with a shortest run for each partition.
+ * Renders one election protocol in detail, with a shortest run for its worst size of partition.
+ * @param verbose whether to show a run for every size.
  * @param boundsIn the bounds to print for a partition. Default: its parameters and limits.
  */
 export const electionDetailText = (
   election: PartitionedElection,
+  verbose: boolean,
   boundsIn?: (partition: PartitionResult) => readonly string[],
 ): string => {
   const { model, because } = election;
+  const partitions = partitionResultsOf(election);
+  const worst =
+    partitions.find(isSplitBrain) ??
+    partitions.find(({ leaders }) => leaders === 2) ??
+    partitions.find(({ run }) => run !== null);
   const parts = [
     [
       paint("strong", sanitize(model)),
       ...(because === "" ? [] : [wrapText("", sanitize(because))]),
     ],
-    ...partitionResultsOf(election).map((partition) =>
-      partitionRunText(partition, boundsIn?.(partition)),
+    ...partitions.map((partition) =>
+      partitionRunText(
+        verbose || partition === worst ? partition : { ...partition, run: null },
+        boundsIn?.(partition),
+      ),
     ),
   ];
   return `${paragraphs(parts)}\n`;
@@ -118,8 +123,8 @@ export const partitionRunText = (
   const [counts, ...named] = cutsText(partition);
   const facts = [
     wrapText("bounds  ", clauses.join("; ")),
-    wrapText("cuts    ", counts),
-    ...named.map((cut) => wrapText("        ", cut)),
+    wrapText("partitions  ", counts),
+    ...named.map((cut) => wrapText("  ", cut)),
   ];
 
   const title = `${sidesText(partition)}, simultaneous leaders: ${leadersText(partition)}`;

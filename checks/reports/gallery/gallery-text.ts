@@ -19,7 +19,7 @@ export const galleryText = (bugs: readonly FamousBug[]): string => {
 };
 
 export const famousBugText = (found: FoundBug): string => {
-  const { famous, instance, property, propertyDoc, changes, counterexample, command } = found;
+  const { famous, instance, property, propertyDoc, changes, counterexample } = found;
   const { name, year, where, sentence, report, shown } = famous;
   const captions = { title: "counterexample", end: paint("bad", `violates ${property}`) };
   const parts = [
@@ -32,7 +32,6 @@ export const famousBugText = (found: FoundBug): string => {
     briefText(counterexample, captions, instance.inRounds),
     ...("bug" in shown ? [] : [[wrapText("", shown.because)]]),
     ...changes.map((change) => changeText(change, changeTitles(change, famous))),
-    ["to see it again, with the final states:", `  ${command}`],
   ];
   return `${paragraphs(parts)}\n`;
 };

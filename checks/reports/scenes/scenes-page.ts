@@ -102,7 +102,7 @@ const searchStatistics = (report: ScenesReport): readonly string[] => {
   const { scenes, views, states, cut, seconds, cases } = report;
   if (states === 0) return [];
 
-  const pruned = cut === 0 ? "" : `, ${grouped(cut)} pruned by the scenario's state constraint`;
+  const pruned = cut === 0 ? "" : `, ${grouped(cut)} left out by the scenario's state constraint`;
   const effort = `${counted(states, "state")}${pruned}, ${secondsText(seconds)}`;
   if (cases !== null)
     return [`${counted(runsOfCases(cases), "run")} that end differently, in ${effort}`];
@@ -125,7 +125,10 @@ const wordingOf = (report: ScenesReport, limits: LimitOptions): Wording => {
     case "vacuous":
       return ["vacuous", "Fewer than two loyal nodes remain, so agreement is trivial."];
     case "budget-exceeded":
-      return ["budget exceeded", `${stopOf(report, limits)} Whether there is a chain is unknown.`];
+      return [
+        "stopped at a limit",
+        `${stopOf(report, limits)} Whether there is a chain is unknown.`,
+      ];
   }
 };
 

@@ -2,10 +2,9 @@
  * Renders a `scenes` report for a terminal: the indistinguishable runs, the conditions on a
  * decision rule, and the proof that no rule meets them.
  */
-import type { LimitOptions } from "../../results/check-options.ts";
 import type { ScenesReport } from "../../results/scenes-report.ts";
 import { headLines, verdictLines } from "../render/summary-text.ts";
-import type { Row } from "../render/summary.ts";
+import { filledRows } from "../render/summary.ts";
 import {
   alignColumns,
   visibleLength,
@@ -18,23 +17,30 @@ import type { CasesView, ScenesPage } from "./page-data.ts";
 import { sceneColumnLines } from "./scene-columns.ts";
 import { pageOfScenes, scenesSubject } from "./scenes-page.ts";
 
-export const scenesText = (report: ScenesReport, limits: LimitOptions): string => {
-  const page = pageOfScenes(report, limits, "");
-  const { bounds, looked } = page;
-  const setting = looked.map((line, index): Row => [index === 0 ? "explored" : "", line]);
-  const head = { title: report.model, subtitle: `: ${scenesSubject(report)}`, bounds, setting };
-  return `${paragraphs([headLines(head, { labelWidth: 11 }), ...resultParts(page)])}\n`;
+export const scenesText = (report: ScenesReport, verbose = false): string => {
+  const page = pageOfScenes(report, {}, "");
+  const [statistics, ...definitions] = page.looked;
+  const setting = filledRows([["explored", verbose && (statistics ?? null)]]);
+  const subtitle = `: ${scenesSubject(report)}`;
+  const head = { title: report.model, subtitle, bounds: page.bounds, setting };
+
+  const hasEvidence = report.chain !== null || report.cases !== null;
+  const legend = [...definitions, ...(hasEvidence ? page.sentences : [])];
+  const parts = [headLines(head), legend.map((text) => wrapText("", text)), ...evidenceParts(page)];
+  return `${paragraphs(parts)}\n`;
 };
 
-/** Renders the result of `scenes` without header and run time, so that it is deterministic. */
-export const scenesResultText = (report: ScenesReport): string =>
-  paragraphs(resultParts(pageOfScenes(report, {}, "")));
+/** Renders the result of `scenes` for the manual: the verdict first, and no header or run time. */
+export const scenesResultText = (report: ScenesReport): string => {
+  const page = pageOfScenes(report, {}, "");
+  const conclusion = page.impossibility === null ? [] : [wrapText("", page.impossibility)];
+  return paragraphs([verdictLines(page), ...evidenceParts(page), conclusion]);
+};
 
 type Parts = readonly (readonly string[])[];
 
-const resultParts = (page: ScenesPage): Parts => [
-  verdictLines(page),
-  ...(page.impossibility === null ? [] : [...proofParts(page), [wrapText("", page.impossibility)]]),
+const evidenceParts = (page: ScenesPage): Parts => [
+  ...(page.impossibility === null ? [] : proofParts(page)),
   ...page.cases.map((view) => [
     wrapText("", paint("strong", view.title), 2),
     ...(view.why === null ? [] : [wrapText("  ", view.why)]),

@@ -23,8 +23,8 @@ import {
  * Returns a reporter that annotates failed checks in GitHub Actions.
  * @param folder the working directory relative to the repository root; empty for the root.
  */
-export const githubReporter = (again: RerunCommand, folder: string): Reporter => {
-  const text = textReporter(again);
+export const githubReporter = (again: RerunCommand, folder: string, verbose = false): Reporter => {
+  const text = textReporter(again, verbose);
   return {
     onResult: (result, status) =>
       escapeCommands(text.onResult(result, status)) +
@@ -32,9 +32,9 @@ export const githubReporter = (again: RerunCommand, folder: string): Reporter =>
     silentRules: (model, rules) =>
       escapeCommands(text.silentRules(model, rules)) +
       rules.map((rule) => unfiredRuleCommand(sanitize(model), rule, folder)).join(""),
-    end: (run) =>
-      escapeCommands(text.end(run)) +
-      (run.interrupted ? errorCommand(RUN_NAME, RUN_INTERRUPTED, null) : ""),
+    end: (run, context) =>
+      (run.interrupted ? errorCommand(RUN_NAME, RUN_INTERRUPTED, null) : "") +
+      escapeCommands(text.end(run, context)),
   };
 };
 

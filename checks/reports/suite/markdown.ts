@@ -12,6 +12,7 @@ import { paragraphs } from "../render/terminal.ts";
 import { documentReporter, type Reporter, type RerunCommand } from "./reporter.ts";
 import { gridOfResults } from "./results-grid.ts";
 import {
+  assumedOfCode,
   CACHED,
   counterexampleLines,
   failureReasonsOf,
@@ -44,7 +45,7 @@ export const markdownReporter = (again: RerunCommand, verbose = false): Reporter
       head,
       ...failures.flatMap(({ whole, short }, index) => (index < traceCount ? whole : short)),
       warningTexts(run).map((text) => `- warning: ${code(text)}`),
-      noteTexts(run).map((text) => `- note: ${code(text)}`),
+      [...noteTexts(run), ...assumedOfCode(run)].map((text) => `- note: ${code(text)}`),
       ...tables,
       ...skipped,
     ];

@@ -5,6 +5,8 @@ import type {
   NightlyCheck,
   SilentRule,
 } from "../../results/check-all-report.ts";
+import { type Conclusion, conclusionOfAll } from "../../results/conclusion.ts";
+import type { Ending } from "../render/ending.ts";
 import { jsonText } from "../render/json-text.ts";
 
 /**
@@ -19,13 +21,24 @@ export type UpdateStatus = "new" | "refused" | null;
  */
 export type RerunCommand = (check: Omit<NightlyCheck, "command">) => string;
 
+/** What the end of a text report says beyond the results, such as a file that was not checked. */
+export interface SuiteContext extends Pick<Ending, "notCovered" | "warnings" | "next"> {
+  /** The errors of the models that could not be checked at all. */
+  readonly errors?: readonly string[];
+  /** The path of the file that `--output-file` has written. */
+  readonly written?: string | undefined;
+}
+
+export const conclusionOfSuite = (run: CheckAllReport, { errors = [] }: SuiteContext): Conclusion =>
+  errors.length > 0 ? "invalid" : conclusionOfAll(run);
+
 /** Renders the results of a run: line by line as they arrive, or as one document in `end`. */
 export interface Reporter {
   /** Called after each check; returns the text to print. */
   readonly onResult: (result: CheckResult, status: UpdateStatus) => string;
   /** Called after all checks of a model, with the rules that no scenario fires. */
   readonly silentRules: (model: string, rules: readonly SilentRule[]) => string;
-  readonly end: (run: CheckAllReport) => string;
+  readonly end: (run: CheckAllReport, context?: SuiteContext) => string;
 }
 
 /** Returns a reporter that prints nothing before the end of the run. */

@@ -9,9 +9,17 @@ import { sanitize } from "../../base/text.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
 import { problemLine } from "../check/stop-text.ts";
+import { withEnding } from "../render/ending.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { paint, wrapText } from "../render/terminal.ts";
-import type { Reporter, RerunCommand, UpdateStatus } from "./reporter.ts";
+import {
+  conclusionOfSuite,
+  type Reporter,
+  type RerunCommand,
+  type SuiteContext,
+  type UpdateStatus,
+} from "./reporter.ts";
+import { MAX_NAMED_CHECKS, suiteEnding } from "./suite-ending.ts";
 import {
   CACHED,
   conclusionOfResult,
@@ -19,48 +27,67 @@ import {
   failureReasonsOf,
   hasFailed,
   isInterrupted,
+  isUnfinished,
   noteTexts,
   statisticsText,
-  tallyText,
   verdictTextOf,
-  warningTexts,
 } from "./wording.ts";
 
-export const textReporter = (again: RerunCommand): Reporter => ({
-  onResult: (result, status) => resultText(sanitizeReport(result), sanitize(again(result)), status),
+export const textReporter = (again: RerunCommand, verbose = false): Reporter => ({
+  onResult: (result, status) =>
+    resultText(sanitizeReport(result), sanitize(again(result)), status, verbose),
   silentRules: (model, rules) => rules.map(({ rule }) => unfiredRuleText(model, rule)).join(""),
-  end: (run) => `${warningsText(run)}${nightlyText(run, again)}\n${tallyText(run)}\n`,
+  end: (run, context = {}) =>
+    `${remarksText(run, again, context, verbose)}\n${endingOf(run, again, context)}`,
 });
 
-/** Renders one line for each note and each warning of a run. */
-const warningsText = (run: CheckAllReport): string =>
-  [
-    ...noteTexts(run).map((text) => `${paint("faint", "note")}  ${text}\n`),
-    ...warningTexts(run).map((text) => `${paint("doubtful", "warn")}  ${text}\n`),
-  ].join("");
+const endingOf = (run: CheckAllReport, again: RerunCommand, context: SuiteContext): string =>
+  withEnding("", conclusionOfSuite(run, context), suiteEnding(run, again, context));
 
-const resultText = (result: CheckResult, again: string, status: UpdateStatus): string => {
+/** Renders the lines between the results and the ending: notes, skipped checks, a written file. */
+const remarksText = (
+  run: CheckAllReport,
+  again: RerunCommand,
+  { written }: SuiteContext,
+  verbose: boolean,
+): string => {
+  const { nightly = [], shard } = run;
+  const listsNightly = verbose || (shard === undefined && nightly.length <= MAX_NAMED_CHECKS);
+  return [
+    ...noteTexts(run).map((text) => `${paint("faint", "note")}  ${text}\n`),
+    ...(listsNightly ? nightly : []).map((check) => skippedLine(check, `nightly: ${again(check)}`)),
+    written === undefined ? "" : `wrote ${sanitize(written)}\n`,
+  ].join("");
+};
+
+const resultText = (
+  result: CheckResult,
+  again: string,
+  status: UpdateStatus,
+  verbose: boolean,
+): string => {
   const name = `${result.model} ${labelOf(result)}`;
   if (status === "new")
     return `${paint("doubtful", "new")}   ${name}  ${result.differences.join("; ")}\n`;
   if (isInterrupted(result)) {
     const problem = result.problem === null ? "" : `      ${problemLine(result.problem)}\n`;
-    return `${paint("doubtful", "stop")}  ${name}  interrupted, ${statisticsText(result)}\n${problem}`;
+    return `${paint("doubtful", "stop")}  ${name}  interrupted, ${statisticsText(result, verbose)}\n${problem}`;
   }
   if (!result.ok) return failedCheckText(result, again, status);
-  const details = paint("faint", `${verdictTextOf(result)}, ${statisticsText(result)}`);
+  const details = paint("faint", `${verdictTextOf(result)}, ${statisticsText(result, verbose)}`);
   return `${paint("good", "ok")}    ${name}  ${details}\n`;
 };
 
 /**
- * Renders the `FAIL` line of a check, the reasons, and the command that repeats the check.
+ * Renders the `FAIL` or `stop` line of a check, the reasons, and the command that repeats the check.
  * @param result must already be escaped by `sanitizeReport`.
  */
 const failedCheckText = (result: CheckResult, again: string, status: UpdateStatus): string => {
   const refusal = status === "refused" ? [REFUSAL] : [];
   const reasons = [...failureReasonsOf(result), ...refusal, `try ${again}`];
   const mark = result.cached ? `  ${CACHED}` : "";
-  const head = `${paint("bad", "FAIL")}  ${result.model} ${labelOf(result)}${mark}\n`;
+  const word = isUnfinished(result) ? paint("doubtful", "stop") : paint("bad", "FAIL");
+  const head = `${word}  ${result.model} ${labelOf(result)}${mark}\n`;
   return head + reasons.map((reason) => `${wrapText("      ", reason)}\n`).join("");
 };
 
@@ -77,10 +104,6 @@ export const uncheckableText = (model: Model): string =>
     )
     .join("");
 
-/** Renders one line for each skipped nightly check, with the command that runs it. */
-const nightlyText = ({ nightly = [] }: CheckAllReport, again: RerunCommand): string =>
-  nightly.map((check) => skippedLine(check, `nightly: ${again(check)}`)).join("");
-
 const skippedLine = (check: Parameters<typeof checkNameOf>[0], reason: string): string =>
   `skip  ${sanitize(`${checkNameOf(check)}  ${reason}`)}\n`;
 
@@ -88,10 +111,11 @@ const skippedLine = (check: Parameters<typeof checkNameOf>[0], reason: string): 
 export const dotReporter = (again: RerunCommand, verbose = false): Reporter => ({
   onResult: (result) => MARKS[conclusionOfResult(result)],
   silentRules: () => "",
-  end: (run) => {
+  end: (run, context = {}) => {
     const failed = run.results.filter(hasFailed);
     const blocks = failed.map((result) => `${blockOf(result, sanitize(again(result)), verbose)}\n`);
-    return `\n\n${blocks.join("")}${warningsText(run)}${nightlyText(run, again)}${tallyText(run)}\n`;
+    const remarks = remarksText(run, again, context, verbose);
+    return `\n\n${blocks.join("")}${remarks && `${remarks}\n`}${endingOf(run, again, context)}`;
   },
 });
 

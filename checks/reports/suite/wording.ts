@@ -15,7 +15,7 @@ import type { Unexercised } from "../../results/report.ts";
 import { caveatNotes, qualifiersOf } from "../check/caveats.ts";
 import { failingRunLines } from "../check/failure-text.ts";
 import { problemLine } from "../check/stop-text.ts";
-import { unexercisedNotes } from "../check/unexercised-text.ts";
+import { unexercisedParts } from "../check/unexercised-text.ts";
 import { memoryText, secondsText, statesText } from "../render/numbers.ts";
 import { stripColours } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
@@ -31,12 +31,10 @@ export const verdictTextOf = (result: CheckResult): string => {
 /** Marks a result that is from the cache. */
 export const CACHED = "cached";
 
-export const statisticsText = (result: CheckResult): string => {
+export const statisticsText = (result: CheckResult, hasCost = true): string => {
   const { states, method, seconds, memory, cached } = result;
-  const cost = cached
-    ? [CACHED]
-    : [secondsText(seconds), memory !== undefined && memoryText(memory)];
-  return nonEmptyTexts([statesText(states, method), ...cost]).join(", ");
+  const cost = hasCost ? [secondsText(seconds), memory !== undefined && memoryText(memory)] : [];
+  return nonEmptyTexts([statesText(states, method), ...(cached ? [CACHED] : cost)]).join(", ");
 };
 
 /** Returns one line for each reason why a check failed: mismatch, violation, vacuity or error. */
@@ -62,6 +60,9 @@ export const warningTexts = ({ results }: CheckAllReport): readonly string[] => 
     return [...result.warnings, ...caveatNotes({ fallbacks })].map((text) => ({ result, text }));
   });
 
+  for (const result of passesOf(results))
+    for (const text of unexercisedParts(result).warnings) entries.push({ result, text });
+
   const groups = groupedBy(entries, ({ result, text }) => `${result.model} ${text}`);
   const warnings = [...groups.values()].map(
     ([first]) => `${checkNameOf(first!.result)}  ${first!.text}`,
@@ -70,32 +71,42 @@ export const warningTexts = ({ results }: CheckAllReport): readonly string[] => 
 };
 
 /**
- * The kinds of coverage note that concern a scenario's own fault budget. They are reported even if
- * another scenario of the model exercises the fault.
+ * The kinds of coverage note that concern a scenario's own budgets and limits. They are reported
+ * even if another scenario of the model exercises the fault or the event.
  */
 const PER_SCENARIO_KINDS: ReadonlySet<Unexercised["kind"]> = new Set([
   "fault",
   "stays-down",
   "all-durable",
+  "unreached-limit",
 ]);
 
 /**
- * Returns escaped notes on what the passing checks of each model never exercised, such as a message
- * that no node sends. Each note appears once per model. Scenarios often complement each other, so a
- * note is shown only if it applies to all passing checks of the model. The exceptions are the notes
- * on a scenario's own faults (`PER_SCENARIO_KINDS`).
+ * Returns the passing checks, each with what its model as a whole never exercised, such as a
+ * message that no node sends. Scenarios often complement each other, so an entry is kept only if all
+ * passing checks of the model have it, or if it is of `PER_SCENARIO_KINDS`.
  */
-export const noteTexts = ({ results, shard }: CheckAllReport): readonly string[] => {
+const passesOf = (results: readonly CheckResult[]): readonly CheckResult[] => {
   const passes = results.filter(({ verdict }) => verdict === "holds-within-bounds");
-  const notes = [...groupedBy(passes, ({ model }) => model).values()].flatMap((modelPasses) => {
+  return passes.map((result) => {
     // Lemmas do not notice what a run never does, so they must not cancel the notes of searches.
-    const searched = modelPasses.filter(({ method, fastest }) => method !== "lemmas" || fastest);
+    const searched = passes.filter(
+      ({ model, method, fastest }) => model === result.model && (method !== "lemmas" || fastest),
+    );
     const isShown = (entry: Unexercised): boolean =>
       PER_SCENARIO_KINDS.has(entry.kind) ||
       searched.every(({ unexercised }) => unexercised?.some((other) => equal(other, entry)));
+    return { ...result, unexercised: (result.unexercised ?? []).filter(isShown) };
+  });
+};
+
+/** Returns escaped notes on what each model never exercised, except those that are warnings. */
+export const noteTexts = ({ results, shard }: CheckAllReport): readonly string[] => {
+  const passes = passesOf(results);
+  const notes = [...groupedBy(passes, ({ model }) => model).values()].flatMap((modelPasses) => {
     const entries = modelPasses.flatMap((result) => {
-      const unexercised = (result.unexercised ?? []).filter(isShown);
-      return unexercisedNotes({ ...result, unexercised }).map((text) => ({ result, text }));
+      const { notCovered } = unexercisedParts(result);
+      return notCovered.map((text) => ({ result, text }));
     });
     const result = modelPasses[0]!;
     const own = results.filter(({ model }) => model === result.model);
@@ -113,6 +124,15 @@ export const noteTexts = ({ results, shard }: CheckAllReport): readonly string[]
   });
   return notes.map(({ result, text }) => sanitize(`${checkNameOf(result)}  ${text}`));
 };
+
+/** Returns what the models assume of their code, such as a buffer for early messages. */
+export const assumedOfCode = ({ results }: CheckAllReport): readonly string[] => [
+  ...new Set(
+    results.flatMap((result) =>
+      unexercisedParts(result).assumed.map((text) => sanitize(`in ${result.model}, ${text}`)),
+    ),
+  ),
+];
 
 const notCachedTexts = (results: readonly CheckResult[]): readonly string[] => {
   const missed = results.filter(
@@ -156,7 +176,7 @@ export const failureSource = ({ counterexample, problem }: CheckResult): string 
 };
 
 /** Formats a violation as `violates exclusive (lock.ts:36)`; null if there is none. */
-const violationOf = ({ property, counterexample }: CheckResult): string | null => {
+export const violationOf = ({ property, counterexample }: CheckResult): string | null => {
   if (property === null) return null;
   const source = counterexample?.why?.source ?? null;
   return `violates ${property}${source === null ? "" : ` (${source})`}`;
@@ -175,6 +195,10 @@ export const parseRepositoryLocation = (source: string | null, folder: string): 
 /** Whether an interrupt left the check without a verdict, so that it neither passed nor failed. */
 export const isInterrupted = ({ stopped, verdict }: CheckResult): boolean =>
   stopped === "interrupt" && verdict === "budget-exceeded";
+
+/** Whether a limit left the check without a verdict. */
+export const isUnfinished = (result: CheckResult): boolean =>
+  hasFailed(result) && result.verdict === "budget-exceeded" && result.problem === null;
 
 export const hasFailed = (result: CheckResult): boolean => !result.ok && !isInterrupted(result);
 
@@ -211,9 +235,14 @@ export const tallyText = (run: CheckAllReport): string => {
 
 /** Summarises results: `all as expected`, `2 not as expected`, `3 as expected, 1 interrupted`. */
 const tallyOf = (results: readonly CheckResult[]): string => {
-  const failed = results.filter(hasFailed).length;
+  const unfinished = results.filter(isUnfinished).length;
+  const failed = results.filter(hasFailed).length - unfinished;
   const interrupted = results.filter(isInterrupted).length;
-  const passed = interrupted === 0 ? "all" : grouped(results.length - interrupted);
-  const tally = `${failed === 0 ? passed : `${failed} not`} as expected`;
-  return interrupted === 0 ? tally : `${tally}, ${interrupted} interrupted`;
+  const undecided = unfinished + interrupted;
+  const passed = undecided === 0 ? "all" : grouped(results.length - undecided);
+  return nonEmptyTexts([
+    `${failed === 0 ? passed : `${failed} not`} as expected`,
+    unfinished > 0 && `${unfinished} unfinished`,
+    interrupted > 0 && `${interrupted} interrupted`,
+  ]).join(", ");
 };

@@ -5,9 +5,9 @@
 import { groupedBy } from "../../base/collections.ts";
 import { counted, listed } from "../../base/text.ts";
 import type { BitTable, SynthesizeReport } from "../../results/synthesize-report.ts";
-import { summaryText } from "../render/summary-text.ts";
-import { type Row, verdictSummary, type Wording } from "../render/summary.ts";
-import { nonBreaking, wrapText } from "../render/terminal.ts";
+import { headLines, rowLines } from "../render/summary-text.ts";
+import type { Row } from "../render/summary.ts";
+import { nonBreaking, paragraphs, wrapText } from "../render/terminal.ts";
 
 const SETTINGS: Readonly<Record<SynthesizeReport["problem"], readonly Row[]>> = {
   generals: [
@@ -26,36 +26,24 @@ const ALGORITHMS =
   "deterministic and synchronous; in a round, a node sends one bit to each other; each bit and " +
   "decision is any function of the node's input and of all that it has received";
 
-export const synthesizeText = (report: SynthesizeReport): string => {
-  const { problem, nodes, traitors, losses, rounds, attempts, algorithm } = report;
-  const lost =
-    losses === null ? "any number of lost messages" : `at most ${counted(losses, "lost message")}`;
-  const faults = problem === "generals" ? counted(traitors, "traitor") : lost;
-  const summary = {
+export const synthesizeText = (report: SynthesizeReport, verbose = false): string => {
+  const { problem, rounds, attempts, algorithm } = report;
+  const head = headLines({
     title: problem,
-    bounds: [counted(nodes, "general"), faults, `at most ${counted(rounds, "round")}`],
-    setting: [["algorithms", ALGORITHMS] as const, ...SETTINGS[problem]],
-    ...verdictSummary(report.outcome, wordingOf(report)),
-    rows: attempts.map((attempt): Row => {
-      const size = `${counted(attempt.unknowns, "table entry")}, ${counted(attempt.runs, "run")}`;
-      return [counted(attempt.rounds, "round"), `${attempt.exists ? "found" : "none"} (${size})`];
-    }),
-  };
-  return summaryText(summary, { sections: algorithm ? algorithmSections(algorithm.tables) : [] });
-};
-
-const wordingOf = ({ outcome, reason, algorithm, rounds }: SynthesizeReport): Wording => {
-  if (outcome === "unknown") return [`unknown: ${reason}`];
-  if (algorithm === null)
+    bounds: [`at most ${counted(rounds, "round")}`],
+    setting: [["algorithms", ALGORITHMS], ...SETTINGS[problem]],
+  });
+  const rows = attempts.map((attempt): Row => {
+    const size = ` (${counted(attempt.unknowns, "variable")}, ${counted(attempt.runs, "run")})`;
     return [
-      `no algorithm of at most ${counted(rounds, "round")} exists`,
-      "Whatever the nodes' tables are, some run violates agreement or validity.",
-      "That covers only deterministic algorithms with messages of one bit.",
+      counted(attempt.rounds, "round"),
+      (attempt.exists ? "found" : "none") + (verbose ? size : ""),
     ];
-  return [
-    `an algorithm of ${counted(algorithm.rounds, "round")} exists`,
-    `The model checker has verified it without the solver, in ${counted(algorithm.states, "state")}.`,
-  ];
+  });
+  if (verbose && algorithm) rows.push(["verified", `in ${counted(algorithm.states, "state")}`]);
+
+  const sections = algorithm ? algorithmSections(algorithm.tables) : [];
+  return `${paragraphs([head, rowLines(rows), ...sections])}\n`;
 };
 
 const algorithmSections = (tables: readonly BitTable[]): readonly (readonly string[])[] => [

@@ -4,8 +4,8 @@ import { describe, expect, it } from "vitest";
 import model from "../models/lock.js";
 
 describe("lock", () => {
-  it("holds within its bounds", async () => {
-    await expect(model).toHold();
+  it.each(Object.keys(model.scenarios))("holds in scenario %s", async (scenario) => {
+    await expect(model).toHold({ scenario });
   });
 
   it("can save twice", async () => {

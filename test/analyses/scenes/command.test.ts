@@ -24,7 +24,7 @@ describe("strategos scenes", () => {
     const large = await run("--nodes", "10", "--traitors", "3");
     expect([limited.status, large.status]).toEqual([3, 3]);
     expect(limited.out).toContain("Stopped by --max-states 5.");
-    expect(large.out).toContain("budget exceeded\n");
+    expect(large.out).toContain("stopped at a limit\n");
   });
 
   it("uses the parameters of the first scenario by default", async () => {

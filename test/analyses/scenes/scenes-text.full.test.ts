@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { scenes, type ScenesReport } from "../../../checks/index.ts";
-import { scenesText } from "../../../checks/reports/scenes/scenes-text.ts";
 import model from "../../../models/traitors/oral-messages.ts";
 import signals from "./signals.ts";
+import { wholeText } from "./whole-text.ts";
 
 const of = async (parameters: object, limits = {}): Promise<string> =>
-  scenesText(await scenes(model, { parameters: { ...parameters } }), limits);
+  wholeText(await scenes(model, { parameters: { ...parameters } }), limits);
 const generals = (nodes: number, traitors: number, m: number = traitors): Promise<string> =>
   of({ nodes, traitors, m });
 /** Collapses whitespace, so that assertions do not depend on line wrapping. */
@@ -39,7 +39,7 @@ describe("the text report of an indistinguishability chain", () => {
     );
     expect(text).toContain(`\n\n${lines.join("\n")}\n\n`);
     expect(text).toMatch(
-      /^explored {3}12 run outcomes \(scenes\) and 8 local views, in \d+ states, /m,
+      /^explored {2}12 run outcomes \(scenes\) and 8 local views, in \d+ states, /m,
     );
   });
 
@@ -57,6 +57,7 @@ describe("the text report of an indistinguishability chain", () => {
         "it decides attack there too.",
         "5 In scene 3 commander is loyal and orders retreat,",
         "so lieutenant1 must decide retreat (IC2). That is a contradiction.",
+        "DONE oral-messages: no decision rule works: a chain of 3 scenes",
         "No decision rule at all works with these messages:",
         "not that of oral-messages, nor any other.",
       ].join(" "),
@@ -75,8 +76,8 @@ describe("the text report of an indistinguishability chain", () => {
   it("notes when the number of lies is not proved minimal", async () => {
     const report = await scenes(model);
     const doubt = "lies of the traitors; the number of lies may not be minimal\n";
-    expect(scenesText(report, {})).not.toContain(doubt);
-    expect(scenesText({ ...report, minimal: false }, {})).toContain(doubt);
+    expect(wholeText(report, {})).not.toContain(doubt);
+    expect(wholeText({ ...report, minimal: false }, {})).toContain(doubt);
   });
 
   it("stacks scenes that do not fit 100 columns", async () => {
@@ -91,7 +92,7 @@ describe("the text report of an indistinguishability chain", () => {
   });
 
   it("uses the model's own role and value names", async () => {
-    const text = scenesText(await scenes(signals), {});
+    const text = wholeText(await scenes(signals), {});
     expect(text).toMatch(/^loyal lamp, order red +\| traitor lamp +\| loyal lamp, order amber$/m);
     expect(text).toMatch(/^ {2}saw: red +\| {3}saw: red +\|$/m);
     expect(flat(text)).toContain("1 In scene 1 lamp is loyal and orders red, so watcher2 must");
@@ -111,7 +112,7 @@ describe("the text report of an indistinguishability chain", () => {
       ...scene,
       views: { lieutenant1: ["\u001b[2J"], lieutenant2: { "\u202ename": ["\u0007"] } },
     }));
-    expect(scenesText({ ...report, chain }, {})).not.toMatch(/\p{Cf}|(?!\n)\p{Cc}/u);
+    expect(wholeText({ ...report, chain }, {})).not.toMatch(/\p{Cf}|(?!\n)\p{Cc}/u);
   });
 });
 
@@ -119,9 +120,8 @@ describe("the text report of the case analysis", () => {
   it("shows each case as a table of votes, and why loyal nodes agree", async () => {
     expect(await generals(4, 1)).toContain(
       `
-oral-messages holds: its 32 runs make 5 cases
-  Runs that differ only in the names of nodes or of orders form one case. A row shows the votes that
-  one loyal node counts, by sender, and what it decides.
+Runs that differ only in the names of nodes or of orders form one case. A row shows the votes that
+one loyal node counts, by sender, and what it decides.
 
 loyal commander, order attack; traitor lieutenant3
   Whatever lieutenant3 says, each loyal node counts at least 2 of 3 votes for attack: a majority.
@@ -147,6 +147,8 @@ traitor commander
     lieutenant1  attack     -            attack       retreat      attack
     lieutenant2  attack     attack       -            retreat      attack
     lieutenant3  retreat    attack       attack       -            attack
+
+DONE  whatever the traitors do: oral-messages holds: its 32 runs make 5 cases
 `,
     );
   });
@@ -158,7 +160,7 @@ traitor commander
       const { commander: _, ...counts } = lieutenant1!.counts;
       return { ...one, votes: { ...others, lieutenant1: { ...lieutenant1!, counts } } };
     });
-    const text = scenesText({ ...report, cases }, {});
+    const text = wholeText({ ...report, cases }, {});
     expect(text).toContain("traitor commander\n  votes from");
     expect(text).toContain("traitor lieutenant3\n  votes from");
   });
@@ -168,7 +170,7 @@ traitor commander
     const long = "x".repeat(50);
     const [one] = report.cases!;
     const ballot = { counts: { commander: long, other: long }, decides: "attack" };
-    const text = scenesText({ ...report, cases: [{ ...one!, votes: { node: ballot } }] }, {});
+    const text = wholeText({ ...report, cases: [{ ...one!, votes: { node: ballot } }] }, {});
     expect(flat(text)).toContain(
       `node counts commander: ${long}, other: ${long}, and decides attack`,
     );
@@ -177,7 +179,7 @@ traitor commander
 
   it("reports when there are too many cases to list", async () => {
     const report = await scenes(model, { parameters: { nodes: 4, traitors: 1 } });
-    const text = scenesText({ ...report, cases: null, tooManyCases: true }, {});
+    const text = wholeText({ ...report, cases: null, tooManyCases: true }, {});
     expect(flat(text)).toContain("There are too many cases to list; try fewer nodes.");
   });
 
@@ -185,7 +187,7 @@ traitor commander
     const report = await scenes(model, { parameters: { nodes: 4, traitors: 1 } });
     const ballot = { counts: { "\u001b[2J": "\u0007" }, decides: ["\u202e"] };
     const cases = report.cases!.map((one) => ({ ...one, votes: { "\u202ename": ballot } }));
-    expect(scenesText({ ...report, cases }, {})).not.toMatch(/\p{Cf}|(?!\n)\p{Cc}/u);
+    expect(wholeText({ ...report, cases }, {})).not.toMatch(/\p{Cf}|(?!\n)\p{Cc}/u);
   });
 });
 
@@ -193,7 +195,7 @@ describe("the text report without an indistinguishability chain", () => {
   const { vote: _, ...unvoted } = model.scenes!;
   const silent = { ...model, scenes: unvoted };
   const withoutVotes = async (nodes: number, traitors: number): Promise<string> =>
-    flat(scenesText(await scenes(silent, { parameters: { nodes, traitors } }), {}));
+    flat(wholeText(await scenes(silent, { parameters: { nodes, traitors } }), {}));
 
   it("reports that the model's decision rule is correct", async () => {
     expect(await withoutVotes(4, 1)).toContain(
@@ -216,14 +218,16 @@ describe("the text report without an indistinguishability chain", () => {
 
   it("reports that there are too few loyal nodes", async () => {
     const text = await generals(3, 2);
-    expect(text).toContain("\nvacuous\n  Fewer than two loyal nodes remain");
+    expect(text).toContain(
+      "\nINCOMPLETE  oral-messages: vacuous\n  Fewer than two loyal nodes remain",
+    );
     expect(text).not.toContain("explored");
   });
 
   it("reports which limit stopped the search", async () => {
     const report = await scenes(model, { maxStates: 70 });
     const stoppedBy = (stopped: ScenesReport["stopped"], limits = {}): string =>
-      flat(scenesText({ ...report, stopped }, limits));
+      flat(wholeText({ ...report, stopped }, limits));
     expect(stoppedBy("states", { maxStates: 70 })).toContain("Stopped by --max-states 70. Whether");
     expect(stoppedBy("memory")).toContain(
       "Stopped by the memory limit (three quarters of the memory free at the start). Whether there is a chain",

@@ -54,6 +54,13 @@ describe("check --all --cache", () => {
     );
   });
 
+  it("repeats only the checks of the model that has changed", async () => {
+    const cwd = counterProject({ "sub/counter.ts": MODEL, "sub/limit.ts": limit(4) });
+    await resultsIn(cwd, "sub");
+    project({ "sub/limit.ts": limit(9) }, cwd);
+    expect(marksOf(await resultsIn(cwd, "sub"))).toEqual([...all("hit"), ...all("miss")]);
+  });
+
   it("names files as seen from the current folder", async () => {
     const cwd = counterProject();
     const folder = project({ "sub/counter.ts": MODEL, "sub/limit.ts": limit(4) });
@@ -88,9 +95,9 @@ describe("check --all --cache", () => {
 
   it("stores nothing of a model that reads the environment, and says why", async () => {
     const cwd = counterProject({ "limit.ts": "export const limit = process.env.LIMIT ?? 4;" });
-    expect((await strategos(COMMAND, { cwd })).out).toContain(
-      "warn  counter few and 3 other checks  not cached: " +
-        "limit.ts:1 uses process.env, so not all inputs are known\n",
+    expect((await strategos(COMMAND, { cwd })).out.replaceAll(/\s+/g, " ")).toContain(
+      "warning counter few and 3 other checks not cached: " +
+        "limit.ts:1 uses process.env, so not all inputs are known",
     );
     expect(readdirSync(cwd)).not.toContain("cache");
   });

@@ -42,7 +42,7 @@ describe("the command", () => {
   it("finds OM(1) for four generals", async () => {
     const { status, out } = await run("generals --nodes 4");
     expect(status).toBe(0);
-    expect(out).toMatch(/an algorithm of 2 rounds exists[^]*1 round +none/);
+    expect(out).toMatch(/1 round +none[^]*DONE .* an algorithm of 2 rounds exists/);
     expect(out).toContain("round 2 sends 1 to lieutenant2 and lieutenant3 if commander[1] = 1");
     expect(out).toContain("or lieutenant2[2] = 1 and lieutenant3[2] = 1");
   });

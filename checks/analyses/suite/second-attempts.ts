@@ -1,0 +1,61 @@
+/**
+ * Keeps one large or endless scenario from holding up the answer for a whole project. A search
+ * without pinned counts gets a few seconds. If they do not suffice, the check is repeated with the
+ * option `fastest`, and if that has no verdict either, it is diagnosed.
+ */
+import { chosenScenario } from "../../model/validation/named.ts";
+import { diagnose } from "../check/diagnosis/diagnose.ts";
+import { expectationOf } from "./expectation.ts";
+import type { CheckOutcome, CheckRunner, SuiteCheck } from "./runner.ts";
+
+/** The time limits of the two attempts, in seconds. */
+export const ATTEMPT_SECONDS = { search: 5, fastest: 10 };
+
+export const withSecondAttempts = (runner: CheckRunner, seconds = ATTEMPT_SECONDS): CheckRunner =>
+  async function* (checks, signal) {
+    const secondAttemptOf = ({ model, options }: SuiteCheck): SuiteCheck => ({
+      model,
+      options: { ...options, fastest: true, timeout: seconds.fastest },
+    });
+    const firstAttempts = checks.map((check): SuiteCheck => {
+      if (hasKnownCost(check)) return check;
+      if (check.options.fastest) return secondAttemptOf(check);
+      return { ...check, options: { ...check.options, timeout: seconds.search } };
+    });
+
+    // Outcomes keep their order, so all that follow an unfinished check wait for it.
+    const waiting: { readonly check: SuiteCheck; outcome: CheckOutcome }[] = [];
+    let index = 0;
+    for await (const outcome of runner(firstAttempts, signal)) {
+      const check = checks[index++]!;
+      if (waiting.length > 0 || hasTimedOut(outcome)) waiting.push({ check, outcome });
+      else yield outcome;
+    }
+
+    const unfinished = waiting.filter(({ outcome }) => hasTimedOut(outcome));
+    const repeated = unfinished.filter(({ check }) => !check.options.fastest);
+    const secondAttempts = repeated.map(({ check }) => secondAttemptOf(check));
+    if (repeated.length > 0 && !signal?.aborted)
+      for await (const outcome of runner(secondAttempts, signal)) {
+        const entry = repeated.shift()!;
+        // A diagnosis needs the report of the plain search.
+        if (outcome.report.verdict !== "budget-exceeded") entry.outcome = outcome;
+      }
+
+    for (const { check, outcome } of waiting) {
+      const { onProgress: _, onPile: __, ...options } = check.options;
+      const timeout = outcome.report.seconds + seconds.search;
+      const limited = { ...options, timeout, ...(signal && { signal }) };
+      yield { ...outcome, report: await diagnose(check.model, limited, outcome.report) };
+    }
+  };
+
+/** Pinned counts, or a chosen method, show that the model's author has seen the check finish. */
+const hasKnownCost = ({ model, options }: SuiteCheck): boolean => {
+  const scenario = chosenScenario(model, options);
+  const { counts } = expectationOf(model, { ...options, fastest: false }, scenario);
+  return Object.keys(counts).length > 0 || model.scenarios[scenario]?.method !== undefined;
+};
+
+const hasTimedOut = ({ report }: CheckOutcome): boolean =>
+  report.verdict === "budget-exceeded" && report.stopped === "time" && report.problem === null;

@@ -1,0 +1,151 @@
+/** Words the ending of a run of many checks: `check` of a project, `check --all` and `merge`. */
+import { checkNameOf } from "../../analyses/suite/model-checks.ts";
+import { commandLine, counted, listed, nonEmptyTexts } from "../../base/text.ts";
+import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
+import { CONCLUSIONS } from "../../results/conclusion.ts";
+import { adviceParts } from "../check/advice-text.ts";
+import { stopText } from "../check/stop-text.ts";
+import type { Ending, NextStep } from "../render/ending.ts";
+import type { RerunCommand, SuiteContext } from "./reporter.ts";
+import {
+  assumedOfCode,
+  conclusionOfResult,
+  hasFailed,
+  isUnfinished,
+  noteTexts,
+  tallyText,
+  violationOf,
+  warningTexts,
+} from "./wording.ts";
+
+/** The most checks, or their assumptions, that a summary names one by one. */
+export const MAX_NAMED_CHECKS = 4;
+
+export const suiteEnding = (
+  run: CheckAllReport,
+  again: RerunCommand,
+  context: SuiteContext,
+): Ending => {
+  const { results, shard } = run;
+  const models = shard?.models ?? [...new Set(results.map(({ model }) => model))];
+  const failures = results.filter(hasFailed).toSorted((a, b) => rankOf(a) - rankOf(b));
+  const warnings = [...warningTexts(run), ...(context.warnings ?? [])];
+  const assumptions = new Set(results.flatMap((result) => result.assumptions ?? []));
+
+  const ending = {
+    subject: models.length === 1 ? models[0]! : counted(models.length, "model"),
+    result: tallyText(run),
+    details: shortened(failures.map((result) => `${checkNameOf(result)} ${failureText(result)}`)),
+    covered: coveredBy(results.filter(({ ok }) => ok)),
+    notCovered: [...(context.notCovered ?? []), ...gapsOf(run)],
+    assumed: shortened([...assumptions, ...assumedOfCode(run)]),
+    warnings,
+    next:
+      failures.length > 0
+        ? nextAfterFailure(failures[0]!, again(failures[0]!))
+        : (context.next ?? nextAfterPass(run, again, warnings.length > 0)),
+  };
+
+  const { errors = [] } = context;
+  if (errors.length === 0) return ending;
+  return {
+    ...ending,
+    subject: counted(models.length + errors.length, "model"),
+    result: `${errors.length} cannot be checked; the rest has ${ending.result}`,
+    details: [...errors, ...ending.details],
+    next: { text: "correct the first error, and check again" },
+  };
+};
+
+const shortened = (items: readonly string[]): readonly string[] =>
+  items.length <= MAX_NAMED_CHECKS
+    ? items
+    : [...items.slice(0, MAX_NAMED_CHECKS - 1), `and ${items.length - MAX_LISTED + 1} more`];
+
+/** Orders failures, the most severe first. A wrong verdict matters more than a changed count. */
+const rankOf = (result: CheckResult): number =>
+  2 * CONCLUSIONS.indexOf(conclusionOfResult(result)) + Number(result.verdict === result.expected);
+
+const failureText = (result: CheckResult): string => {
+  const { verdict, expected, problem, stopped, vacuity, differences } = result;
+  if (verdict === "invalid-model") return `has an error in ${problem?.rule ?? "the model"}`;
+  if (problem !== null) return "has a rule that does not return";
+  if (isUnfinished(result)) {
+    const limit = stopped === "time" ? "the time limit" : stopText(result, {});
+    const cause = stopped === null ? "its method leaves it open" : `it stopped at ${limit}`;
+    return `has no verdict: ${adviceParts(result).result ?? cause}`;
+  }
+  if (verdict === expected) return `has changed (${differences.join("; ")})`;
+  if (verdict === "vacuous") return `tests too little: ${vacuity[0] ?? differences.join("; ")}`;
+  return violationOf(result) ?? "holds, but the model expects it to fail";
+};
+
+const coveredBy = (passes: readonly CheckResult[]): readonly string[] => {
+  const scenarios = passes.filter(({ bug }) => bug === null);
+  const holding = scenarios.filter(({ verdict }) => verdict === "holds-within-bounds");
+  const failing = scenarios.length - holding.length;
+  const bugs = passes.length - scenarios.length;
+  const names =
+    holding.length > MAX_NAMED_CHECKS ? "" : ` (${holding.map(checkNameOf).join(", ")})`;
+  return nonEmptyTexts([
+    holding.length > 0 && `no violation in ${counted(holding.length, "scenario")}${names}`,
+    failing > 0 && `the expected failure of ${counted(failing, "scenario")}`,
+    bugs > 0 && `${counted(bugs, "deliberate bug")} detected`,
+  ]);
+};
+
+const gapsOf = (run: CheckAllReport): readonly string[] => {
+  const { results, nightly = [], shard, interrupted } = run;
+  const holding = results.filter(({ verdict }) => verdict === "holds-within-bounds");
+  const unchecked = holding.flatMap((result) => {
+    const names = result.properties.flatMap(({ name, status }) =>
+      status === "not-judged" ? [name] : [],
+    );
+    return names.length === 0 ? [] : [`${listed(names)} in ${checkNameOf(result)}`];
+  });
+  const notes = noteTexts(run).length;
+  return nonEmptyTexts([
+    interrupted === true && "the checks after the interrupt",
+    shard !== undefined && shard.count > 1 && "the other shards",
+    nightly.length > 0 && "the slow checks marked nightly",
+    ...shortened(unchecked),
+    holding.length > 0 && "sizes and faults that no scenario has",
+    notes > 0 && `see ${counted(notes, "note")} above`,
+  ]);
+};
+
+const nextAfterFailure = (result: CheckResult, command: string): NextStep => {
+  const { verdict, expected } = result;
+  if (isUnfinished(result))
+    return (
+      adviceParts(result).next ?? {
+        text: "check it alone, without the limit:",
+        lines: [`${command} --fastest`],
+      }
+    );
+  if (verdict === expected)
+    return { text: "if only counts differ, and should, add --update; else see:", lines: [command] };
+  const text = verdict === "violated" ? "read the counterexample:" : "read the whole report:";
+  return { text, lines: [command] };
+};
+
+const nextAfterPass = (
+  { results, nightly = [], shard, interrupted, updated = [] }: CheckAllReport,
+  again: RerunCommand,
+  hasWarnings: boolean,
+): NextStep | undefined => {
+  if (interrupted) return { text: "run the checks again, and let them finish" };
+  if (shard !== undefined)
+    return {
+      text: "combine the --output-file of every shard:",
+      lines: [`${commandLine("merge")} FILE...`],
+    };
+  if (hasWarnings) return { text: "resolve each warning" };
+  if (updated.length > 0) return { text: "review the changed counts, and commit them" };
+  if (nightly.length > 0) return { text: "add --nightly to include the slow checks" };
+
+  const holding = results.find(({ verdict }) => verdict === "holds-within-bounds");
+  return (
+    holding && { text: "see what a scenario covers, and what to add:", lines: [again(holding)] }
+  );
+};
