@@ -23,6 +23,11 @@ export class Random {
     return Math.floor(this.next() * limit);
   }
 
+  /** A uniformly chosen item of a list; undefined if the list is empty. */
+  pick<T>(items: readonly T[]): T {
+    return items[this.below(items.length)]!;
+  }
+
   /** A random index below `count`, with probabilities in proportion to the weights. */
   weighted(weights: readonly number[], count = weights.length): number {
     let sum = 0;

@@ -34,16 +34,13 @@ type Rates = Readonly<Record<"propose" | "batch" | "read" | "compact" | "reconfi
 const BATCH_SIZE = 5;
 
 /** Each run draws its own rates, since a busy log hides some bugs and an idle log hides others. */
-const drawRates = (random: Random): Rates => {
-  const pick = (...rates: number[]): number => rates[random.below(rates.length)]!;
-  return {
-    propose: pick(0.1, 0.4, 1),
-    read: pick(0.05, 0.3, 1),
-    compact: pick(0.01, 0.1, 0.4),
-    reconfigure: pick(0, 0.05, 0.3),
-    batch: pick(0.15, 0.3, 0),
-  };
-};
+const drawRates = (random: Random): Rates => ({
+  propose: random.pick([0.1, 0.4, 1]),
+  read: random.pick([0.05, 0.3, 1]),
+  compact: random.pick([0.01, 0.1, 0.4]),
+  reconfigure: random.pick([0, 0.05, 0.3]),
+  batch: random.pick([0.15, 0.3, 0]),
+});
 
 const RATES_AFTER_FAULTS: Rates = { propose: 0.5, batch: 0, read: 0.3, compact: 0, reconfigure: 0 };
 

@@ -118,9 +118,6 @@ export const stormProfileOf = ({ menus }: Subject, { run, stage }: RunResult): S
   return { hosts: stage.hosts.length, marks, actions, patience, longPatience };
 };
 
-export const pickFrom = <T>(random: Random, items: readonly T[]): T =>
-  items[random.below(items.length)]!;
-
 const drawSome = <T>(random: Random, weights: ReadonlyMap<T, number>, count: number): T[] =>
   range(count).map(() => [...weights.keys()][random.weighted([...weights.values()])]!);
 
@@ -129,10 +126,10 @@ export const drawStormPlan = (profile: StormProfile, seed: number, index: number
   const random = new Random(seed, index);
   const { actions, hosts, longPatience } = profile;
   // The first track keeps leaders changing, which most bugs need besides their own kind of fault.
-  const cut = pickFrom(random, ["isolate", "split", "split"] as const);
+  const cut = random.pick(["isolate", "split", "split"] as const);
   const cuts = actions.has(cut) && random.next() < 0.9 ? [cut, cut, cut] : [];
   const first = [...cuts, ...drawSome(random, actions, cuts.length > 0 ? random.below(2) : 2)];
-  const others = range(pickFrom(random, [0, 1, 1, 2, 2])).map(() =>
+  const others = range(random.pick([0, 1, 1, 2, 2])).map(() =>
     drawSome(random, actions, 1 + random.below(2)),
   );
   // The first runs go through all kinds of actions, so that even a short search has each fault.
@@ -142,7 +139,7 @@ export const drawStormPlan = (profile: StormProfile, seed: number, index: number
   );
 
   if (longPatience !== null && random.next() < 0.5) {
-    const rate = pickFrom(random, [0.15, 0.5, 1]);
+    const rate = random.pick([0.15, 0.5, 1]);
     return episodes.map((episode) => ({
       ...episode,
       wait: episode.awaitsMark ? longPatience : episode.wait,
@@ -166,17 +163,17 @@ const drawTrack = (
   const [rarest] = [...marks].reduce((best, next) => (next[1] > best[1] ? next : best));
   const awaited = random.next() < 0.3 ? [rarest] : drawSome(random, marks, 1 + random.below(2));
   if (track === 0) awaited.push(rarest, rarest);
-  const timedRate = pickFrom(random, [0, 0, 0.2, 0.5]);
+  const timedRate = random.pick([0, 0, 0.2, 0.5]);
 
   const episodes = range(MAX_EPISODES).map(() => {
     const awaitsMark = random.next() >= timedRate;
     return {
       track,
-      mark: pickFrom(random, awaited),
+      mark: random.pick(awaited),
       awaitsMark,
       wait: awaitsMark ? patience : patience * random.next() ** 2,
-      lag: random.below(pickFrom(random, [0, 0, 0, 1, 3, 6]) * hosts),
-      actions: drawActions(random, pickFrom(random, kinds), hosts),
+      lag: random.below(random.pick([0, 0, 0, 1, 3, 6]) * hosts),
+      actions: drawActions(random, random.pick(kinds), hosts),
     };
   });
 
@@ -201,8 +198,8 @@ const drawActions = (random: Random, kind: ActionKind, hosts: number): readonly 
       {
         ...action,
         kind,
-        skip: pickFrom(random, [0, 0, upTo(256)]),
-        count: pickFrom(random, [4, 32, 128, 128]),
+        skip: random.pick([0, 0, upTo(256)]),
+        count: random.pick([4, 32, 128, 128]),
       },
     ];
   if (kind === "duplicate") return [{ ...action, kind, count: 1 + random.below(6 * hosts) }];

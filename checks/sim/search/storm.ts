@@ -18,13 +18,7 @@ import { BLOCKED_MESSAGES } from "../kernel/link.ts";
 import { marksOf } from "../kernel/marks.ts";
 import { repeatableMessages } from "../kernel/messages.ts";
 import { play, type RunResult, type Subject } from "./play.ts";
-import {
-  DERIVED_MARKS,
-  type Episode,
-  pickFrom,
-  type StormAction,
-  type StormPlan,
-} from "./storm-plan.ts";
+import { DERIVED_MARKS, type Episode, type StormAction, type StormPlan } from "./storm-plan.ts";
 
 /** Runs a storm. The result's schedule keeps the episodes that the run has reached, for shrinking. */
 export const playStorm = async (
@@ -112,7 +106,7 @@ class Storm {
 
   #chooseOutcome({ name, menu }: ChoicePoint): string | null {
     const deviates = name === BLOCKED_MESSAGES ? this.#holdsMessages : this.#outcomes.next() < 0.3;
-    return deviates ? (pickFrom(this.#outcomes, menu().flat()) ?? null) : null;
+    return deviates ? (this.#outcomes.pick(menu().flat()) ?? null) : null;
   }
 
   #noticeBroadcast(route: ChoicePoint): void {
@@ -187,12 +181,12 @@ class Storm {
     random: Random,
   ): string | null {
     const { outages } = faultsOf(this.#run).menus;
-    const outage = random.next() < 0.8 ? outages.at(-1) : pickFrom(random, outages);
+    const outage = random.next() < 0.8 ? outages.at(-1) : random.pick(outages);
 
     if (kind === "heal") return kind;
     if (kind === "crash") {
       const isQuick = outage === undefined || random.next() < 0.65;
-      return `crash ${isQuick ? QUICK_RESTART : pickFrom(random, outages)} ${host.name}`;
+      return `crash ${isQuick ? QUICK_RESTART : random.pick(outages)} ${host.name}`;
     }
     if (kind === "echo") {
       const { length } = repeatableMessages(host);
@@ -202,14 +196,14 @@ class Storm {
     }
     if (kind === "slow") {
       const senders = (random.next() < 0.7 ? hosts : [host]).map(({ name }) => name);
-      return `slow ${pickFrom(random, [1, 5]) * (outage ?? 0)} ${pickFrom(random, this.#run.delays)} ${senders.toSorted().join("+")}`;
+      return `slow ${random.pick([1, 5]) * (outage ?? 0)} ${random.pick(this.#run.delays)} ${senders.toSorted().join("+")}`;
     }
     if (kind !== "isolate" && kind !== "split" && kind !== "oneWay") return null;
 
     this.#holdsMessages = random.next() < 0.25;
     const side = this.#drawSide(kind, host, hosts, random).join("+");
     return kind === "oneWay"
-      ? `oneWay ${outage} ${pickFrom(random, ["from", "to"])} ${side}`
+      ? `oneWay ${outage} ${random.pick(["from", "to"])} ${side}`
       : `partition ${outage} ${side}`;
   }
 
@@ -225,7 +219,7 @@ class Storm {
     const listed = budgets.sides(fault);
     if (listed !== null) {
       const own = listed.filter((side) => side.includes(name));
-      return pickFrom(random, own.length > 0 ? own : listed);
+      return random.pick(own.length > 0 ? own : listed);
     }
 
     const others = hosts.map((host) => host.name).filter((host) => budgets.covers(fault, host));
@@ -256,7 +250,7 @@ const trapFor = (kind: StormAction["kind"], { name }: Machine, random: Random): 
     return (point) =>
       point.kind === "after" && currentIncarnation() !== null ? offered(point, "crash") : undefined;
 
-  const route = pickFrom(random, [` ${name}>`, `>${name}`, ">"]);
+  const route = random.pick([` ${name}>`, `>${name}`, ">"]);
   if (kind === "delay")
     return ({ name: site, menu }) =>
       site.startsWith("net ") && site.includes(route) ? pick(menu().at(-1)) : undefined;
