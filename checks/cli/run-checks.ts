@@ -31,11 +31,13 @@ export const checkWithProgress = async (
     // The state count recorded in the model predicts the size of a full check, but not of a search
     // for a witness (`seek`), which stops early.
     const isFullCheck = options.seek === undefined;
-    progressOptions.onProgress(
-      isFullCheck ? withPinnedSize(progress, expectationOf(model, options, scenario)) : progress,
-    );
+    const shown = isFullCheck
+      ? withPinnedSize(progress, expectationOf(model, options, scenario))
+      : progress;
+    progressOptions.onProgress(shown);
+    given.onProgress?.(shown);
   };
-  return check(model, { ...options, ...progressOptions, onProgress });
+  return check(model, { ...progressOptions, ...options, onProgress });
 };
 
 /**

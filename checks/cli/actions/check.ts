@@ -24,6 +24,7 @@ import { checkEnding } from "../../reports/check/check-ending.ts";
 import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
 import type { StatedExpectation } from "../../reports/check/expectation-ending.ts";
 import { announceLemmas, type LemmaCommand } from "../../reports/check/lemma-advice.ts";
+import { furtherParts } from "../../reports/check/further-text.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
 import { passRemedies } from "../../reports/check/pass-remedies.ts";
 import {
@@ -37,6 +38,7 @@ import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOfCheck } from "../../results/conclusion.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
+import { CheckDiagnoses } from "../check-diagnoses.ts";
 import type { Flags } from "../commands/all.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { execute, type ExitStatus } from "../execute.ts";
@@ -76,16 +78,23 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     }
 
     const threaded = withThreads({ ...options, ...(flags.workers && { workers: flags.workers }) });
+    const { signal } = session;
+    const diagnoses = new CheckDiagnoses(loaded, { ...options, signal }, () => session.print(""));
     const checked = await checkWithProgress(
       session,
       model,
-      { ...threaded, ...(await raceOptionsOf(loaded, name, flags)), probeProperties: true },
+      {
+        ...threaded,
+        ...diagnoses.observers,
+        ...(await raceOptionsOf(loaded, name, flags)),
+        probeProperties: true,
+      },
       model.name,
       () => {
         if (flags.from === undefined) warnIfNightly(model, name, flags);
       },
     );
-    const diagnosed = await withDiagnosis(model, { ...options, signal: session.signal }, checked);
+    const diagnosed = await diagnoses.addTo(checked);
 
     const expected = expectationOf(model, options, diagnosed.scenario, flags.expect);
     const report = withPinWarnings(expected, diagnosed);
@@ -93,7 +102,8 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     const result = { name, flags, model, options, report, expected, differences };
     const command = commandOf(name, flags);
     const replayOf = (trace: Counterexample) => replayCommands(name, [trace], choiceWords(flags));
-    const drawn = await drawDiagrams?.(report, session.signal);
+    const drawn = await drawDiagrams?.(report, signal);
+    const further = session.isText && loaded.module !== null ? await furtherOf(result, signal) : {};
     const traceFiles = violationFiles(
       report,
       loaded,
@@ -109,7 +119,7 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
       conclusion: conclusionOfCheck(report, differences),
       document: withModule(report, loaded),
       text: async (saved) => checkText(report, await optionsFor(saved)),
-      ending: async (saved) => checkEnding(report, await optionsFor(saved)),
+      ending: async (saved) => checkEnding(report, await optionsFor(saved), further),
       files: (folder) => drawn?.ownFiles ?? traceFiles(folder),
       errors: errorsOf(result, session.isText),
       finish: () => graphFile?.write(report),
@@ -140,15 +150,18 @@ const lemmaCommandOf = (name: string, given: Flags<"check">): LemmaCommand => {
     commandOf(name, { ...flags, method: "lemmas", ...(selected && { property: selected }) });
 };
 
-/** Loads the diagnosis only for a check that needs it, so that other checks start no slower. */
-const withDiagnosis = async (
-  model: Model,
-  options: CheckOptions,
-  report: CheckReport,
-): Promise<CheckReport> => {
-  if (report.verdict !== "budget-exceeded") return report;
-  const { diagnose } = await import("../../analyses/check/diagnosis/diagnose.ts");
-  return diagnose(model, options, report);
+/**
+ * Tries wider bounds after a pass of a user's design. A check of a bug, of a stated result or from a
+ * saved state asks about its own bounds only.
+ */
+const furtherOf = async (run: CheckRun, signal: AbortSignal): Promise<Partial<Ending>> => {
+  const { flags, model, options, report, differences } = run;
+  if (report.verdict !== "holds-within-bounds" || differences.length > 0) return {};
+  if ((flags.bug ?? flags.expect ?? flags.from ?? flags.checkpoint) !== undefined) return {};
+
+  const { tryFurther } = await import("../../analyses/check/diagnosis/further.ts");
+  const trials = await tryFurther(model, { ...options, signal }, report);
+  return furtherParts(trials, report.scenario, (changed) => commandWithParameters(run, changed));
 };
 
 const optionsOf = async (

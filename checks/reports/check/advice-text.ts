@@ -4,15 +4,19 @@ import { grouped, listed } from "../../base/text.ts";
 import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import type { CheckReport, Coverage, UnboundedChannel } from "../../results/report.ts";
 import type { Ending, NextStep } from "../render/ending.ts";
+import { sanitizeReport } from "../render/sanitize-report.ts";
 import { printSubjectWarning } from "./caveats.ts";
 import {
   adviceItem,
+  causeLines,
   endlessText,
   overflowStep,
   type ParameterLine,
   scenarioSuggestions,
+  stepItem,
 } from "./diagnosis-text.ts";
 import { lemmaAdvice, type LemmaCommand } from "./lemma-advice.ts";
+import { subjectOfCheck } from "./titles.ts";
 
 /**
  * What to suggest when a check runs out of budget: the state-space reductions that apply to the
@@ -57,11 +61,25 @@ export const adviceParts = (
   return { ...(result !== null && { result }), ...(next && { next }) };
 };
 
+/** Renders the diagnosis of a search that is still running; null if that may end with a pass. */
+export const endlessNotice = (rawReport: CheckReport): string | null => {
+  const report = sanitizeReport(rawReport);
+  const reason = endlessText(report);
+  if (reason === null) return null;
+
+  return [
+    `${subjectOfCheck(report)}: ${reason}`,
+    ...causeLines(report),
+    ...sectionOf(scenarioSteps(report), []),
+    "The search goes on, since it may still find a violation. Ctrl-C stops it.\n\n",
+  ].join("\n");
+};
+
 const needsOtherScenario = (report: CheckReport): boolean =>
   report.verdict !== "budget-exceeded" || endlessText(report) !== null;
 
 const sectionOf = (steps: readonly NextStep[], others: readonly string[]): readonly string[] => {
-  const items = [...steps.map(({ text, lines = [] }) => adviceItem(text, ...lines)), ...others];
+  const items = [...steps.map(stepItem), ...others];
   return items.length === 0 ? [] : ["what may help:", ...items];
 };
 
@@ -148,7 +166,7 @@ const retryStep = (reason: string, checked: readonly string[]): NextStep => {
     text:
       `${reason}. Check ${listed(names)} in a second scenario without that bound, in which a retry ` +
       "replaces the message in flight (with drop: Infinity, also list the message and its reply " +
-      "in stronglyFair)",
+      "in stronglyFair):",
     lines: [
       'network: "latest", // in the second scenario; it hides reordered messages',
       `outOfReach: [${quoted}], // in the bounded one, which still checks those`,

@@ -18,7 +18,13 @@ import { unexaminedNotes } from "./unexamined-text.ts";
 import { unexercisedParts } from "./unexercised-text.ts";
 import { violationEnding } from "./violation-ending.ts";
 
-export const checkEnding = (report: CheckReport, options: CheckTextOptions): Ending => {
+/** @param further what trials have found beyond the bounds of a pass. */
+export const checkEnding = (
+  report: CheckReport,
+  options: CheckTextOptions,
+  further: Partial<Ending> = {},
+): Ending => {
+  const gaps = [unexercisedParts(report), options.leftOut ?? {}];
   const ending = extendEnding(
     verdictEnding(report, options),
     {
@@ -27,8 +33,7 @@ export const checkEnding = (report: CheckReport, options: CheckTextOptions): End
       assumed: assumedPhrases(report),
     },
     warningParts(report.warnings),
-    unexercisedParts(report),
-    options.leftOut ?? {},
+    ...(further.warnings?.length ? [further, ...gaps] : [...gaps, further]),
     options.beyondPass ?? {},
   );
   // An interrupted search has no result that could be compared with the expected one.

@@ -130,7 +130,10 @@ const stepText = ({ from, to, factor, isLowerBound }: Cost): string =>
  * are not wrapped, so that they can be copied.
  */
 export const adviceItem = (text: string, ...verbatim: readonly string[]): string =>
-  [wrapText("  - ", text + (verbatim.length > 0 ? ":" : "")), ...verbatim].join("\n      ");
+  stepItem({ text: text + (verbatim.length > 0 ? ":" : ""), lines: verbatim });
+
+export const stepItem = ({ text, lines = [] }: NextStep): string =>
+  [wrapText("  - ", text), ...lines].join("\n      ");
 
 /** Adds to a suggestion the lines to paste into the scenario, and the command for its parameters. */
 export const changeStep = (
@@ -139,7 +142,7 @@ export const changeStep = (
   scenario: string,
   lineOf: ParameterLine,
 ): NextStep => ({
-  text: text + (lines.length === 0 ? "" : `. ${pasteText(imports, scenario)}`),
+  text: lines.length === 0 ? `${text}:` : `${text}. ${pasteText(imports, scenario)}:`,
   lines: [
     ...lines.map((line) => `${line},`),
     ...(Object.keys(parameters).length === 0 ? [] : [lineOf(parameters)]),

@@ -27,7 +27,9 @@ export const furtherParts = (
   const first = artificial[0] ?? violated[0];
   return {
     details:
-      findings.length === 0 ? [] : [`Short trials of one change each: ${findings.join("; ")}.`],
+      findings.length === 0 || unknown.length === trials.length
+        ? []
+        : [`Short trials of one change each: ${findings.join("; ")}.`],
     warnings: violationTexts(artificial).map((text) => `${text}, one step beyond these bounds`),
     next: first && stepToViolation(first, scenario, lineOf),
   };

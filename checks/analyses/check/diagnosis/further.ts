@@ -27,11 +27,15 @@ export interface FurtherTrial
 }
 
 /** The work of all trials together, in the units of the engine's work meter. */
-const TOTAL_WORK = 1_000_000;
+const TOTAL_WORK = 700_000;
 const WORK_PER_STATE = 16;
 /** The work of building a trial's instance and its report. */
 const WORK_PER_TRIAL = 30_000;
-const MAX_SECONDS = 5;
+/** The work of minimising and explaining a counterexample. */
+const WORK_PER_VIOLATION = 80_000;
+/** A trial rarely finishes with less than this multiple of the states of the pass. */
+const USUAL_GROWTH = 4;
+const MAX_SECONDS = 4;
 
 /**
  * Returns a trial for each bound that can be widened, up to the first violation beyond an artificial
@@ -46,10 +50,12 @@ export const tryFurther = async (
 ): Promise<readonly FurtherTrial[]> => {
   const { verdict, method, states, scenario } = report;
   if (verdict !== "holds-within-bounds" || method !== "search") return [];
-  if (states * WORK_PER_STATE > TOTAL_WORK || logs(model)) return [];
+  // Verifying counted votes can take far longer than the search, and that work is not metered.
+  if (model.scenarios[scenario]!.countsVotes === true || logs(model)) return [];
+  if (2 * states * WORK_PER_STATE > TOTAL_WORK || report.seconds > seconds) return [];
 
   const deadline = new Deadline(Math.min(seconds, (options.timeout ?? Infinity) - report.seconds));
-  const allowed = widerVariants(model, report).filter(({ variant }) => {
+  const allowed = widerVariants(model, options, report).filter(({ variant }) => {
     const selection = selectionOf(trialOptionsOf(options, variant));
     return orNull(() => instanceOf(modelWith(model, scenario, variant), selection)) !== null;
   });
@@ -58,7 +64,8 @@ export const tryFurther = async (
   let workLeft = TOTAL_WORK;
   for (const [at, { variant, ...wider }] of allowed.entries()) {
     // Most trials need less than their share, so each may take twice as much.
-    const share = (2 * workLeft) / (allowed.length - at + 1);
+    const fair = (2 * workLeft) / (allowed.length - at + 1);
+    const share = Math.min(workLeft, Math.max(fair, USUAL_GROWTH * states * WORK_PER_STATE));
     const { result, work } = await checkWithin(share, modelWith(model, scenario, variant), {
       ...trialOptionsOf(options, variant),
       timeout: deadline.remainingSeconds,
@@ -88,7 +95,7 @@ const checkWithin = async (
   options: CheckOptions & { readonly timeout: number },
 ): Promise<{ readonly result: CheckReport | null; readonly work: number }> => {
   const maxStates = Math.floor(maxWork / WORK_PER_STATE);
-  if (maxStates < 1 || options.timeout <= 0 || options.signal?.aborted === true)
+  if (maxWork < WORK_PER_TRIAL || options.timeout <= 0 || options.signal?.aborted === true)
     return { result: null, work: 0 };
 
   const limit = new AbortController();
@@ -102,7 +109,8 @@ const checkWithin = async (
   const result = await observingWork(onWork, () =>
     check(model, { ...options, maxStates, signal }).catch(() => null),
   );
-  return { result, work: WORK_PER_TRIAL + metered + WORK_PER_STATE * (result?.states ?? 0) };
+  const overhead = WORK_PER_TRIAL + (result?.verdict === "violated" ? WORK_PER_VIOLATION : 0);
+  return { result, work: overhead + metered + WORK_PER_STATE * (result?.states ?? 0) };
 };
 
 const outcomeOf = (trial: CheckReport | null, pass: CheckReport): FurtherTrial["outcome"] => {

@@ -2,7 +2,9 @@
 import type { Model, Scenario } from "../../../../models/language/protocol.ts";
 import { storesOf } from "../../../../models/language/store-names.ts";
 import { nonEmptyTexts } from "../../../base/text.ts";
+import { picked } from "../../../base/values.ts";
 import { listedStoresOf, watchedStoresOf } from "../../../model/faults/store.ts";
+import type { CheckOptions } from "../../../results/check-options.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { type NumberSetting, numbersIn, UNCHANGED, type Variant } from "./variant.ts";
 
@@ -18,7 +20,11 @@ export interface WiderVariant {
 }
 
 /** The artificial bounds come first. The model may refuse some of the variants. */
-export const widerVariants = (model: Model, report: CheckReport): readonly WiderVariant[] => {
+export const widerVariants = (
+  model: Model,
+  options: CheckOptions,
+  report: CheckReport,
+): readonly WiderVariant[] => {
   const scenario = model.scenarios[report.scenario]!;
   const { unexercised = [], cutBy = [] } = report;
   const limits = raised(scenario.limits, "limits").filter(({ path }) =>
@@ -27,7 +33,12 @@ export const widerVariants = (model: Model, report: CheckReport): readonly Wider
   const caps = raised(scenario.caps, "caps").filter(({ path }) =>
     cutBy.some((cap) => cap === path.join(".")),
   );
-  const others = [...raised(report.parameters, "parameters"), ...raised(scenario.delay, "delay")];
+  // A parameter that is left to its default, such as a quorum, is part of the design and no bound.
+  const given = Object.keys({ ...scenario.parameters, ...options.parameters });
+  const others = [
+    ...raised(picked(report.parameters, ...given), "parameters"),
+    ...raised(scenario.delay, "delay"),
+  ];
 
   return [
     // A limit of 0 switches an event off, which is a choice of the scenario.
