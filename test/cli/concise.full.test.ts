@@ -94,7 +94,7 @@ describe("a violation", () => {
   it("of liveness says since when its goal is pending", async () => {
     const out = await textOf("check live.ts");
     expect(out).toContain("\n  full is pending from the start to the end\n");
-    expect(out).toContain("may stutter forever");
+    expect(out).toContain("has to happen, so the run may");
   });
 
   it("with traitors keeps the adversary and the lies", async () => {

@@ -153,7 +153,7 @@ describe("a restart bug in the implementation", () => {
     const { difference } = await conform(keepers({ faults: powerLoss }), adapter);
     const text = differenceText(difference!, false);
     expect(text.join("\n")).toMatch(
-      /2 +↯ +keeper loses power and its unsynced state[^]*then keeper restarts +\S+:\d+\n/,
+      /2 +↯ +FAULT: keeper loses power and its unsynced state[^]*then keeper restarts +\S+:\d+\n/,
     );
     expect(text).toContain(
       "  model            {count: 0, disk: 0, seen: false}, sends Back {count: 0} to watcher",

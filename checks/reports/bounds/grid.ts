@@ -256,7 +256,7 @@ const predictionText = (cells: readonly Cell[], bug: string | null): string => {
 };
 
 const comparisonOf = (predicted: readonly Cell[], bug: string | null): string => {
-  if (predicted.length === 0) return "the model predicts nothing, so nothing was compared";
+  if (predicted.length === 0) return "the model declares no expected verdicts to compare with";
 
   const theory = `theory predicts${bug === null ? "" : " of the model without the bug"}`;
   const all = counted(predicted.length, "verdict");

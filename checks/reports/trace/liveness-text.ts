@@ -36,8 +36,8 @@ export const livenessTexts = ({ steps, loop, trap, why }: Counterexample): reado
 const loopText = (loop: number, steps: number): string => {
   if (loop === steps)
     return steps === 0
-      ? "fairness forces no step, so the run may stutter forever in the initial state"
-      : `after step ${steps} fairness forces no further step, so the run may stutter forever`;
+      ? "no step has to happen, so the run may stay in its initial state forever"
+      : `after step ${steps} nothing more has to happen, so the run may stop there`;
   if (loop + 1 === steps) return `step ${steps} repeats forever`;
   const between = loop + 2 === steps ? "and" : "to";
   return `steps ${loop + 1} ${between} ${steps} repeat forever`;

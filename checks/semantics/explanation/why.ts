@@ -24,15 +24,15 @@ export interface PropertySelection {
   readonly property: CheckedProperty;
 }
 
-export interface Ending extends PropertySelection {
+interface ExplainedRun extends PropertySelection {
   readonly trace: Pick<Counterexample, "initial" | "sent" | "steps" | "traitors">;
   /** The states that properties observe after 0, 1, 2, ... steps. */
   readonly snapshots: readonly Snapshot[];
   readonly outOfReach?: UnreachableGoal;
 }
 
-export const whyOf = (ending: Ending): Why => {
-  const { properties, property, trace, snapshots } = ending;
+export const whyOf = (run: ExplainedRun): Why => {
+  const { properties, property, trace, snapshots } = run;
   const { instance } = snapshots[0]!;
   const { nodes: culprits, needed } = culpritsOf(property, snapshots);
   const causes = new Causes(trace, circumstancesOf(instance, trace.steps));
@@ -48,8 +48,8 @@ export const whyOf = (ending: Ending): Why => {
     })),
     ...observedFieldsOf(property, snapshots, culprits),
     ...brokenClaimOf(property, snapshots),
-    truths: truthsOf(properties, snapshots, ending.outOfReach),
-    past: causalPastOf(targetsOf(ending, needed, causes), causes.predecessors),
+    truths: truthsOf(properties, snapshots, run.outOfReach),
+    past: causalPastOf(targetsOf(run, needed, causes), causes.predecessors),
     heard: finalClocks(trace, causes.predecessors),
     ...abstractRunOf(property, snapshots),
   };
@@ -60,7 +60,7 @@ export const whyOf = (ending: Ending): Why => {
  * node involved. The violation's causal past is traced back from these steps.
  */
 const targetsOf = (
-  { property, trace, snapshots }: Ending,
+  { property, trace, snapshots }: ExplainedRun,
   needed: readonly ObservedValue[],
   { waitingFor }: Causes,
 ): readonly number[] => {
