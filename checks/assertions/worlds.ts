@@ -5,28 +5,23 @@
 import { match } from "ts-pattern";
 import { UsageError } from "../base/errors.ts";
 import { counted, grouped, sanitize } from "../base/text.ts";
-import { assumingText, printSubjectWarning, warnOfWorld } from "../reports/check/caveats.ts";
+import { printSubjectWarning } from "../reports/check/caveats.ts";
 import { replayOptions } from "../reports/render/command-lines.ts";
 import { secondsText } from "../reports/render/numbers.ts";
-import { rowLines } from "../reports/render/summary-text.ts";
 import { paragraphs } from "../reports/render/terminal.ts";
 import { inline } from "../reports/trace/literal.ts";
-import { failureLines } from "../reports/world/failures-text.ts";
 import { markCountsText } from "../reports/world/marks-text.ts";
 import { raceSentence } from "../reports/world/race-text.ts";
 import { withSearchProgress } from "../reports/world/search-progress.ts";
-import {
-  closingAssumptions,
-  furtherSearchNotes,
-  worldProblemText,
-  worldStopText,
-  worldSummary,
-} from "../reports/world/world-text.ts";
-import { worldTraceText } from "../reports/world/world-trace-text.ts";
+import { warnOfWorld } from "../reports/world/world-caveats.ts";
+import { worldEnding, worldProblemText, worldStopText } from "../reports/world/world-ending.ts";
+import { worldBody } from "../reports/world/world-text.ts";
+import { conclusionOf } from "../results/conclusion.ts";
 import { NO_UNCAUGHT_ERROR } from "../results/constants.ts";
 import type { WorldOptions, WorldReport } from "../results/world-report.ts";
 import { searchWorld } from "../sim/library.ts";
 import type { World } from "../sim/world/world.ts";
+import { failureEndingLines } from "./failure-ending.ts";
 import {
   assertThat,
   isPass,
@@ -172,17 +167,10 @@ const resultOf = (
 };
 
 const detailsOf = (invocation: Invocation, report: WorldReport): readonly (readonly string[])[] => {
-  const { bounds, setting = [], rows = [] } = worldSummary(report);
-  const token = report.schedule?.token ?? report.problem?.token ?? report.run?.token ?? null;
+  const caller = { isCommand: false, replayOf: (token: string) => replayCall(invocation, token) };
   return [
-    rowLines([["verdict", report.verdict], ["bounds", bounds.join("; ")], ...setting, ...rows], {
-      labelWidth: 10,
-    }),
-    worldTraceText(report),
-    closingAssumptions(report),
-    token === null ? [] : [`to see it again: ${replayCall(invocation, token)}`],
-    failureLines(report, (other) => replayCall(invocation, other)),
-    furtherSearchNotes(report),
+    [worldBody(report, caller).trimEnd()],
+    failureEndingLines(conclusionOf(report.verdict), worldEnding(report, caller)),
   ];
 };
 
@@ -200,15 +188,14 @@ const foundText = (report: WorldReport): string => {
   const run = failures?.[0]?.firstRun ?? search.runs;
   const where = search.replayed === null ? ` in run ${grouped(run)}` : "";
   const why = report.coverage.consensus && report.reason ? `: ${report.reason}` : "";
-  const assuming = assumingText(report);
   return match(verdict)
     .with("violated", () =>
       property === NO_UNCAUGHT_ERROR
         ? `it has an uncaught error${where}: ${report.reason}`
         : (raceSentence(report) ?? `it violates "${property}"${where}${why}`),
     )
-    .with("holds-within-bounds", () => `it holds within these bounds${assuming}`)
-    .with("nothing-found", () => `nothing was found in ${counted(search.runs, "run")}${assuming}`)
+    .with("holds-within-bounds", () => "it holds within these bounds")
+    .with("nothing-found", () => `nothing was found in ${counted(search.runs, "run")}`)
     .with("vacuous", () => `the search is vacuous: ${vacuity.join("; ")}`)
     .with("budget-exceeded", () => `unknown, since ${worldStopText(report)}`)
     .with("invalid-model", () => `it cannot be simulated: ${worldProblemText(report)}`)

@@ -9,10 +9,11 @@ import type { ProgramRun } from "../harness/maelstrom/report.ts";
 import type { RunProgress } from "../harness/run/run-workload.ts";
 import { prepareDestination } from "../io/files/destination.ts";
 import { printError } from "../io/process/print-error.ts";
+import { runEnding } from "../reports/harness/run-ending.ts";
 import { pageOfRun } from "../reports/harness/run-page.ts";
 import { runJunit } from "../reports/harness/run-junit.ts";
 import { runProgressText } from "../reports/harness/run-progress.ts";
-import { runText } from "../reports/harness/run-text.ts";
+import { runBody } from "../reports/harness/run-text.ts";
 import { assignmentWords } from "../reports/render/command-lines.ts";
 import { htmlOf } from "../reports/html.ts";
 import { progressLine } from "../reports/render/progress.ts";
@@ -88,12 +89,16 @@ export const runTests = (flags: RunFlags, test: FaultTest): Promise<ExitStatus> 
         junit,
       ]);
 
-      if (conclusion !== "passed" || runNumber === runs) {
-        const text = (): string => runText(run) + footerText(run, folder, command, test);
-        return { conclusion, document: run.report, text, formats: { junit: () => junit } };
-      }
+      if (conclusion !== "passed" || runNumber === runs)
+        return {
+          conclusion,
+          document: run.report,
+          text: () => runBody(run) + filesText(folder, test),
+          ending: () => runEnding(run.report, command, runNumber - 1),
+          formats: { junit: () => junit },
+        };
 
-      process.stderr.write(`${label}: nothing found with seed ${seed}\n`);
+      process.stderr.write(`${label}: passed with seed ${seed}\n`);
       for (const warning of run.report.warnings) printError(warning);
       clearRunFolder(folder);
     }
@@ -125,11 +130,10 @@ const runWithProgress = (
   return test.run({ ...setting, onLog, onProgress }, log).finally(line.clear);
 };
 
-const footerText = ({ report }: ProgramRun, folder: string, command: string, test: FaultTest) => {
-  const rerun = report.verdict === "violated" ? [`the same faults again: ${command}`] : [];
+const filesText = (folder: string, test: FaultTest): string => {
   const page = `wrote ${join(folder, "test.html")}, with ${test.evidence} beside it`;
   const validate = test.validation ? [`to check its traces: ${test.validation(folder)}`] : [];
-  return `\n${[page, ...rerun, ...validate].map(sanitize).join("\n")}\n`;
+  return `\n${[page, ...validate].map(sanitize).join("\n")}\n`;
 };
 
 /** Matches the flags that do not affect what happens in a run: output flags, and `--runs`. */

@@ -10,6 +10,7 @@ import {
   Text,
   Texts,
 } from "./fields.ts";
+import { LOG_CAVEAT_KINDS } from "./log-caveats.ts";
 import type { LogMapping, LogOptions } from "./log.ts";
 import {
   ProblemSchema,
@@ -220,6 +221,11 @@ export const validateReportFields = {
   bounds: S.Struct({ window: count, unlogged: Texts, maxUnlogged: count }),
   /** The assumptions of the verdict, such as `any message may be lost`. */
   assumptions: Texts,
+  /** Each of the `assumptions` as data. */
+  assumed: optional(
+    S.Array(S.Struct({ kind: S.Literal(...LOG_CAVEAT_KINDS), about: Texts })),
+    "Each assumption of the report as data: its kind, and the names that its text mentions.",
+  ),
   /** How many log lines were read, explained and skipped. */
   lines: described(
     struct<LineCounts>(lineCountsFields),

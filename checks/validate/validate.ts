@@ -19,6 +19,7 @@ import { Pacer } from "../base/pacer.ts";
 import { limitsOf, memoryLimitOf } from "../engine/search/limits.ts";
 import { toJsonRecord } from "../model/schema/to-json.ts";
 import { UNSTOPPED } from "../results/constants.ts";
+import { logCaveatText } from "../results/log-caveats.ts";
 import type { Logs, LogSource } from "../results/log.ts";
 import type { Stop } from "../results/report.ts";
 import type { LineCounts, ValidateOptions, ValidateReport } from "../results/validate-report.ts";
@@ -128,14 +129,16 @@ const runSearch = async (
   const { rules } = usage;
   const properties = invariants.report(violation?.property ?? null, verdict === "explained");
   const timeAssumptions = assumptionsOfTime(setup, logs, { verdict, properties });
+  const assumed = [
+    ...assumptionsOf(parts, feed),
+    ...timeAssumptions,
+    ...(verdict === "explained" ? omissionsOf(setup, logs, { rules, properties }) : []),
+  ];
   return {
     verdict,
-    ofTime: timeAssumptions,
-    assumptions: [
-      ...assumptionsOf(parts, feed),
-      ...timeAssumptions,
-      ...(verdict === "explained" ? omissionsOf(setup, logs, { rules, properties }) : []),
-    ],
+    ofTime: timeAssumptions.map(logCaveatText),
+    assumptions: assumed.map(logCaveatText),
+    assumed,
     lines: lineCounts(),
     nodes: logs
       .map(({ node, length, shared, stateFields }) => ({

@@ -6,6 +6,7 @@ import type { Model } from "../../models/language/protocol.ts";
 import { conform, type ConformOptions } from "../conform/conform.ts";
 import { SEARCH_OPTIONS } from "../conform/options.ts";
 import { reproduce, type ReproduceOptions } from "../conform/reproduce.ts";
+import { failureEndingLines } from "../assertions/failure-ending.ts";
 import {
   isPass,
   type MatcherResult,
@@ -20,8 +21,11 @@ import { readJson } from "../io/files/json-file.ts";
 import { traceIn } from "../io/files/trace-file.ts";
 import { printSubjectWarning } from "../reports/check/caveats.ts";
 import { problemLine } from "../reports/check/stop-text.ts";
-import { conformText, textOptionsOf, unexercisedPhrases } from "../reports/conform/conform-text.ts";
-import { reproductionDetails, reproductionWords } from "../reports/conform/reproduction-text.ts";
+import { conformEnding, unexercisedPhrases } from "../reports/conform/conform-ending.ts";
+import { conformText, textOptionsOf } from "../reports/conform/conform-text.ts";
+import { reproductionEnding } from "../reports/conform/reproduction-ending.ts";
+import { reproductionDetails } from "../reports/conform/reproduction-text.ts";
+import { conclusionOf, conclusionOfConformance } from "../results/conclusion.ts";
 import type { ConformResult } from "../results/conform-report.ts";
 
 export type AnyAdapter = Parameters<typeof conform>[1];
@@ -93,11 +97,16 @@ export const checkAdapterConforms = async (
     ? `none of its nodes gets an event in ${where}`
     : `${verdict} in ${where}${problem === null ? "" : `: ${problemLine(problem)}`}`;
   const assertion = { subject, expectation: `conform to ${model.name}`, isSatisfied, found };
-  const textOf = (result: ConformResult): string => {
-    const textOptions = textOptionsOf(model, result.scenario, scenarios);
-    return conformText(result, { ...textOptions, limits: options }).trimEnd();
-  };
-  return matcherResult(context, assertion, () => [results.map(textOf)]);
+  const textOf = (result: ConformResult): string =>
+    conformText(result, textOptionsOf(model, result.scenario, scenarios)).trimEnd();
+  const untried = candidates.filter((name) => !results.some((result) => result.scenario === name));
+  return matcherResult(context, assertion, () => [
+    results.map(textOf),
+    failureEndingLines(
+      conclusionOfConformance(results),
+      conformEnding(model.name, results, { limits: options, skipped: untried }),
+    ),
+  ]);
 };
 
 export const checkAdapterReproduces = async (
@@ -116,12 +125,16 @@ export const checkAdapterReproduces = async (
     ...(trace !== undefined && { trace }),
   });
 
+  const ending = reproductionEnding(model.name, reproduction);
   const passes = isPass(reproduction.verdict);
   const assertion = {
     subject,
     expectation: `reproduce the violation of ${reproduction.property}`,
     isSatisfied: passes === null ? null : !passes,
-    found: reproductionWords(reproduction)[1],
+    found: ending.result,
   };
-  return matcherResult(context, assertion, () => reproductionDetails(reproduction));
+  return matcherResult(context, assertion, () => [
+    ...reproductionDetails(reproduction),
+    failureEndingLines(conclusionOf(reproduction.verdict), ending),
+  ]);
 };

@@ -1,5 +1,6 @@
 /** The Vitest matcher `toBeExplainedBy`: checks that a run of a model produces the given logs. */
 import type { Model } from "../../models/language/protocol.ts";
+import { failureEndingLines } from "../assertions/failure-ending.ts";
 import {
   isPass,
   type MatcherResult,
@@ -8,10 +9,10 @@ import {
 } from "../assertions/outcome.ts";
 import { type LogsOptions, type LogsOrPaths, validateAny } from "../io/logs/validate-any.ts";
 import { printError } from "../io/process/print-error.ts";
-import { problemLine } from "../reports/check/stop-text.ts";
-import { sanitize } from "../base/text.ts";
-import { validateText } from "../reports/validate/validate-text.ts";
+import { validateEnding } from "../reports/validate/validate-ending.ts";
+import { validateBody } from "../reports/validate/validate-text.ts";
 import type { LimitOptions } from "../results/check-options.ts";
+import { conclusionOf } from "../results/conclusion.ts";
 
 const VERDICT_TEXTS = {
   explained: "they are explained",
@@ -29,7 +30,7 @@ export const checkLogsExplained = async (
   options: LogsOptions,
 ): Promise<MatcherResult> => {
   const report = await validateAny(model, logs, options);
-  const { verdict, problem } = report;
+  const { verdict } = report;
   // A passing test prints no report, so the report's warnings are printed here.
   for (const warning of report.warnings) printError(warning);
 
@@ -37,7 +38,8 @@ export const checkLogsExplained = async (
   const isSatisfied = isPass(verdict);
   const found = VERDICT_TEXTS[verdict];
   const assertion = { subject: "the logs", expectation, isSatisfied, found };
-  const text = () =>
-    problem ? sanitize(problemLine(problem)) : validateText(report, options as LimitOptions);
-  return matcherResult(context, assertion, () => [[text().trimEnd()]]);
+  return matcherResult(context, assertion, () => [
+    [validateBody(report).trimEnd()],
+    failureEndingLines(conclusionOf(verdict), validateEnding(report, options as LimitOptions)),
+  ]);
 };

@@ -119,7 +119,7 @@ describe("a project after init --sim", () => {
       // The project has no types but those of strategos and vitest, and checks those too.
       const more = types ? ["npx tsc -p ."] : [];
       const [found, ...compiled] = await made.run([simulate, ...more]);
-      expect(found?.text).toMatch(/^violated: never oversold$/m);
+      expect(found?.text).toMatch(/^FAIL .* violates "never oversold"/m);
       expect(found?.text).toContain(`${service}:`);
       expect(compiled).toEqual(more.map(() => ({ text: "", status: 0 })));
       const [, fix = ""] = /body by: (.*)/.exec(made.read(service)) ?? [];
@@ -162,14 +162,14 @@ describe("a project after init --postgres", () => {
           `${service}:${lines.findIndex((line) => line.includes(call)) + 1}`,
         );
 
-      const [, again = ""] = /to see it again: (.*)/.exec(found!.text) ?? [];
+      const [, again = ""] = /to replay this run:\s+(.*)/.exec(found!.text) ?? [];
       const searching = made.read(test);
       made.write(test, searching.replace("toHold()", again));
       const [replayed, ...compiled] = await made.run([
         "npx vitest run",
         ...(types ? ["npx tsc -p ."] : []),
       ]);
-      expect(replayed?.text).toMatch(/it violates "never oversold"[^]*^ran +1 run,/m);
+      expect(replayed?.text).toMatch(/it violates "never oversold"[^]*the replayed run violates/);
       expect(compiled).toEqual(types ? [{ text: "", status: 0 }] : []);
 
       const [, fix = ""] = /lock the row: (.*)/.exec(made.read(service)) ?? [];

@@ -19,7 +19,7 @@ describe("linearize", () => {
     const bytes = Buffer.from(Uint32Array.from(text, (letter) => letter.codePointAt(0)!).buffer);
     writeFileSync(join(folder, "little.txt"), bytes);
     writeFileSync(join(folder, "big.txt"), bytes.swap32());
-    expect((await run("little.txt", "big.txt")).out).toContain("2 histories: 2 yes");
+    expect((await run("little.txt", "big.txt")).out).toContain("2 histories: 2 passed");
   });
 
   it("reads a Windows code page as Latin-1, and keeps distinct characters distinct", async () => {

@@ -20,7 +20,7 @@ describe("linearize", () => {
   it("exits with 0 for a linearizable history", async () => {
     expect(await run("good.jsonl")).toEqual({
       status: 0,
-      out: "good.jsonl: linearizable (register, 2 calls of 2 clients)\n",
+      out: "PASS  good.jsonl: the history is linearizable (register, 2 calls of 2 clients)\n",
       err: "",
     });
   });
@@ -29,8 +29,6 @@ describe("linearize", () => {
     const { status, out, err } = await run("stale.jsonl");
     expect({ status, err }).toEqual({ status: 1, err: "" });
     expect(out.split("\n")).toEqual([
-      "stale.jsonl: not linearizable (register, 5 calls of 3 clients)",
-      "",
       `these 3 calls ${demand}`,
       "",
       "  ann   ├ write 1 ┤",
@@ -41,6 +39,10 @@ describe("linearize", () => {
       "  1  3     ann     write 1",
       "  2  5     bob     write 2",
       "  3  7     carl    read: 1",
+      "",
+      "FAIL  stale.jsonl: the history is not linearizable (register, 5 calls of 3 clients)",
+      "  no valid order explains the 3 calls above",
+      expect.stringMatching(/^ {2}next /),
       "",
     ]);
   });
@@ -53,7 +55,7 @@ describe("linearize", () => {
 
   it("honours --guarantee, --object and --initial", async () => {
     expect((await run("stale.jsonl", "--guarantee", "sequential")).out).toContain(
-      "stale.jsonl: sequentially consistent",
+      "stale.jsonl: the history is sequentially consistent",
     );
     write(folder, "initial.jsonl", ...reads("ann", 5));
     expect((await run("initial.jsonl")).status).toBe(1);
@@ -78,10 +80,14 @@ describe("linearize", () => {
     ];
     write(folder, "failed.jsonl", ...failed);
     const skipped = "linearizable (register, 1 call of 1 client, 1 ambiguous response skipped)";
-    expect((await run("failed.jsonl")).out).toBe(
-      `failed.jsonl: ${skipped}, assuming\n  that skipping 1 ambiguous response hides no violation\n` +
-        `  ambiguous responses can hide a lost write: ` +
-        "--reads-of-nil observed and --failed-cas observed check\n  them\n",
+    expect((await run("failed.jsonl")).out.replaceAll(/\s+/g, " ")).toBe(
+      `PASS, 1 warning failed.jsonl: the history is ${skipped} ` +
+        "assumed skipping 1 ambiguous response hides no violation " +
+        "warning ambiguous responses can hide a lost write: " +
+        "--reads-of-nil observed and --failed-cas observed check them ",
+    );
+    expect((await run("failed.jsonl", "good.jsonl")).out).toMatch(
+      /PASS, 1 warning +2 histories: 2 passed\n +assumed +see above for failed.jsonl\n/,
     );
     expect(await run("failed.jsonl", "--failed-cas", "observed")).toMatchObject({
       status: 1,
@@ -92,7 +98,7 @@ describe("linearize", () => {
   it("exits with the worst status of several files, and counts the verdicts", async () => {
     const { status, out } = await run("good.jsonl", "stale.jsonl", "good.jsonl");
     expect(status).toBe(1);
-    expect(out.endsWith("\n\n3 histories: 2 yes, 1 no, 0 unknown\n")).toBe(true);
+    expect(out).toMatch(/\n\nFAIL {2}3 histories: 2 passed, 1 failed\n +stale.jsonl: .*\n.*\n$/);
   });
 
   it("suggests the option or command that the user may have meant", async () => {
@@ -134,7 +140,7 @@ describe("linearize", () => {
     write(folder, "sum.jsonl", ...added.flat(), ...reads("bob", 44));
     const { out } = await run("sum.jsonl");
     expect(out.replaceAll("\n", " ")).toMatch(/these 46 calls .* Here are 40 of them; --json/);
-    expect(out).toMatch(/40 +91 +bob +read: 44\n$/);
+    expect(out).toMatch(/40 +91 +bob +read: 44\n\nFAIL/);
     const texts = added.map((_, at) => `<${at}>`);
     const appends = texts.flatMap((value) => call("ann", { do: "append", key: "k", value }, null));
     write(
@@ -155,7 +161,7 @@ describe("linearize", () => {
     const env = { NODE_OPTIONS: "--max-old-space-size=16" };
     expect(await strategos(["linearize", "long.jsonl"], { cwd: folder, env })).toEqual({
       status: 0,
-      out: "long.jsonl: linearizable (store, 10,000 calls of 8 clients)\n",
+      out: "PASS  long.jsonl: the history is linearizable (store, 10,000 calls of 8 clients)\n",
       err: "",
     });
   });
@@ -169,9 +175,9 @@ describe("linearize", () => {
     const { status, out } = await run("hard.jsonl", "--timeout", "0.1");
     expect({ status, out }).toEqual({
       status: 3,
-      out: expect.stringContaining("unknown whether linearizable"),
+      out: expect.stringContaining("unknown whether the history is linearizable"),
     });
-    expect(out.replaceAll(/\s+/g, " ")).toContain("; 0.1 seconds were not enough");
+    expect(out.replaceAll(/\s+/g, " ")).toContain(" 0.1 seconds were not enough");
   });
 
   it("does not check a file that takes longer to read than the timeout", async () => {
@@ -194,8 +200,9 @@ describe("linearize", () => {
     write(folder, "cut.edn", "[", " {:process 1");
     const { status, out, err } = await run("good.jsonl", "cut.edn", "stale.jsonl", "lost.edn");
     expect(status).toBe(2);
-    const { out: ofOthers } = await run("good.jsonl", "stale.jsonl");
-    expect(out).toBe(`${ofOthers.trimEnd()}; 2 files could not be read\n`);
+    expect(out).toMatch(
+      /^PASS {2}good.*\nFAIL {2}stale.*\nERROR {2}4 histories: 1 passed, 1 failed, 2 could not be read\n.* cut.edn, lost.edn\n$/s,
+    );
     expect(err).toBe(
       "strategos: cut.edn:2:2: { is never closed\nstrategos: lost.edn: no such file\n",
     );

@@ -259,7 +259,7 @@ describe("conform", () => {
       "\n  three  skipped, since it is nightly: " +
         "npx strategos conform night.ts --impl one.ts --scenario three\n",
     );
-    expect(out.replaceAll(/\n +/g, " ")).toContain("was compared in 1 scenario,");
+    expect(out).toMatch(/covered +1 scenario\n +not covered +the skipped three/);
   });
 
   it.each([

@@ -24,7 +24,7 @@ describe("a token", () => {
     const validate = new Ajv({ strict: false }).compile(schema);
     expect(validate(found) ? null : validate.errors).toBeNull();
     expect(JSON.stringify(found.counterexample.steps)).toContain('"counter.ts:9"');
-    const again = lastCommandIn(out.replace(/\nwrote [^]*/, ""));
+    const again = lastCommandIn(out);
     const replayed = JSON.parse((await strategos([...again, "--json"], { cwd })).out);
     expect(replayed.schedule.token).toBe(found.schedule.token);
     expect(replayed.counterexample).toEqual(found.counterexample);

@@ -27,7 +27,7 @@ describe("simulate with a world", () => {
     const flags = ["--fault", "crash.a=1", "--property", "at most two", "--duration", "500"];
     const { status, out, err } = await simulate(...flags, "--seed", "3");
     expect({ status, err }).toEqual({ status: 1, err: "" });
-    expect(out).toContain("violated: at most two");
+    expect(out).toMatch(/^FAIL  counter: run \d+ violates "at most two"/m);
     const found = await report(...flags, "--seed", "3");
     const again = lastCommandIn(out);
     expect(again).toEqual(["simulate", "counter.ts", ...flags, "--replay", found.schedule.token]);
@@ -67,11 +67,10 @@ describe("simulate with a world", () => {
       "}));",
     );
     const result = await simulate();
-    expect(result).toMatchObject({ status: 2, out: "" });
-    expect(result.err).toMatch(
-      /^strategos: counter: counter\.ts:18: w\.always .*\n.*--replay '.+'\n$/,
-    );
-    expect(await run(...lastCommandIn(result.err))).toEqual(result);
+    expect(result.status).toBe(2);
+    expect(result.err).toMatch(/^strategos: counter: counter\.ts:18: w\.always .*\n$/);
+    expect(result.out).toMatch(/^ERROR  counter: .*cannot be simulated\n.*\n.*--replay '.+'\n$/);
+    expect(await run(...lastCommandIn(result.out))).toEqual(result);
   });
 });
 
@@ -176,7 +175,7 @@ describe("a saved trace of a world", () => {
     expect(readdirSync(join(cwd, "out"))).toEqual(expect.arrayContaining(names));
     expect(readFileSync(join(cwd, "out/trace.test.ts"), "utf8")).toContain('"../counter.js"');
     const { status, out } = await run("replay", "out/trace.json");
-    expect(out).toMatch(/\nstill violates at most two\n$/);
+    expect(out).toMatch(/^REPRODUCED  .* still violates "at most two"$/m);
     expect(status).toBe(0);
     await run("replay", "out/trace.json", "--out", "again");
     expect(JSON.parse(readFileSync(join(cwd, "again/trace.json"), "utf8")).conclusion).toBe(
@@ -190,7 +189,7 @@ describe("a saved trace of a world", () => {
     expect((await run("saved.json")).status).toBe(0);
     const fixed = join(counterFolder(WORLD, ATOMIC), "counter.ts");
     const { status, out } = await run("replay", "saved.json", "--model", fixed);
-    expect(out).toMatch(/\nno longer violates no lost update\n$/);
+    expect(out).toMatch(/^NOT REPRODUCED  .* no longer violates "no lost update"$/m);
     expect(status).toBe(1);
   });
 

@@ -52,9 +52,10 @@ describe("test --model", () => {
     );
     expect([status, report.verdict, report.conflict]).toEqual([1, "violated", []]);
     for (const text of [out, page]) {
-      expect(text).toContain(`violated: ${MODEL} does not explain the logs`);
+      expect(text).toContain(`the model ${MODEL} does not allow`);
       expect(text).toContain("na.log:2");
     }
+    expect(page).toContain(`violated: ${MODEL} does not explain the logs`);
     expect(out).toContain(`strategos validate ${MODEL} run --param participants=2\n`);
     expect((await again()).status).toBe(1);
     expect((await again("--unlogged", "Prepare")).status).toBe(0);

@@ -38,7 +38,9 @@ describe.concurrent("test", () => {
       "-w echo --seed 7 --test-count 3 --out run shouts",
     );
     expect(status).toBe(1);
-    expect(out).toMatch(/again: npx strategos test .* --workload echo --seed 7 -- shouts\n$/);
+    expect(out).toMatch(
+      /same faults:\s+npx strategos test .* --workload echo --seed 7 -- shouts\n$/,
+    );
     expect(read("run/junit.xml")).toContain("<failure");
     expect((await strategos(["linearize", "run"], { cwd })).status).toBe(1);
   });
@@ -48,7 +50,7 @@ describe.concurrent("test", () => {
   }) => {
     const { test, read } = inFolder();
     const { err } = await test("echo.mjs", "-w echo --seed 7 --test-count 2 --out run");
-    expect(err).toContain("run 1 of 2: nothing found with seed 7");
+    expect(err).toContain("run 1 of 2: passed with seed 7");
     expect(JSON.parse(read("run/test.json")).bounds.seed).toBe(8);
     expect((await test("echo.mjs", "-w echo --out run")).err).toContain("--force replaces it");
     const again = await test(
@@ -75,13 +77,14 @@ describe.concurrent("test", () => {
       cwd,
     });
     for (const { status, out } of [run, await strategos(["linearize", "run"], { cwd })])
-      expect([status, out]).toEqual([1, expect.stringMatching(/not linearizable.*absent/s)]);
+      expect([status, out]).toEqual([1, expect.stringMatching(/absent.*FAIL.*not linearizable/s)]);
   });
 
   it("says of a pass that it is a sample, and which faults it lacks", async ({ expect }) => {
     const { test, read } = inFolder();
     const { out } = await test("echo.mjs", "-w echo --nemesis crash --seed 1 --out run");
-    expect(out).toMatch(/one sample.*not tried: pause,\s+clock\s+skew.*SIGKILL/s);
+    expect(out).toContain("PASS (a sample)");
+    expect(out).toMatch(/not\s+tried:\s+pause,\s+clock\s+skew.*SIGKILL/s);
     expect(JSON.parse(read("run/test.json")).assumptions).toEqual([
       expect.stringContaining("one sample"),
       "no fault occurs but crash, one at a time (not tried: pause, clock skew)",

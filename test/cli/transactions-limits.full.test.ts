@@ -14,7 +14,7 @@ it.each<[string, readonly string[], Conditions]>([
 ])("a correct history is unknown with the reason: %s", async (reason, flags, conditions) => {
   const { status, out } = await strategos(["transactions", file, ...flags], conditions);
   expect([status, out]).toEqual([3, expect.stringContaining(reason)]);
-  expect(out).toMatch(/serializable is unknown\n$/);
+  expect(out).toMatch(/^INCOMPLETE .*unknown/ms);
 });
 
 it("a history that outgrows the heap is unknown, and no crash", async () => {

@@ -95,8 +95,10 @@ describe("transactions", () => {
   it("names a guessed initial value in its verdict, unless --initial states one", async () => {
     const file = saved("garbage.json", [operation("x<1"), operation("x>1 y>7")]);
     const run = (...flags: string[]) => strategos(["transactions", file, ...flags]);
-    expect((await run()).out).toMatch(/is possible, assuming that the initial value is 7\n$/);
-    expect((await run("--initial", "7")).out).toMatch(/is possible\n$/);
+    expect((await run()).out).toMatch(
+      /\nPASS [^]* forbids\n[^]*assumed +the initial value is 7\n$/,
+    );
+    expect((await run("--initial", "7")).out).toMatch(/\nPASS [^]* forbids\n$/);
     expect(await run("--initial", "null")).toMatchObject({
       status: 1,
       out: expect.stringContaining("garbage-read"),
@@ -106,7 +108,7 @@ describe("transactions", () => {
   it("calls a history vacuous if nothing committed", async () => {
     const file = saved("aborted.json", [operation("x+1", "fail")]);
     const { status, out } = await strategos(["transactions", file]);
-    expect([status, out]).toEqual([1, expect.stringMatching(/was not checked: vacuous\n$/)]);
+    expect([status, out]).toEqual([1, expect.stringMatching(/\nINCOMPLETE [^]* vacuous\n/)]);
   });
 
   it("shortens long cycles and names in its text, and keeps all edges in the JSON", async () => {

@@ -112,8 +112,8 @@ describe.concurrent("after the last restart, cluster --chaos", () => {
   it("finds that everything is lost", async ({ expect }) => {
     const amnesiac = raftWith("raft().start({ ...boot, records: [] })");
     const { status, text } = await chaos(amnesiac, `${short} ${PATIENT}`);
-    expect([status, text]).toEqual([1, expect.stringContaining("violated: not linearizable")]);
-    expect(text).toMatch(/again: npx strategos cluster \S+defect.ts --chaos 1 --nodes 1 /);
+    expect([status, text]).toEqual([1, expect.stringContaining("the history is not linearizable")]);
+    expect(text).toMatch(/same faults:\s+npx strategos cluster \S+defect.ts --chaos 1 --nodes 1 /);
   });
 
   it("fails a node that exits by itself", async ({ expect }) => {
@@ -142,7 +142,7 @@ describe.concurrent("after the last restart, cluster --chaos", () => {
     const stuck = raftWith(`raft().start(boot.incarnation > 1 ? ${lonely} : boot)`);
     const { status, text } = await chaos(stuck, `${short} --recovery 0`);
     expect([status, text]).toEqual([1, expect.stringContaining("got no response from n0")]);
-    expect(text).toContain("violated: availability");
+    expect(text).toContain("the system violates availability");
   });
 });
 

@@ -5,7 +5,7 @@ import type * as files from "node:fs/promises";
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { conform, UsageError } from "../../checks/index.ts";
-import { conformEnd } from "../../checks/reports/conform/conform-text.ts";
+import { conformEnding } from "../../checks/reports/conform/conform-ending.ts";
 import { differenceText } from "../../checks/reports/conform/difference-text.ts";
 import {
   asyncAdapter,
@@ -27,7 +27,7 @@ describe("the options of an adapter", () => {
   it("skip overlaps, which the verdict says", async () => {
     const result = await conform(leases(), leaseServer("no lock", { overlap: false }));
     expect(result).toMatchObject({ verdict: "conforms-within-bounds", async: { overlaps: null } });
-    expect(conformEnd([result])).toContain("overlapping events were not compared");
+    expect(conformEnding("m", [result]).notCovered).toContain("concurrent events");
   });
 
   it("are validated", async () => {

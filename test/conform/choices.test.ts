@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { conform, reproduce } from "../../checks/index.ts";
+import { conformEnding } from "../../checks/reports/conform/conform-ending.ts";
 import { conformText, textOptionsOf } from "../../checks/reports/conform/conform-text.ts";
 import type { Adapter, NodeEvent } from "../../impl/adapter.ts";
 import { checkout } from "../support/checkout.ts";
@@ -49,7 +50,10 @@ describe.each([
       "no-difference-found",
       ["bank.Charge:declined"],
     ]);
-    expect(conformText(result, textOptions)).toMatch(/not compared .*bank.Charge:declined/);
+    expect(conformEnding("m", [result])).toMatchObject({
+      kind: "sample",
+      warnings: [expect.stringContaining("bank.Charge:declined was not compared")],
+    });
   });
 
   it("shows all outcomes if the implementation matches none", async () => {

@@ -52,15 +52,12 @@ const counter = counting("upto5.ts", 'if (tag === "Tick" && count < 5) count++;'
 
 describe("strategos conform", () => {
   it("reports what was compared in each scenario, and exits with 0 if it conforms", async () => {
-    const { status, out, err } = await strategosHere(["conform", "two-phase-commit"]);
+    const { status, out, err } = await strategosHere(["conform", "two-phase-commit", "--verbose"]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toContain("two-phase-commit, compared with its implementation\n");
-    expect(out).toMatch(
-      / nobody-crashes +conforms within these bounds: 543 pairs at 4 nodes, 6,623 states, \d/,
-    );
-    expect(out).toMatch(/\nconforms within these bounds: every reachable pair [^]* in 4\n? +scen/);
-    expect(out.replace(/\n +/g, " ")).toContain(
-      " 4 scenarios, each after one shortest path to it; --runs N tries others. These bounds say ",
+    expect(out).toMatch(/ nobody-crashes +matches: 543 combinations at 4 nodes, 6,623 states, \d/);
+    expect(out.replaceAll(/\s+/g, " ")).toMatch(
+      /PASS two-phase-commit: the code matches the model in all .* covered 4 scenarios not covered other ways to reach a state.*; larger bounds; .* --runs 1000 $/,
     );
     expect(out).not.toMatch(/\bproved|\bproven|\[\d+m/);
     expect(Math.max(...out.split("\n").map((line) => line.length))).toBeLessThanOrEqual(100);
@@ -70,9 +67,9 @@ describe("strategos conform", () => {
     const args = ["conform", model, "--impl", counter];
     const { status, out, err } = await strategosHere(args);
     expect({ status, err }).toEqual({ status: 1, err: "" });
-    expect(out).toMatch(/ few +differs at counter: 3 pairs at 1 node, 3 states, /);
+    expect(out).toMatch(/ few +differs\n/);
     expect(out).toContain(
-      "bounds  most = 2; messages in any order; no faults\ndifference: after 2 steps\n",
+      "bounds  most = 2; messages in any order; no faults\ncounterexample: a difference after 2 steps\n",
     );
     expect(out).toMatch(/ 1 {2}● {4}counter on expiry of Tick\n +│ +count: 0 -> 1 {2}line 8\n/);
     expect(out).toMatch(/\nthen counter handles the expiry of Tick {2}\S+:8\n/);
@@ -81,9 +78,9 @@ describe("strategos conform", () => {
     expect(out).toContain("  implementation   its state is outside the schema: count: ");
     expect(out).toContain("  differs in       state.count\n");
     const again = `npx strategos conform ${model} --impl ${counter} --scenario few`;
-    expect(out).toContain(`to see it again:\n  ${again}\n`);
-    expect(out).toMatch(/ many +conforms within these bounds: 6 pairs at 1 node, 6 states, /);
-    expect(out).toMatch(/\ndoes not conform: differs in 1 of 2 scenarios\n$/);
+    expect(out.endsWith(`  ${again}\n`)).toBe(true);
+    expect(out).toMatch(/ many +matches\n/);
+    expect(out).toMatch(/\n\nFAIL .* in 1 of 2 scenarios\n +in few, when counter .* state.count\n/);
     expect((await strategosHere(again.split(" ").slice(2))).status).toBe(1);
   });
 
@@ -106,10 +103,10 @@ describe("strategos conform", () => {
       'if (tag === "Tick" && count < 5) count += count === 3 ? 2 : 1;',
     );
     const args = ["conform", model, "--impl", twice, "--scenario", "many", "--runs", "20"];
-    const { status, out } = await strategosHere(args);
+    const { status, out } = await strategosHere([...args, "--verbose"]);
     expect(status).toBe(1);
     expect(out).toMatch(/ events in \d+ random runs? of seed 1 at 1 node/);
-    expect(out).toContain("difference: after 3 steps\n");
+    expect(out).toContain("counterexample: a difference after 3 steps\n");
     expect(out).toContain(`  npx strategos ${args.join(" ")} --seed 1\n`);
   });
 
@@ -123,7 +120,9 @@ describe("strategos conform", () => {
   it('reports a difference with an empty path as "at the first event"', async () => {
     const idle = counting("idle.ts", 'if (tag === "never") count++;');
     const { out } = await strategosHere(["conform", model, "--impl", idle]);
-    expect(out).toContain("\ndifference: at the first event\n\nthen counter handles the expiry");
+    expect(out).toContain(
+      "\ncounterexample: a difference at the first event\n\nthen counter handles the expiry",
+    );
   });
 
   it("exits with 3 at a limit, and reports that the remaining states are untested", async () => {
@@ -134,9 +133,8 @@ describe("strategos conform", () => {
       "9",
     ]);
     expect(status).toBe(3);
-    expect(out).toMatch(/budget exceeded: stopped by --max-states 9; no difference in \d+ pairs/);
-    expect(out).toContain("the rest is unknown");
-    expect(out).toContain("no verdict within these limits");
+    expect(out).toMatch(/^INCOMPLETE .* stopped by --max-states 9, with no difference so far$/m);
+    expect(out).toMatch(/not covered +the rest of .*nobody-crashes/s);
   });
 
   it("exits with 3 after Ctrl-C", async () => {

@@ -36,7 +36,7 @@ describe("strategos conform", () => {
     const args = ["two-phase-commit", "--max-memory", "1"];
     const { status, out } = await strategosHere(["conform", ...args]);
     expect(status).toBe(3);
-    expect(out).toContain("budget exceeded: stopped by --max-memory 1; ");
+    expect(out).toContain(": stopped by --max-memory 1, ");
     expect(await only(...args)).toMatchObject({ stopped: "memory", memoryLimit: 1 });
     expect(await only("two-phase-commit")).toMatchObject({ stopped: null, memoryLimit: null });
   });
@@ -47,7 +47,7 @@ describe("strategos conform", () => {
     const adapter = write(folder, "late.js", text);
     const { status, out } = await strategosHere(["conform", "oral-messages", "--impl", adapter]);
     expect(status).toBe(1);
-    expect(out).toContain("\ndifference: in the initial state\n");
+    expect(out).toContain("\ncounterexample: a difference in the initial state\n");
     expect(out).toContain("\nthen commander starts\n");
   });
 

@@ -1,7 +1,7 @@
 /** Runs counterexamples of a model against implementations. */
 import { describe, expect, it } from "vitest";
 import { check, reproduce } from "../../checks/index.ts";
-import { reproductionText } from "../../checks/reports/conform/reproduction-text.ts";
+import { reproductionEnding } from "../../checks/reports/conform/reproduction-ending.ts";
 import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
 import "../../checks/vitest.ts";
 import type { Adapter } from "../../impl/adapter.ts";
@@ -58,7 +58,10 @@ describe("an implementation without the bug", () => {
       verdict: "nothing-found",
       departure: { node: "server", how: "ignores the event", actual: { sends: [] } },
     });
-    expect(reproductionText(reproduction)).toMatch(/shows\s+no\s+more\s+than/);
+    expect(reproductionEnding("m", reproduction)).toMatchObject({
+      kind: "sample",
+      notCovered: [expect.stringContaining("may still violate exclusive")],
+    });
   });
 
   it("stops time where its timer is due", async () => {

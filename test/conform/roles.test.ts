@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { conform } from "../../checks/index.ts";
-import { conformEnd } from "../../checks/reports/conform/conform-text.ts";
+import { conformEnding } from "../../checks/reports/conform/conform-ending.ts";
 import { conclusionOfConformance } from "../../checks/results/conclusion.ts";
 import "../../checks/vitest.ts";
 import type { Adapter } from "../../impl/adapter.ts";
@@ -26,7 +26,7 @@ describe("a role that only the model plays, without an implementation", () => {
   it("is named by a pass", async () => {
     const result = await conform(one, leaving(askers, "answerer"));
     expect(result.unchecked?.[0]).toBe("the role answerer, which the model plays");
-    expect(conformEnd([result])).toContain("\nNot checked: the role answerer, which the model");
+    expect(conformEnding("m", [result]).notCovered).toContain(result.unchecked![0]);
     expect((await conform(one, askers)).unchecked?.join()).not.toContain("role");
   });
 
@@ -76,7 +76,7 @@ describe("a scenario in which the implementation gets no event", () => {
   it.each([{}, { random: { runs: 5 } }])("is vacuous with the options %j", async (options) => {
     const idle = await conform(model, answerers, options);
     expect([idle.verdict, conclusionOfConformance([idle])]).toEqual(["vacuous", "vacuous"]);
-    expect(conformEnd([idle])).toContain("no event was compared");
+    expect(conformEnding("m", [idle]).result).toContain("no event was compared");
   });
 
   it("is named by the pass of another scenario", async () => {
@@ -85,7 +85,9 @@ describe("a scenario in which the implementation gets no event", () => {
       await conform(model, answerers, { scenario: "busy" }),
     ];
     expect(conclusionOfConformance(results)).toBe("passed");
-    expect(conformEnd(results)).toMatch(/in\s+1\s+scenario,.*in idle, any event/s);
+    const { covered, notCovered } = conformEnding("m", results);
+    expect(covered).toEqual(["1 scenario"]);
+    expect(notCovered?.join()).toContain("in idle, any event");
   });
 
   it("does not keep toConformTo from the next scenario", async () => {

@@ -33,4 +33,5 @@ test("the world of RACES.md reports the race that the page shows", async () => {
 
   const [output] = await project.run(["npx strategos simulate test/races.world.ts --runs 200"]);
   for (const line of textsOf(page, "text")[0]!.split("\n")) expect(output!.text).toContain(line);
+  expect(output!.text).toMatch(/^FAIL.*"serializable".*signUp at once left 2 rows in users/ms);
 });

@@ -136,7 +136,7 @@ describe("a run of the library", () => {
     const stored = memory();
     const invoke: typeof stored = async (call, caller) => String(await stored(call, caller));
     const run = await inVirtualTime(() => runWorkload({ ...short, workload: register(), invoke }));
-    expect(runText(run)).toMatch(/note +no other call has written "\d+"; a string never equals/);
+    expect(runText(run)).toMatch(/no other call has written "\d+"; a string never equals/);
   });
 
   it("does not pass a client that leaves out the reads of its transactions", async () => {
@@ -160,7 +160,7 @@ describe("validateRun", () => {
     );
     assertPassed(await validateRun(run, model, written!));
     const rejected = await validateRun(run, model, resent!);
-    expect(() => assertPassed(rejected)).toThrow(/does not explain the logs.*writer\.Resend/s);
+    expect(() => assertPassed(rejected)).toThrow(/writer\.Resend.*FAIL.*does not allow/s);
     expect((await validateRun(run, model, "")).report.verdict).toBe("vacuous");
   });
 

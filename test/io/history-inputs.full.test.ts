@@ -14,7 +14,7 @@ it("linearize reads standard input and other pipes, also with gzip", async () =>
   for (const result of results)
     expect(result).toMatchObject({
       status: 1,
-      text: expect.stringContaining(": not linearizable"),
+      text: expect.stringContaining(": the history is not linearizable"),
     });
 });
 
@@ -36,7 +36,7 @@ it("linearize checks an object of the user's own, and writes a test that imports
     "strategos linearize lifo.jsonl --object empty.ts",
   ]);
   expect(checked?.text).toMatch(
-    /lifo.jsonl: linearizable \(own object.*\nfifo.jsonl: not linearizable/,
+    /lifo.jsonl: the history is linearizable \(own object[^]*fifo.jsonl: the history is not linearizable/,
   );
   expect(tested).toMatchObject({ status: 0, text: expect.stringContaining("1 passed") });
   expect(refused).toMatchObject({

@@ -59,7 +59,9 @@ describe("linearize", () => {
   it("finds the most exact history in the folder of a run", async () => {
     save("store/latest/jepsen.log", "INFO nothing");
     save("store/latest/history.edn.gz", gzipSync(edn(["write", "1"])));
-    expect((await run("store/latest")).out).toMatch(/^store.latest.history.edn.gz: linearizable/);
+    expect((await run("store/latest")).out).toMatch(
+      /^PASS +store.latest.history.edn.gz: the history is linearizable/,
+    );
     expect((await run("store")).err).toMatch(
       /store: a folder without history.jsonl, .* did you mean store.latest/,
     );
@@ -88,7 +90,7 @@ describe("linearize", () => {
     expect(await run("none.edn")).toMatchObject({
       status: 1,
       out: expect.stringMatching(
-        /vacuous.*\n {2}no call succeeded.*\n {2}left out: 1 failed call, 1 nemesis event\n$/,
+        /vacuous.*\n {2}no call succeeded.*\n {2}left out: 1 failed call, 1 nemesis event\n {2}next .*\n$/,
       ),
     });
     expect(JSON.parse((await run("none.edn", "--json")).out).histories[0].ignored).toEqual({

@@ -41,7 +41,7 @@ export const SAMPLING: readonly Mutant[] = [
   {
     name: "unspent-budget-of-a-world-is-not-named",
     class: "unsound verdict",
-    file: "checks/sim/search/spent-budgets.ts",
+    file: "checks/sim/kernel/caveats.ts",
     find: "most < (budget ?? Infinity)",
     replace: "most === 0",
     tests: WORLDS,

@@ -5,12 +5,15 @@ import { defaultGuarantee } from "../../checks/histories/invariants/check-invari
 import type { ObjectKind } from "../../checks/histories/linearizability/history.ts";
 import { LinearizeDocument } from "../../checks/reports/documents/history-documents.ts";
 import { pageOfHistories } from "../../checks/reports/histories/histories-page.ts";
-import { historiesText } from "../../checks/reports/histories/histories-text.ts";
+import { historyBody } from "../../checks/reports/histories/histories-text.ts";
+import { historyEnding } from "../../checks/reports/histories/history-ending.ts";
 import { valueText } from "../../checks/reports/histories/shortened.ts";
 import { historiesTestText } from "../../checks/reports/histories/test-file.ts";
 import { timeAxisOf } from "../../checks/reports/histories/time-axis.ts";
+import { withEnding } from "../../checks/reports/render/ending.ts";
 import { jsonText } from "../../checks/reports/render/json-text.ts";
 import { stripColours } from "../../checks/reports/render/terminal.ts";
+import { conclusionOf } from "../../checks/results/conclusion.ts";
 import type { HistoryReport } from "../../checks/results/linearize-report.ts";
 import type { Json } from "../../checks/results/trace.ts";
 import {
@@ -32,7 +35,10 @@ const reportOf = async (object: ObjectKind, ...steps: readonly Step[]): Promise<
   ...(await checkAll(inTurn(...steps), { object })),
 });
 
-const textOf = (report: HistoryReport): string => stripColours(historiesText([report], 0));
+const textOf = (report: HistoryReport): string =>
+  stripColours(
+    withEnding(historyBody(report), conclusionOf(report.verdict), historyEnding(report)),
+  );
 
 const add = (value: Json): Step => ({ call: { do: "add", value }, answer: null });
 const write = (value: Json): Step => ({ call: { do: "write", value }, answer: null });
@@ -42,10 +48,6 @@ describe("the report of a check without search", () => {
 
   it("draws the gravest anomaly, and lists the others and what was not checked", async () => {
     expect(textOf(await reportOf("set", ...steps)).split("\n")).toEqual([
-      "h.edn: not eventually consistent (set, 3 calls of 1 client)",
-      "  unexpected (2 cases): 7 was read, but never added",
-      "  1 element not checked: no final read began late enough",
-      "",
       "aborted-read: 1 was read, although its add failed:",
       "",
       "  ann  ├ add 1 ┤ ├ read: [1, 7, 8] ┤",
@@ -53,6 +55,12 @@ describe("the report of a check without search", () => {
       "     line  client  node  call",
       "  1  1     ann           add 1 (failed)",
       "  2  2     ann     n0    read: [1, 7, 8] (final read)",
+      "",
+      "FAIL  h.edn: the history is not eventually consistent (set, 3 calls of 1 client)",
+      "  aborted-read: 1 was read, although its add failed",
+      "  unexpected (2 cases): 7 was read, but never added",
+      "  1 element not checked: no final read began late enough",
+      expect.stringMatching(/^ {2}next /),
       "",
     ]);
   });
@@ -77,7 +85,7 @@ describe("the report of a check without search", () => {
 
   it("says why it is vacuous", async () => {
     expect(textOf(await reportOf("set", add(1)))).toMatch(
-      /^h.edn: vacuous \(set, 1 call of 1 client\)\n {2}no final read came after a successful add\n/,
+      /^INCOMPLETE {2}h.edn: the check is vacuous \(set, 1 call of 1 client\)\n {2}no final read came after a successful add\n/,
     );
   });
 });

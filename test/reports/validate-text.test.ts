@@ -1,12 +1,18 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { ValidateDocument } from "../../checks/reports/documents/documents.ts";
+import { withEnding } from "../../checks/reports/render/ending.ts";
 import { jsonText } from "../../checks/reports/render/json-text.ts";
 import { stripColours } from "../../checks/reports/render/terminal.ts";
-import { validateText } from "../../checks/reports/validate/validate-text.ts";
+import { validateEnding } from "../../checks/reports/validate/validate-ending.ts";
+import { validateBody } from "../../checks/reports/validate/validate-text.ts";
 import type { LimitOptions } from "../../checks/results/check-options.ts";
-import type { ValidateOptions } from "../../checks/results/validate-report.ts";
+import { conclusionOf } from "../../checks/results/conclusion.ts";
+import type { ValidateOptions, ValidateReport } from "../../checks/results/validate-report.ts";
 import { put, register, restart, rounds, validateNodes, write } from "../validate/logs.ts";
+
+const validateText = (report: ValidateReport, limits?: LimitOptions): string =>
+  withEnding(validateBody(report), conclusionOf(report.verdict), validateEnding(report, limits));
 
 /** Also checks that the report is a document of its schema. */
 const textOf = async (
@@ -17,7 +23,7 @@ const textOf = async (
   S.decodeUnknownSync(ValidateDocument, { onExcessProperty: "error" })(
     JSON.parse(jsonText(report)),
   );
-  const text = stripColours(validateText({ ...report, seconds: 0 }, options));
+  const text = stripColours(validateText(report, options));
   return text.replaceAll(/logs\.ts:\d+/g, "logs.ts:LINE");
 };
 
@@ -31,20 +37,24 @@ describe("the text of validate", () => {
     expect(await textOf(logs, { unlogged: ["Read"] })).toMatchInlineSnapshot(`
       "register, scenario bag
       bounds     at most 3 unlogged steps between two lines of a node: Read; a window of 10,000 lines
+      allowed    any message may be lost or reordered; fault budgets, limits and the bounds of schemas do
+                 not apply
+      undone     1 line, by restarts
+      unused     writer.Restart, writer.Resend, writer.Skip, store.Read
 
-      explained: 9 of 9 lines
-        A run of the model does what the logs say. Other executions may differ.
-
-      lines      9 read (writer 5, store 4), 9 explained, 1 of them undone by restarts, 0.00 s
-      compared   value
-      exercised  4 of 8 rules: writer.Stored 2, writer.Write 3, store.Restart 1, store.Put 2
-      never      writer.Restart, writer.Resend, writer.Skip, store.Read
-      holds      after every step: stored and rising
-      assumes    any message may be lost or reordered; fault budgets, limits and the bounds of schemas do
-                 not apply; invariants are checked on only one of the runs that explain the logs; no line
-                 is missing, which only seq would show
+      PASS  the logs: the model register allows all 9 lines
+        covered      4 of 8 rules; the field value; stored and rising after every step
+        not covered  other executions; invariants in other runs of the model that fit the logs
+        assumed      no line is missing
+        next         number each node's lines in a field "seq", so that a gap is noticed
       "
     `);
+  });
+
+  it("counts the lines and the uses of each rule if it is verbose", async () => {
+    expect(validateBody(await validateNodes(register, rounds(2)), true)).toMatch(
+      /6 read \(writer 4, store 2\).*\nexercised +3 of 8 rules: writer.Stored 2,/,
+    );
   });
 
   it("quotes the guard that refuses, and draws the steps that matter", async () => {
@@ -52,15 +62,15 @@ describe("the text of validate", () => {
     expect(await textOf({ writer: [...writer, { on: "Resend" }], store })).toMatchInlineSnapshot(`
       "register, scenario bag
       bounds     no unlogged steps; a window of 10,000 lines
+      allowed    any message may be lost or reordered; fault budgets, limits and the bounds of schemas do
+                 not apply
 
-      not explained: writer at writer:19
+      the first unexplained line
         {"node":"writer","on":"Resend"}
         rule writer.Resend, test/validate/logs.ts:LINE:
           Resend is not enabled: its guard last read sent = 9, acked = 9
           test/validate/logs.ts:LINE  node.sent > node.acked ? become(node, to(nodes.store, "Put", { value:
             node.sent })) : null,
-        One unlogged step of writer.Write or writer.Skip would explain the line. If the program takes it
-        without logging it, give --unlogged writer.Skip
 
       excerpt: the 4 steps that matter
            writer
@@ -74,9 +84,11 @@ describe("the text of validate", () => {
         4  ●   │    writer on request Resend  writer:19
            │   │      ^ not explained
 
-      lines      28 read (writer 19, store 9), 27 explained, 0.00 s
-      assumes    any message may be lost or reordered; fault budgets, limits and the bounds of schemas do
-                 not apply
+      FAIL  the logs: the model register does not allow the line of writer at writer:19
+        Resend is not enabled: its guard last read sent = 9, acked = 9
+        One unlogged step of writer.Write or writer.Skip would explain the line. If the program takes it
+          without logging it, give --unlogged writer.Skip
+        next  correct the code, or else its logging or the model
       "
     `);
   });
@@ -86,8 +98,11 @@ describe("the text of validate", () => {
     expect(await textOf({ writer, store: [...store, restart(1)] })).toMatchInlineSnapshot(`
       "register, scenario bag
       bounds     no unlogged steps; a window of 10,000 lines
+      allowed    any message may be lost or reordered; fault budgets, limits and the bounds of schemas do
+                 not apply
+      undone     1 line, by restarts
 
-      not explained: store at store:3
+      the first unexplained line
         {"node":"store","on":"Restart","state":{"value":1}}
         rule store.Restart:
           value is 1 in the log, 2 in the model
@@ -106,9 +121,9 @@ describe("the text of validate", () => {
         4  │   ▲    store restarts  store:3
            │   │      ^ not explained
 
-      lines      7 read (writer 4, store 3), 6 explained, 1 of them undone by restarts, 0.00 s
-      assumes    any message may be lost or reordered; fault budgets, limits and the bounds of schemas do
-                 not apply
+      FAIL  the logs: the model register does not allow the line of store at store:3
+        value is 1 in the log, 2 in the model
+        next  correct the code, or else its logging or the model
       "
     `);
   });
@@ -116,7 +131,7 @@ describe("the text of validate", () => {
   it("shows what a violated invariant observes", async () => {
     const logs = { writer: [write, write], store: [put(2), put(1)] };
     expect(await unwrapped(logs, { bug: "takes-old-values" })).toMatch(
-      /violated: rising, by store at store:2 .* value: 2 -> 1 .* violates rising \(.*\), involving store: store value = 1 /,
+      /value: 2 -> 1 .* violates rising \(.*\), involving store: store value = 1 .*FAIL the logs: store at store:2 violates rising /,
     );
   });
 
@@ -133,11 +148,11 @@ describe("the text of validate", () => {
     );
   });
 
-  it("shows where the best run ended over budget, without rejecting the line", async () => {
+  it("shows where the best run ended at a limit, without rejecting the line", async () => {
     const writer = [...Array.from({ length: 8 }, () => ({ on: "Skip" })), write];
     const text = await unwrapped({ writer, store: [put(99)] }, { maxStates: 400 });
     expect(text).toMatch(
-      /budget exceeded Stopped by --max-rule-calls 400: .* The best run ended before the line of store at store:1.* Raise --max-rule-calls/,
+      /INCOMPLETE .* Stopped by --max-rule-calls 400: .* The best run ended before the line of store at store:1.* Raise --max-rule-calls/,
     );
     expect(text).not.toContain("not explained");
   });

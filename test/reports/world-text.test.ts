@@ -1,12 +1,13 @@
 import { Ajv } from "ajv";
 import { readFileSync } from "node:fs";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { jsonText } from "../../checks/reports/render/json-text.ts";
 import { worldFiles } from "../../checks/reports/world/world-files.ts";
-import { worldText } from "../../checks/reports/world/world-text.ts";
 import { worldTraceText } from "../../checks/reports/world/world-trace-text.ts";
 import { redis, simulate, world } from "../../checks/sim.ts";
+import { worldCaveatText } from "../../checks/sim/kernel/caveats.ts";
 import { echoing, shop } from "../support/example-worlds.ts";
+import { worldText, worldWords } from "./world-report-text.ts";
 
 const withoutPlaces = (lines: readonly string[]): string =>
   lines.join("\n").replaceAll(/ +\(?test\/\S+:\d+\)?/g, "");
@@ -76,25 +77,59 @@ describe("the text of a world's report", () => {
         102  1,490 ms  ●    a: timer of 10 ms
         103  1,500 ms  ●    a: timer of 10 ms
 
-      violates "no uncaught error"
-        a throws Error: the end"
+      violates "no uncaught error""
     `);
+    expect(worldWords(report)).toContain("has an uncaught error a throws Error: the end");
   });
 
   it("names the bounds of a pass, and how much of them was searched", async () => {
     const faults = { pause: { ann: 1 }, restart: 0 };
-    const sampled = worldText(await simulate(shop("atomic"), { faults, runs: 9, seed: 7 }));
+    const sampled = worldWords(await simulate(shop("atomic"), { faults, runs: 9, seed: 7 }));
     expect(sampled).toMatch(
-      /^bounds +hosts ann, bob; at most 1 pause of ann; duration 10,000 ms and 200 more steps;/m,
+      /bounds hosts ann, bob; at most 1 pause of ann; duration 10,000 ms, extended by up to 200 steps;.* seed 7 /,
     );
     expect(sampled).toMatch(
-      /^search +seed 7; the fault-free run, 4 of \d+ schedules with 1 deviation; 4 random runs$/m,
+      /PASS \(a sample\) shop: no violation in 9 runs covered the fault-free run; 4 of \d+ runs with 1 deviation \(.*\); 4 random runs not covered all other runs/,
     );
-    const complete = worldText(await simulate(shop("atomic"), { deviations: 1 }));
-    expect(complete).toContain(
-      "seed 1; all schedules with up to 1 deviation\nchoices   exhausted up to 1 deviation: delays, event orders",
+
+    const complete = await simulate(shop("atomic"), { deviations: 1 });
+    expect(worldWords(complete)).toMatch(
+      /PASS shop: .* covered all runs with up to 1 deviation .* faults, such as crashes next set --deviations to 2/,
     );
-    expect(complete).toContain("\n\nholds within these bounds");
+    expect(worldWords(complete)).not.toContain("virtual time");
+    expect(worldWords(complete, { verbose: true })).toMatch(
+      /exhausted up to 1 deviation: delays, event orders.* of virtual time/,
+    );
+  });
+
+  it("never wraps a token, even inside a warning", () => {
+    const token = `v2; 1${"; net ann>db #2=5".repeat(9)}`;
+    const text = worldText({
+      ...oversold,
+      search: { ...oversold.search, replayed: token },
+      schedule: { ...oversold.schedule!, token },
+      warnings: [worldCaveatText({ kind: "unconfirmed-violation", property: "p", token })],
+    });
+    expect(text.split("\n").filter((line) => line.includes(token))).toHaveLength(3);
+  });
+
+  it("lists many assumptions before its ending, so that the result stays in the last lines", () => {
+    const assumptions = Array.from({ length: 30 }, (_, at) => `service${at} behaves like its stub`);
+    const lines = worldText({ ...oversold, assumptions }).split("\n");
+    expect(lines).toEqual(expect.arrayContaining(assumptions.map((text) => `  - ${text}`)));
+    expect(lines.slice(-6).join()).toMatch(/FAIL.*"never oversold".*30 assumptions listed above/);
+  });
+
+  it("masks a credential in its ending", async () => {
+    const url = "postgres://ann:s3cretPassw0rd@db/shop";
+    vi.stubEnv("SHOP_URL", url);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const leaking = world((w) => {
+      w.host("a", () => Promise.reject(new Error(url)));
+    });
+    const text = worldWords(await simulate(leaking, { runs: 1 }));
+    expect(text).toMatch(/FAIL .*postgres:.*@db/);
+    expect(text).not.toContain("s3cret");
   });
 
   it("matches the JSON Schema", () => {
@@ -200,7 +235,7 @@ describe("the user's text", () => {
     const report = await simulate(echoing(text), { replay: "1" });
     const files = worldFiles(report, { module: text, commands: [text], options: {} });
     const { mmd: diagram, "test.ts": test, html: page } = files!;
-    const terminal = worldText(report, [text]);
+    const terminal = worldText(report, { command: text });
     for (const output of [terminal, diagram, test]) {
       expect(output).toContain("2J");
       expect(output).not.toMatch(/[^\P{C}\n]|\u2028|^%%/mu);

@@ -1,15 +1,14 @@
 /** The report of a run with marks: its timeline, its nodes side by side, and the counts of a pass. */
 import { expect, it } from "vitest";
 import { stripColours } from "../../checks/reports/render/terminal.ts";
-import { worldText } from "../../checks/reports/world/world-text.ts";
 import { assertHolds, consensus, simulate, world, type WorldReport } from "../../checks/sim.ts";
 import { forgetful } from "../sim/consensus/forgetful.ts";
 import { searchPrimary } from "../sim/consensus/primary.ts";
+import { worldText, worldWords } from "./world-report-text.ts";
 
 const ONE_RUN = { replay: "1" };
 
 const textOf = (report: WorldReport): string => stripColours(worldText(report));
-const wordsOf = (report: WorldReport): string => textOf(report).replaceAll(/\s+/g, " ");
 
 it("shows the fault, the two commands and the diverging logs in a failing test", async () => {
   const message = await assertHolds(forgetful, { properties: ["agreement"] }).catch(String);
@@ -33,7 +32,7 @@ it("loses no mark of a long run, and shows the node that lags", async () => {
   const commits = steps.flatMap(({ marks = [] }) => marks).filter(({ kind }) => kind === "commit");
   expect(steps.some(({ skipped }) => skipped)).toBe(true);
   expect(commits).toHaveLength(cluster!.log.length);
-  expect(wordsOf(report)).toMatch(/\(last of \d+ commits\).* n1 → n3: .* index 1 c1 c1 - c1,/);
+  expect(worldWords(report)).toMatch(/\(last of \d+ commits\).* n1 → n3: .* index 1 c1 c1 - c1,/);
   expect(textOf(report).split("\n").length).toBeLessThan(40);
 });
 
@@ -42,14 +41,16 @@ it("quotes a message that arrives twice", async () => {
 
   const report = await searchPrimary(undefined, {}, { replay });
 
-  expect(wordsOf(report)).toContain("the copy takes 300 ms: from n1, [");
+  expect(worldWords(report)).toContain("the copy takes 300 ms: from n1, [");
 });
 
 it("shows a stale read, and not the history that encodes it", async () => {
   const report = await searchPrimary(() => ({ read: () => [] }));
 
   expect(report.counterexample!.conflict).toBeNull();
-  expect(wordsOf(report)).toMatch(/n1 reads an empty log.*a read that began later at n1 missed it/);
+  expect(worldWords(report)).toMatch(
+    /n1 reads an empty log.*a read that began later at n1 missed it/,
+  );
 });
 
 it("shows the data on a socket that leads to an error, without the handshake", async () => {
@@ -64,7 +65,7 @@ it("shows the data on a socket that leads to an error, without the handshake", a
     },
   });
 
-  const words = wordsOf(await simulate(subject, ONE_RUN));
+  const words = worldWords(await simulate(subject, ONE_RUN));
 
   expect(words).toMatch(/> n1 → n2: \S*hello.* state up up up .* n2 throws SyntaxError/);
   expect(words.match(/→/g)).toHaveLength(2);
@@ -82,7 +83,7 @@ it("shows an election without logs, and names only the first node in a term", as
     },
   });
 
-  const words = wordsOf(await simulate(subject, ONE_RUN));
+  const words = worldWords(await simulate(subject, ONE_RUN));
 
   expect(words).toMatch(/n1 enters term 1; n1 leads term 1 .* n3 leads term 1/);
   expect(words).toContain("n1 n2 n3 state leader not leader leader term 1 1 1 violates");
@@ -105,8 +106,8 @@ it("folds and counts the marks of any world", async () => {
   const failed = await simulate(shipping(4), ONE_RUN);
 
   expect(passed.coverage.marks).toEqual([{ kind: "shipment", times: 5 }]);
-  expect(wordsOf(passed)).toContain("saw shipment 5 times");
-  expect(wordsOf(failed)).toMatch(/a ships \S+4 \(last of 4 shipments\).* shipped 5/);
+  expect(worldWords(passed)).toContain("saw shipment 5 times");
+  expect(worldWords(failed)).toMatch(/a ships \S+4 \(last of 4 shipments\).* shipped 5/);
   expect(worldText(failed)).not.toContain("\u001B[2J");
 });
 
@@ -115,10 +116,10 @@ it("says what a pass of a consensus test saw, zeros included", async () => {
 
   const crashes = report.coverage.faults.find(({ fault }) => fault === "crash")!.times;
   expect(report.coverage.consensus!.restarts).toBe(crashes);
-  expect(wordsOf(report)).toMatch(
+  expect(worldWords(report)).toMatch(
     /saw \S+ elections, \S+ commits, \S+ restarts, 0 snapshots, \S+ reads/,
   );
-  expect(wordsOf(report)).not.toContain("witness");
+  expect(worldWords(report)).not.toContain("w.sometimes");
 });
 
 it("shows the proposal and the acknowledgement of a lost command", async () => {
@@ -127,7 +128,7 @@ it("shows the proposal and the acknowledgement of a lost command", async () => {
   }));
 
   expect(report.counterexample!.cluster!.missing).toEqual(["c2"]);
-  expect(wordsOf(report)).toMatch(/a client proposes c2.*acknowledges c2/);
+  expect(worldWords(report)).toMatch(/a client proposes c2.*acknowledges c2/);
 });
 
 it("shows the stale snapshot after which a node skips commands", async () => {
@@ -140,7 +141,7 @@ it("shows the stale snapshot after which a node skips commands", async () => {
     return { receive };
   });
 
-  expect(wordsOf(report)).toMatch(
+  expect(worldWords(report)).toMatch(
     /> (n\d) restores a snapshot at index 1, back from .*\1 has skipped to/,
   );
 });

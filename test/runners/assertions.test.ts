@@ -45,7 +45,7 @@ it("the hint for a replay names the function that was called", async () => {
     w.always("p", () => true);
   });
   const hintOf = async (assertion: Promise<void>) =>
-    (await messageOf(assertion)).split("again: ")[1];
+    (await messageOf(assertion)).split(/replay this run:\s+/)[1];
   expect(await hintOf(sim.assertHolds(late))).toBe('assertHolds(world, { replay: "1" })');
   expect(await hintOf(sim.assertViolates(throwing, "p"))).toBe(
     'assertViolates(world, "p", { replay: "1" })',

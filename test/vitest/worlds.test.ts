@@ -17,7 +17,9 @@ const throwing = world((w) => {
 describe("toHold on a world", () => {
   it("passes if no run violates a property, and then fails when negated", async () => {
     await expect(atomic).toHold(few);
-    await expect(expect(atomic).not.toHold(few)).rejects.toThrow(/^expected shop not to hold: /);
+    await expect(expect(atomic).not.toHold(few)).rejects.toThrow(
+      /^expected shop not to hold: .*FAIL.*contrary to the test, no violation/s,
+    );
   });
 
   it("fails with options that replay the violation under the same bounds", async () => {
@@ -27,9 +29,7 @@ describe("toHold on a world", () => {
       (error: Error) => error,
     );
     expect(message).toMatch(/^expected shop to hold: it violates "never oversold" in run \d+\n/);
-    const [, replay] = /\nto see it again: toHold\(\{ replay: "(.*)", duration: 500 \}\)$/.exec(
-      message,
-    )!;
+    const [, replay] = /\n +toHold\(\{ replay: "(.*)", duration: 500 \}\)$/.exec(message)!;
     await expect(racy).toViolate("never oversold", { replay: replay!, duration: 500 });
   });
 

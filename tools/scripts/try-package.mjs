@@ -103,7 +103,7 @@ function tryShipped(project, language) {
   /** @param {string[]} args */
   const strategos = (...args) => run(project, "npx", "--no-install", "strategos", ...args);
   strategos("check", `shipped.${language}`, ...scenario);
-  expectIn(strategos("conform", `shipped.${language}`, "--impl", adapter, ...scenario), /conforms/);
+  expectIn(strategos("conform", `shipped.${language}`, "--impl", adapter, ...scenario), /^PASS /m);
   const core = [
     'import bully from "strategos/impl/bully";',
     "const { core } = bully().start({ self: 0, peers: [0, 1], incarnation: 1, records: [] });",
@@ -126,13 +126,13 @@ function tryWorld(project, language) {
   npx(0, "strategos", "init", "--sim");
   const found = npx(1, "strategos", "simulate", world, "--out", "test/shop-race");
   const token = expectIn(found, /--replay '(.*)'$/m);
-  expectIn(npx(1, "strategos", "simulate", world, "--replay", token), /violated: never oversold/);
-  expectIn(npx(0, "strategos", "replay", "test/shop-race/trace.json"), /^still violates/m);
+  expectIn(npx(1, "strategos", "simulate", world, "--replay", token), /^FAIL .*"never oversold"/m);
+  expectIn(npx(0, "strategos", "replay", "test/shop-race/trace.json"), /^REPRODUCED /m);
   expectIn(npx(1, "vitest", "run", "test/shop"), /Tests +2 failed/);
   const text = readFileSync(service, "utf8");
   const fix = expectIn(text, /body by: (.*)/);
   writeFileSync(service, text.replace(/const count = [^]*return true;/, fix));
-  expectIn(npx(0, "strategos", "simulate", world), /^holds within these bounds/m);
+  expectIn(npx(0, "strategos", "simulate", world), /^PASS {2}/m);
   npx(0, "vitest", "run", `test/shop.test.${language}`);
 }
 
@@ -163,7 +163,7 @@ function tryPostgres(project, language) {
   expectIn(found, /SELECT seats FROM shows[^]*sim\/tickets\.[jt]s:\d+/);
   const again = `toHold({ replay: "${expectIn(found, /replay: \\"(.*?)\\"/)}" })`;
   edit(test, "toHold()", again);
-  expectIn(vitest(1), /violates \\"never oversold[^]*ran +1 run,/);
+  expectIn(vitest(1), /violates \\"never oversold[^]*the replayed run/);
   edit(test, again, "toHold()");
   const service = `sim/tickets.${language}`;
   const fix = expectIn(readFileSync(join(project, service), "utf8"), /lock the row: (.*)/);

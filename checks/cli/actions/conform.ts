@@ -7,8 +7,8 @@ import { withoutUndefined } from "../../base/values.ts";
 import { loadAdapter } from "../../io/loaders/conform-adapter.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { problemLine } from "../../reports/check/stop-text.ts";
+import { conformEnding } from "../../reports/conform/conform-ending.ts";
 import {
-  conformEnd,
   conformHead,
   conformText,
   skippedText,
@@ -46,16 +46,18 @@ export const runConform = async (name: string, flags: Flags<"conform">): Promise
   return execute(flags, "conform", async (session) => {
     const { limits, signal } = session;
     const results: ConformResult[] = [];
-    // The text of each scenario is printed as soon as it is ready.
+    // The text of a scenario is printed before the next one starts. That of the last stays here,
+    // as the body that precedes the ending.
+    let unprinted = "";
     for (const scenario of compared) {
+      if (unprinted !== "") session.print(unprinted);
       const scenarioOptions = scenarioOptionsOf(session, name, model, { ...flags, scenario });
       const options = { ...parameters, ...limits, ...scenarioOptions, scenario, signal };
       const result = await conform(model, adapter, options);
       if (session.isText) {
         const head = results.length === 0 ? conformHead(model.name, impl, assignments) : "";
-        const again = rerunCommandOf(scenario, result.random?.seed);
         const textOptions = textOptionsOf(model, scenario, compared);
-        session.print(head + conformText(result, { ...textOptions, limits, again }));
+        unprinted = head + conformText(result, { ...textOptions, verbose: flags.verbose === true });
       }
       results.push(result);
     }
@@ -75,7 +77,13 @@ export const runConform = async (name: string, flags: Flags<"conform">): Promise
         ...(tooLarge.length > 0 && { tooLarge }),
         results,
       },
-      text: () => skippedLines.join("") + conformEnd(results),
+      text: () => unprinted + skippedLines.join(""),
+      ending: () =>
+        conformEnding(model.name, results, {
+          limits,
+          skipped,
+          commandOf: ({ scenario, random }) => rerunCommandOf(scenario, random?.seed),
+        }),
       files: () => ({ schema: "conform", texts: {} }),
       errors: results.flatMap(({ scenario, problem }) =>
         problem === null ? [] : [`${model.name}, ${scenario}: ${problemLine(problem)}`],

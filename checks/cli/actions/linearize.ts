@@ -14,8 +14,10 @@ import { inFile } from "../../io/files/errors.ts";
 import { readAll, readHistoryFile } from "../../io/files/history-file.ts";
 import { runReportOf } from "../../io/files/run-folder.ts";
 import { printError } from "../../io/process/print-error.ts";
+import { reportOfFiles } from "../../reports/histories/files-ending.ts";
 import { pageOfHistories } from "../../reports/histories/histories-page.ts";
-import { historiesText } from "../../reports/histories/histories-text.ts";
+import { historyBody } from "../../reports/histories/histories-text.ts";
+import { historyEnding } from "../../reports/histories/history-ending.ts";
 import { historiesTestText } from "../../reports/histories/test-file.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
@@ -57,12 +59,17 @@ export const runLinearize = async (
     const reports: HistoryReport[] = [];
     for (const history of histories) reports.push(await checkFile(session, history, flags));
 
-    const conclusions = reports.map(({ verdict }) => conclusionOf(verdict));
+    const results = reports.map((report) => ({
+      conclusion: conclusionOf(report.verdict),
+      body: () => historyBody(report),
+      ending: historyEnding(report),
+    }));
+    const conclusions = results.map(({ conclusion }) => conclusion);
     if (unreadable.length > 0) conclusions.push(conclusionOfUnreadable);
     return {
       conclusion: worstConclusion(conclusions),
       document: { version: 1, histories: reports, ...(unreadable.length > 0 && { unreadable }) },
-      text: () => historiesText(reports, unreadable.length),
+      ...reportOfFiles(results, unreadable),
       files: (folder) => {
         // The output folder gets a `test.ts`, with a regression test for each violating history.
         const violating = reports.filter(({ conflict }) => conflict !== null);

@@ -10,7 +10,9 @@ import { traceIn } from "../../io/files/trace-file.ts";
 import { loadAdapter } from "../../io/loaders/conform-adapter.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { conformHead } from "../../reports/conform/conform-text.ts";
-import { reproductionText } from "../../reports/conform/reproduction-text.ts";
+import { reproductionEnding } from "../../reports/conform/reproduction-ending.ts";
+import { reproductionDetails } from "../../reports/conform/reproduction-text.ts";
+import { paragraphs } from "../../reports/render/terminal.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
@@ -38,7 +40,9 @@ export const runReproduce = async (name: string, flags: Flags<"conform">): Promi
     return {
       conclusion: conclusionOf(reproduction.verdict),
       document: { version: 1, model: model.name, impl, results: [], reproduction },
-      text: () => conformHead(model.name, impl) + reproductionText(reproduction),
+      text: () =>
+        `${conformHead(model.name, impl)}${paragraphs(reproductionDetails(reproduction))}\n`,
+      ending: () => reproductionEnding(model.name, reproduction),
       files: () => ({ schema: "conform", texts: {} }),
     };
   });

@@ -9,11 +9,13 @@ import { inFile } from "../../io/files/errors.ts";
 import { readAll, readHistoryFile } from "../../io/files/history-file.ts";
 import { runReportOf } from "../../io/files/run-folder.ts";
 import { onInterrupt } from "../../io/process/interrupt.ts";
+import { reportOfFiles } from "../../reports/histories/files-ending.ts";
 import { pageOfTransactions } from "../../reports/histories/histories-page.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { progressLine } from "../../reports/render/progress.ts";
 import type { FileReport } from "../../reports/transactions/transactions-wording.ts";
-import { transactionsText } from "../../reports/transactions/transactions-text.ts";
+import { transactionsEnding } from "../../reports/transactions/transactions-ending.ts";
+import { transactionsBody } from "../../reports/transactions/transactions-text.ts";
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import { type Level, parseLevel } from "../../results/levels.ts";
 import type { Json } from "../../results/trace.ts";
@@ -37,11 +39,16 @@ export const runTransactions = async (
     const given = { ...flags, consistency: histories[0]!.level };
     const words = wordsOfFlags(given, ["consistency", "initial", "encoding"]);
     const command = commandLine("transactions", ...files, ...words);
-    const conclusions = histories.map(({ verdict = "unknown" }) => conclusionOf(verdict));
+    const results = histories.map((report) => ({
+      conclusion: conclusionOf(report.verdict ?? "unknown"),
+      body: () => transactionsBody(report),
+      ending: transactionsEnding(report),
+    }));
+    const conclusions = results.map(({ conclusion }) => conclusion);
     return {
       conclusion: unreadable.length > 0 ? "invalid" : worstConclusion(conclusions),
       document: { version: 1, histories, ...(unreadable.length > 0 && { unreadable }) },
-      text: () => histories.map(transactionsText).join("\n"),
+      ...reportOfFiles(results, unreadable),
       page: () => pageOfTransactions(histories, command),
     };
   });

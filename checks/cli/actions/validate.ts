@@ -15,8 +15,9 @@ import { problemLine } from "../../reports/check/stop-text.ts";
 import { assignmentsOf, choiceWords } from "../../reports/render/command-lines.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { progressLine } from "../../reports/render/progress.ts";
+import { validateEnding } from "../../reports/validate/validate-ending.ts";
 import { pageOfValidation } from "../../reports/validate/validate-page.ts";
-import { validateText } from "../../reports/validate/validate-text.ts";
+import { validateBody } from "../../reports/validate/validate-text.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import type { LogSource } from "../../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
@@ -37,7 +38,13 @@ export const runValidate = async (
     return {
       conclusion: conclusionOf(report.verdict),
       document: report,
-      text: () => validateText(report, limits),
+      text: () => validateBody(report, flags.verbose),
+      ending: () =>
+        validateEnding(
+          report,
+          limits,
+          paths.length === 1 && paths[0] !== "-" ? paths[0] : undefined,
+        ),
       page: () => pageOfValidation(report, limits, commandOf(name, paths, flags)),
       errors: report.problem === null ? [] : [`${report.model}: ${problemLine(report.problem)}`],
     };

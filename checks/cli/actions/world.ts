@@ -13,12 +13,18 @@ import { simulateWorldOn } from "../../jobs/kinds/worlds.ts";
 import type { WorldDocument } from "../../reports/documents/documents.ts";
 import { htmlOf } from "../../reports/html.ts";
 import { withSearchProgress } from "../../reports/world/search-progress.ts";
-import { paint } from "../../reports/render/terminal.ts";
 import { hostOutputText } from "../../reports/world/output-text.ts";
+import {
+  reportedToken,
+  type WorldCaller,
+  worldEnding,
+  worldProblemText,
+  worldReplayEnding,
+} from "../../reports/world/world-ending.ts";
 import { worldFiles } from "../../reports/world/world-files.ts";
 import { pageOfWorld } from "../../reports/world/world-page.ts";
-import { worldProblemText, worldText } from "../../reports/world/world-text.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { worldBody } from "../../reports/world/world-text.ts";
+import { type Conclusion, conclusionOf } from "../../results/conclusion.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandOutcome, type CommandSession } from "../execute.ts";
@@ -49,24 +55,16 @@ export const runSimulateWorld = (
 
     const command = (...extraWords: readonly string[]): string =>
       commandLine("simulate", name, ...wordsOfFlags(flags, RUN_FLAGS), ...extraWords);
-    const token = report.schedule?.token ?? report.problem?.token ?? report.run?.token ?? null;
+    const token = reportedToken(report);
     const replayLines = token === null ? [] : [command("--replay", token)];
     const searchLines =
       flags.replay === undefined ? [command(...wordsOfFlags(flags, SEARCH_FLAGS))] : [];
-    const text = (saved: string | null): string =>
-      worldText(
-        report,
-        saved === null ? replayLines : [commandLine("replay", saved), ...replayLines],
-        (other) => command("--replay", other),
-      );
-    const finish = (): void => {
-      for (const line of hostOutputText(report)) process.stderr.write(`${line}\n`);
-      for (const line of replayLines) process.stderr.write(`to see it again: ${sanitize(line)}\n`);
-    };
+    const caller = { isCommand: true, replayOf: (other: string) => command("--replay", other) };
 
     return {
       ...outcomeOf(loaded, options, report, [...searchLines, ...replayLines]),
-      ...(report.problem === null ? { text } : { finish }),
+      text: () => bodyOf(report, caller, flags.verbose),
+      ending: () => worldEnding(report, caller),
     };
   });
 };
@@ -96,22 +94,29 @@ export const runReplayWorld = async (
       throw error instanceof UsageError ? new UsageError(`${file}: ${error.message}`) : error;
     });
 
-    const outcome = outcomeOf(loaded, options, report, [commandLine("replay", file)]);
-    if (report.problem !== null) return { ...outcome, conclusion: "invalid" };
-    const text = (): string => worldText(report);
-    if (report.stopped !== null) return { ...outcome, conclusion: "incomplete", text };
-
-    const stillViolates = report.property === property;
-    const summary = stillViolates
-      ? paint("bad", `still violates ${sanitize(property)}`)
-      : paint("good", `no longer violates ${sanitize(property)}`);
+    const command = commandLine("replay", file, ...wordsOfFlags(flags, ["model"]));
+    const caller = { isCommand: true, replayOf: () => command };
     return {
-      ...outcome,
-      conclusion: stillViolates ? "passed" : "failed",
-      text: () => `${text()}\n${summary}\n`,
+      ...outcomeOf(loaded, options, report, [command]),
+      conclusion: conclusionOfReplay(report, property),
+      text: () => bodyOf(report, caller, flags.verbose),
+      ending: () => worldReplayEnding(report, caller, property),
     };
   });
 };
+
+/** A replay passes if the run still violates the property `recorded`. */
+const conclusionOfReplay = (report: WorldReport, recorded: string): Conclusion => {
+  if (report.problem !== null) return "invalid";
+  if (report.stopped !== null) return "incomplete";
+  return report.property === recorded ? "passed" : "failed";
+};
+
+/** A world that cannot be simulated shows only what its hosts have printed. */
+const bodyOf = (report: WorldReport, caller: WorldCaller, verbose = false): string =>
+  report.problem === null
+    ? worldBody(report, caller, verbose)
+    : [...hostOutputText(report), ""].join("\n");
 
 /** Simulates a world with a progress line: on all cores, unless `--jobs` or `--queue` is given. */
 const search = async (

@@ -46,6 +46,7 @@ const conform = {
     timeout: shared.searchTimeout,
     ...shared.outFolderOptions("conform.json, with the trace of each difference"),
     ...shared.formats(),
+    verbose: withHelpNote(shared.verbose, "; here, the counts and time of each scenario"),
   },
   note: `
 Limits apply to each scenario separately.
@@ -125,6 +126,7 @@ const validate = {
     maxMemory: shared.maxMemory,
     timeout: shared.searchTimeout,
     ...shared.pageOutputOptions("validate"),
+    verbose: withHelpNote(shared.verbose, "; here, how often the logs use each rule"),
   },
   note: `
 A log has one JSON object for each input of a node (see docs/VALIDATION.md):

@@ -2,11 +2,9 @@
  * Formats the caveats of a verdict: assumptions, disabled state-space reductions, and checks that
  * ran on a sample only.
  */
-import { counted, listed, sanitize } from "../../base/text.ts";
+import { listed, sanitize } from "../../base/text.ts";
 import type { CheckReport } from "../../results/report.ts";
-import type { WorldReport } from "../../results/world-report.ts";
 import type { Ending } from "../render/ending.ts";
-import { wrapText } from "../render/terminal.ts";
 import { unexercisedNotes } from "./unexercised-text.ts";
 
 export type Caveats = Pick<
@@ -17,12 +15,6 @@ export type Caveats = Pick<
 /** Returns the suffix `, assuming that ...` for a verdict; empty if it has no assumptions. */
 export const assumingText = ({ assumptions = [] }: Pick<Caveats, "assumptions">): string =>
   assumptions.length === 0 ? "" : `, assuming that ${assumptions.join(", and that ")}`;
-
-/** Returns the paragraph `Not checked: ...` with a final newline; empty for an empty list. */
-export const uncheckedText = (unchecked: readonly string[]): string =>
-  unchecked.length === 0
-    ? ""
-    : `${wrapText("", sanitize(`Not checked: ${[...new Set(unchecked)].join("; ")}.`), 2)}\n`;
 
 /** Returns the suffix `, with NAME not checked, assuming that ...` for a verdict; usually empty. */
 export const qualifiersOf = (
@@ -62,41 +54,6 @@ const unfiredNotes = ({ rules, method, reduced }: CheckReport): readonly string[
   const unfired = rules.filter(({ fired }) => !fired).map(({ rule }) => rule);
   const isKnown = method === "search" && reduced === undefined;
   return isKnown && unfired.length > 0 ? [`never fired: ${unfired.join(", ")}`] : [];
-};
-
-export const assumptionLines = (assumptions: readonly string[]): readonly string[] => [
-  "  The verdict assumes that:",
-  ...assumptions.map((text) => wrapText("  - ", sanitize(text), 4)),
-];
-
-/**
- * Returns a suffix for a simulator's verdict, and the lines to print below it. Unless it finds a
- * violation, `w.races` or `consensus` has too many assumptions for one sentence, so they become a
- * list.
- */
-export const worldCaveatsOf = (report: WorldReport) => {
-  const { races, verdict, assumptions, run, problem, search, coverage } = report;
-  const isListed = races !== undefined || (coverage.consensus && assumptions.length > 0);
-  if (!isListed || verdict === "violated") return { suffix: assumingText(report), lines: [] };
-
-  const suffix = `, under ${counted(assumptions.length, "assumption")}`;
-  if (races === undefined) return { suffix, lines: assumptionLines(assumptions) };
-
-  const token = JSON.stringify(`${search.seed}; ${races.trials[0]!.name}`);
-  const advice = `To see a run, pass a token such as ${token} as the option \`replay\`, or with --replay.`;
-  return {
-    suffix,
-    lines: [...assumptionLines(assumptions), ...(run || problem ? [] : [`  ${sanitize(advice)}`])],
-  };
-};
-
-/** Prints the assumptions and warnings of a simulator report, if any, to standard error. */
-export const warnOfWorld = (report: WorldReport): void => {
-  const { world, verdict, assumptions, warnings } = report;
-  const { suffix, lines } = worldCaveatsOf(report);
-  if (assumptions.length > 0) printSubjectWarning(world, verdict + suffix);
-  for (const line of lines) process.stderr.write(`${line}\n`);
-  for (const warning of warnings) printSubjectWarning(world, `warning: ${warning}`);
 };
 
 export const printSubjectWarning = (subject: string, text: string): void =>

@@ -31,11 +31,18 @@ export const differenceText = (difference: Difference, inRounds: boolean): reado
   ];
 };
 
+/** Sums up a difference: `when server receives Ping from client, they differ in state.count`. */
+export const differenceSentence = ({ node, event, fields }: Difference): string =>
+  `when ${node} ${event === null ? "starts" : eventPhrase(event)}, they differ in ${fieldsText(fields)}`;
+
+const fieldsText = (fields: readonly string[]): string =>
+  sanitize(fields.join(", ")) || "whether the event is handled";
+
 const headlineOf = (difference: Difference, inRounds: boolean): string => {
   const { traitors } = difference;
   const noun = traitors.length === 1 ? "traitor" : "traitors";
   const named = traitors.length === 0 ? "" : `; ${noun}: ${sanitize(traitors.join(", "))}`;
-  return `difference: ${whenOf(difference, inRounds)}${named}`;
+  return `counterexample: a difference ${whenOf(difference, inRounds)}${named}`;
 };
 
 const whenOf = ({ event, path, told }: Difference, inRounds: boolean): string => {
@@ -77,7 +84,7 @@ const divergenceText = (difference: Difference): readonly string[] => {
     ["  not yet fired", pending.map((ms) => `a timer of ${ms} ms`).join(", ")],
     ["after a restart", durable && `model ${stateText(durable.expected)}`],
     ["", durable && `implementation ${stateText(durable.actual)}`],
-    ["differs in", sanitize(fields.join(", ")) || "whether the event is handled"],
+    ["differs in", fieldsText(fields)],
   ]);
 
   return [

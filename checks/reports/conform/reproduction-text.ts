@@ -1,37 +1,15 @@
 /** Renders the result of replaying a model's counterexample against an implementation. */
-import { counted, sanitize } from "../../base/text.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { counted } from "../../base/text.ts";
 import type { Departure, Reproduction } from "../../results/conform-report.ts";
 import { parametersText } from "../check/bounds-text.ts";
 import { bugText } from "../check/titles.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { rowLines } from "../render/summary-text.ts";
-import { filledRows, TONES } from "../render/summary.ts";
-import { paint, paragraphs, wrapText } from "../render/terminal.ts";
+import { filledRows } from "../render/summary.ts";
+import { paint, wrapText } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 import { runDiagram } from "../trace/run-diagram.ts";
 import { reactionText } from "./difference-text.ts";
-
-/** Returns a headline on whether the implementation reproduced the violation, and the details. */
-export const reproductionWords = ({
-  verdict,
-  property,
-  trace,
-  departure,
-  reason,
-}: Reproduction): readonly [headline: string, rest: string] => {
-  if (verdict === "unknown") return ["no verdict", reason!];
-  if (verdict === "violated")
-    return [
-      "reproduced",
-      `the implementation violates ${property} after ${counted(trace.length, "step")}`,
-    ];
-  return [
-    "not reproduced",
-    `the implementation departs from the run at step ${departure!.step}. ` +
-      `This shows no more than that it does not violate ${property} on this one schedule.`,
-  ];
-};
 
 /**
  * Renders the body of the report as paragraphs: the scenario, the replayed run, and the step at
@@ -48,8 +26,8 @@ export const reproductionDetails = (reproduction: Reproduction): (readonly strin
   );
 
   if (verdict === "violated") {
-    const captions = { title: "run of the implementation", end: `violates ${property}` };
-    return [rows, traceText(trace, captions, false)];
+    const captions = { title: "counterexample in the implementation", end: `violates ${property}` };
+    return [rows, traceText(trace, captions, false, { verbose: true, hasEnding: true })];
   }
   if (departure === null) return [rows];
 
@@ -70,11 +48,4 @@ const departureText = ({ step, node, how, expected, actual }: Departure): readon
     wrapText("", `${location}: ${how}`, 2),
     ...rows.map(([name, text]) => wrapText(`  ${name.padEnd(10)}  `, text)),
   ];
-};
-
-export const reproductionText = (reproduction: Reproduction): string => {
-  const [headline, rest] = reproductionWords(reproduction);
-  const tone = TONES[conclusionOf(reproduction.verdict)];
-  const end = wrapText(paint(tone, headline), `: ${sanitize(rest)}`, 2);
-  return `${paragraphs([...reproductionDetails(reproduction), [end]]).trimEnd()}\n`;
 };

@@ -1,8 +1,12 @@
 /** Builds the data of the HTML report on a test run against a real system. */
 import { counted, sanitize } from "../../base/text.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
 import type { StderrTail } from "../../results/test-report.ts";
+import type { ValidateReport } from "../../results/validate-report.ts";
+import { withEnding } from "../render/ending.ts";
 import { stripColours } from "../render/terminal.ts";
-import { validateText } from "../validate/validate-text.ts";
+import { validateEnding } from "../validate/validate-ending.ts";
+import { validateBody } from "../validate/validate-text.ts";
 import { latencyPlotOf } from "./latency-plot.ts";
 import { type DiagramLimits, diagramOf } from "./message-diagram.ts";
 import type { LogView, RunPage } from "./page-data.ts";
@@ -35,10 +39,15 @@ export const pageOfRun = (run: AnyRun, command: string): RunPage => {
     diagram: diagramOf(run, calls, LIMITS),
     plot: latencyPlotOf(run, calls),
     logs: logs.map((log) => logViewOf(log, Math.min(MAX_LOG, Math.ceil(MAX_LOGS / logs.length)))),
-    validation: report.validation ? stripColours(validateText(report.validation)) : null,
+    validation: report.validation ? validationText(report.validation) : null,
     command: sanitize(command),
   };
 };
+
+const validationText = (report: ValidateReport): string =>
+  stripColours(
+    withEnding(validateBody(report, true), conclusionOf(report.verdict), validateEnding(report)),
+  );
 
 const logViewOf = ({ node, file, text, isCut }: StderrTail, maxLength: number): LogView => {
   const lines = text

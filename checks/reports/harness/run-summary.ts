@@ -35,34 +35,29 @@ import { firstFew } from "../render/terminal.ts";
  * the nodes' messages and logs, so those fields are optional.
  */
 export interface AnyRun extends Partial<Pick<ProgramRun, "messages" | "omitted" | "logs">> {
-  readonly report: AnyReport;
+  readonly report: AnyRunReport;
   readonly calls: readonly RecordedCall[];
 }
 
-type AnyReport = RunReport & Partial<ProgramFacts>;
+export type AnyRunReport = RunReport & Partial<ProgramFacts>;
 
 const MAX_ERRORS = 3;
 const MAX_REASONS = 5;
 
 /** Summarises a test run. All texts of the summary are escaped and limited in length. */
-export const runSummary = (report: AnyReport): Summary => {
+export const runSummary = (report: AnyRunReport): Summary => {
   const { workload, program = [] } = report;
   const title = program.length === 0 ? workload : `${workload}: ${program.map(quoted).join(" ")}`;
   const [headline, ...sentences] = wordingOf(report);
-  const reasons = firstFew(
-    // `reasons` lists the run's problems other than a consistency violation. If there is also such
-    // a violation, prefix each with "besides", so that it is not read as the violation's cause.
-    report.reasons.map((reason) => (report.conflict.length > 0 ? `besides, ${reason}` : reason)),
-    MAX_REASONS,
-    (more) => `--json lists ${counted(more, "further reason")}`,
-  );
 
   return {
     title: escapeAndTruncate(title, 200),
     bounds: boundsOf(report).map((clause) => escapeAndTruncate(clause, 200)),
     conclusion: conclusionOf(report.verdict),
     headline: escapeAndTruncate(headline, 600),
-    sentences: [...sentences, ...reasons.map(sentence)].map((text) => escapeAndTruncate(text, 600)),
+    sentences: [...sentences, ...reasonSentences(report)].map((text) =>
+      escapeAndTruncate(text, 600),
+    ),
     setting: filledRows(metricRows(report)).map(([label, text]) => [
       label,
       escapeAndTruncate(text, 400),
@@ -71,8 +66,17 @@ export const runSummary = (report: AnyReport): Summary => {
   };
 };
 
+export const reasonSentences = (report: AnyRunReport): readonly string[] =>
+  firstFew(
+    // `reasons` lists the run's problems other than a consistency violation. If there is also such
+    // a violation, prefix each with "besides", so that it is not read as the violation's cause.
+    report.reasons.map((reason) => (report.conflict.length > 0 ? `besides, ${reason}` : reason)),
+    MAX_REASONS,
+    (more) => `--json lists ${counted(more, "further reason")}`,
+  ).map(sentence);
+
 /** The last lines that a node with a problem wrote to standard error. */
-export const stderrLines = ({ problem }: AnyReport): readonly string[] =>
+export const stderrLines = ({ problem }: AnyRunReport): readonly string[] =>
   (problem?.stderr ?? []).map((line) => lineText(line, 300));
 
 /** Escapes and truncates untrusted text, such as the output of the program under test. */
@@ -85,7 +89,7 @@ export const lineText = (line: string, maxLength: number): string =>
 
 const sentence = (text: string): string => `${capitalised(text)}.`;
 
-const boundsOf = (report: AnyReport): readonly string[] => {
+const boundsOf = (report: AnyRunReport): readonly string[] => {
   const { nodes, concurrency, seconds, rate, seed } = report.bounds;
   const { required } = report.availability;
   const isPass = conclusionOf(report.verdict) === "passed";
@@ -102,28 +106,23 @@ const boundsOf = (report: AnyReport): readonly string[] => {
   ];
 };
 
-const wordingOf = (report: AnyReport): Wording => {
-  const { verdict, problem, transactions, validation } = report;
+const wordingOf = (report: AnyRunReport): Wording => {
+  const { verdict, transactions, validation } = report;
   const history = historyOf(report);
-  const levels = (isExcluded: boolean, conjunction?: string): string =>
-    listed(
-      transactions.filter((result) => result.isExcluded === isExcluded).map(({ level }) => level),
-      conjunction,
-    );
 
   switch (verdict) {
     case "nothing-found": {
       const assumptions = assumptionsOfCheck(report);
       return [
         `nothing found${caveatText({ assumptions })}`,
-        `The history of this run ${history === null ? `has no anomaly that ${levels(false, "or")} forbids` : satisfiedText(history)}.`,
+        `The history of this run ${passedHistoryText(report)}.`,
         ...(validation ? [`The model ${validation.model} explains its logs.`] : []),
         "This is a test, not a proof: it is one sample, and another run may fail.",
         ...assumptionsOfSystem(report).map((assumption) => `It assumes that ${assumption}.`),
       ];
     }
     case "violated": {
-      const violated = history?.verdict === "no" ? verdictText(history) : levels(true);
+      const violated = history?.verdict === "no" ? verdictText(history) : levelsText(report, true);
       const [anomaly] =
         (history ?? transactions.find(({ isExcluded }) => isExcluded))?.anomalies ?? [];
       const violations = [
@@ -144,13 +143,32 @@ const wordingOf = (report: AnyReport): Wording => {
           ? [sentence(`${verdictText(history)}: ${history.reason}`)]
           : []),
       ];
-    case "invalid-model": {
-      if (!problem) return ["cannot be tested"];
-      const { node, line, message } = problem;
-      const place = line === null ? node : `${node}, line ${grouped(line)} of its output`;
-      return ["cannot be tested", `${place}: ${message}`];
-    }
+    case "invalid-model":
+      return ["cannot be tested", ...nodeProblemLines(report)];
   }
+};
+
+/** Lists the checked isolation levels that the run violates, or those that it does not. */
+export const levelsText = ({ transactions }: RunReport, isExcluded: boolean): string =>
+  listed(
+    transactions.filter((result) => result.isExcluded === isExcluded).map(({ level }) => level),
+    isExcluded ? "and" : "or",
+  );
+
+/** Completes "The history of this run ..." for a pass. */
+export const passedHistoryText = (report: RunReport): string => {
+  const history = historyOf(report);
+  return history === null
+    ? `has no anomaly that ${levelsText(report, false)} forbids`
+    : satisfiedText(history);
+};
+
+/** Says which node could not be tested, and why; empty if all could. */
+export const nodeProblemLines = ({ problem }: AnyRunReport): readonly string[] => {
+  if (!problem) return [];
+  const { node, line, message } = problem;
+  const place = line === null ? node : `${node}, line ${grouped(line)} of its output`;
+  return [`${place}: ${message}`];
 };
 
 /** Says how the nodes' logs failed validation against the model; null if they did not fail. */
@@ -164,7 +182,7 @@ const logsText = (validation: RunReport["validation"]): string | null => {
 export const historyOf = ({ history }: RunReport): CheckedHistory | null =>
   history && { ...history, guarantee: history.guarantee ?? "linearizable" };
 
-const metricRows = (report: AnyReport): Parameters<typeof filledRows>[0] => {
+const metricRows = (report: AnyRunReport): Parameters<typeof filledRows>[0] => {
   const { calls, finalReads, errors, latency, stableLatency, messages, faults } = report;
   const kinds = Object.entries(calls.byKind).map(
     ([kind, counts]) => `${kind} ${grouped(counts.ok)} of ${grouped(totalOf(counts))}`,
@@ -196,11 +214,11 @@ const remarksOf = ({ warnings, history }: RunReport): readonly Row[] => [
   ...warnings.map((warning) => ["warning", escapeAndTruncate(warning, 400)] as const),
   ...(history === null
     ? []
-    : [...unwrittenValueHint(history, typeAdvice), ...historyNotes(history)]
+    : [...unwrittenValueHint(history, valueTypeAdvice), ...historyNotes(history)]
   ).map((note) => ["note", note] as const),
 ];
 
-const typeAdvice = (value: unknown): string =>
+export const valueTypeAdvice = (value: unknown): string =>
   typeof value === "string" ? "; a string never equals a number" : "";
 
 const totalOf = ({ ok, failed, unknown }: CallCounts): number => ok + failed + unknown;

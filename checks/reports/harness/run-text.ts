@@ -1,12 +1,24 @@
 /** Renders the report on a test run against a real system for a terminal. */
+import { conclusionOf } from "../../results/conclusion.ts";
+import type { ValidateReport } from "../../results/validate-report.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
-import { rowLines, summaryText } from "../render/summary-text.ts";
-import { wrapAfterPrefix, alignLeadingColumns, REPORT_WIDTH } from "../render/terminal.ts";
+import { assumptionList } from "../render/assumption-list.ts";
+import { withEnding } from "../render/ending.ts";
+import { headLines, rowLines } from "../render/summary-text.ts";
+import { filledRows } from "../render/summary.ts";
+import {
+  wrapAfterPrefix,
+  alignLeadingColumns,
+  paragraphs,
+  REPORT_WIDTH,
+} from "../render/terminal.ts";
 import { anomalyText } from "../transactions/transactions-text.ts";
-import { validateText } from "../validate/validate-text.ts";
+import { validateEnding } from "../validate/validate-ending.ts";
+import { validateBody } from "../validate/validate-text.ts";
 import { diagramLines, TERMINAL_DIAGRAM_LIMITS } from "./message-diagram-text.ts";
 import { diagramOf } from "./message-diagram.ts";
 import { conflictOf, type RunConflict } from "./run-conflict.ts";
+import { runAssumptions, runEnding } from "./run-ending.ts";
 import { type AnyRun, runSummary, stderrLines } from "./run-summary.ts";
 
 const INDENT = "  ";
@@ -26,23 +38,33 @@ const LAYOUT = { labelWidth: 10, breaksWords: true };
  * ```
  * @category Results
  */
-export const runText = (run: AnyRun): string => {
-  const { rows: remarks = [], ...summary } = runSummary(run.report);
+export const runText = (run: AnyRun): string =>
+  withEnding(runBody(run), conclusionOf(run.report.verdict), runEnding(run.report));
+
+/** Renders all that precedes the ending: the bounds, the metrics, and the evidence of a failure. */
+export const runBody = (run: AnyRun): string => {
   const { validation } = run.report;
   const stderr = stderrLines(run.report);
   const conflict = conflictOf(run);
   const diagram = diagramOf(run, conflict?.calls ?? [], TERMINAL_DIAGRAM_LIMITS);
 
   const sections = [
+    headLines(runSummary(run.report), LAYOUT),
     stderr.length === 0 ? [] : ["its standard error ends with:", ...stderr.flatMap(quotedLines)],
     ...(conflict === null ? [] : conflictParts(conflict)),
-    rowLines(remarks, LAYOUT),
     ...(diagram === null
       ? []
       : [[wrapAfterPrefix("", `${diagram.caption}:`)], diagramLines(diagram)]),
-    validation === undefined ? [] : [validateText(validation).trimEnd()],
+    validation === undefined ? [] : validationLines(validation),
+    assumptionList(runAssumptions(run.report)),
   ];
-  return summaryText(summary, { ...LAYOUT, sections });
+  return `${paragraphs(sections)}\n`;
+};
+
+/** Renders the check of the logs, with what it covered, which is too long for the run's ending. */
+const validationLines = (validation: ValidateReport): readonly string[] => {
+  const rows = filledRows([["covered", validateEnding(validation).covered?.join("; ")]]);
+  return [validateBody(validation).trimEnd(), ...rowLines(rows, { labelWidth: 11 })];
 };
 
 /**

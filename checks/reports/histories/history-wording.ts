@@ -51,6 +51,18 @@ export const verdictText = ({ verdict, guarantee }: CheckedHistory): string => {
 export const satisfiedText = ({ guarantee }: CheckedHistory): string =>
   ADJECTIVES[guarantee] === undefined ? `satisfies ${guarantee}` : `is ${ADJECTIVES[guarantee]}`;
 
+/** Completes "The history ..." for a failure: `is not linearizable`, `violates monotonic-reads`. */
+export const unsatisfiedText = ({ guarantee }: CheckedHistory): string =>
+  ADJECTIVES[guarantee] === undefined ? `violates ${guarantee}` : `is not ${ADJECTIVES[guarantee]}`;
+
+/** Names the cause of a violation briefly, below the drawing of its calls; empty without one. */
+export const conflictCauses = ({ conflict, anomalies }: CheckHistoryResult): readonly string[] => {
+  if (anomalies?.[0] !== undefined) return [anomalyText(anomalies[0])];
+  return conflict === null
+    ? []
+    : [`no valid order explains the ${counted(conflict.length, "call")} above`];
+};
+
 /**
  * Returns the suffix `, assuming that ...` for a verdict, with control characters escaped; empty if
  * the verdict has no assumptions.
@@ -73,13 +85,13 @@ export const subjectText = ({ object, calls, clients, skipped }: HistoryReport):
  * The texts are escaped and limited in length.
  */
 export const remarksOf = (report: HistoryReport): readonly string[] => [
-  ...ignoredOf(report),
+  ...ignoredInputNotes(report),
   ...furtherAnomaliesOf(report),
   ...historyNotes(report),
-  ...hintsOf(report),
+  ...historyHints(report),
 ];
 
-const ignoredOf = ({ ignored }: HistoryReport): readonly string[] => {
+export const ignoredInputNotes = ({ ignored }: HistoryReport): readonly string[] => {
   const parts = Object.entries(ignored ?? {}).map(([noun, count]) => counted(count, noun));
   return parts.length === 0 ? [] : [sentenceText(`left out: ${parts.join(", ")}`)];
 };
@@ -96,7 +108,7 @@ export const historyNotes = ({ notes = [] }: CheckHistoryResult): readonly strin
 const MAX_NOTES = 6;
 
 /** Suggests a command-line option that may change the verdict, if one is likely to. */
-const hintsOf = (report: HistoryReport): readonly string[] => {
+export const historyHints = (report: HistoryReport): readonly string[] => {
   const { verdict, skipped } = report;
   if ((verdict === "yes" || verdict === "vacuous") && skipped > 0)
     return [

@@ -1,18 +1,16 @@
 /** Renders which isolation levels a history violates, and the anomalies that violate them. */
 import { sanitize } from "../../base/text.ts";
-import { rowLines, verdictLines } from "../render/summary-text.ts";
+import { rowLines } from "../render/summary-text.ts";
 import { filledRows } from "../render/summary.ts";
 import { paint, unbrokenIfShort, wrapText } from "../render/terminal.ts";
 import { type AnomalyView, anomalyViewOf, type TransactionView } from "./anomaly-view.ts";
-import { type FileReport, transactionCounts, transactionsVerdict } from "./transactions-wording.ts";
+import { type FileReport, transactionCounts } from "./transactions-wording.ts";
 
-export const transactionsText = (report: FileReport): string => {
-  const { file, possible, excluded, anomalies, reason, notes = [] } = report;
+export const transactionsBody = (report: FileReport): string => {
+  const { file, possible, excluded, anomalies } = report;
   const rows = filledRows([
     ["possible", possible.join(", ")],
     ["excluded", excluded.join(", ")],
-    ...notes.map((note) => ["note", note] as const),
-    ["reason", reason],
   ]);
   const counts = transactionCounts(report).map((count) => unbrokenIfShort(sanitize(count)));
   return `${[
@@ -20,7 +18,6 @@ export const transactionsText = (report: FileReport): string => {
     ...anomalies.flatMap((anomaly) => ["", ...anomalyText(anomalyViewOf(anomaly))]),
     "",
     ...rowLines(rows, { labelWidth: 10 }),
-    ...verdictLines(transactionsVerdict(report)),
   ].join("\n")}\n`;
 };
 

@@ -60,14 +60,18 @@ export const validateSummary = (report: ValidateReport, limits: LimitOptions): V
       rule: reason.rule === (all[at - 1]?.rule ?? null) ? null : ruleText(reason),
     })),
     advice: adviceOf(report),
-    rows: report.problem === null ? rowsOf(report) : [],
+    rows:
+      report.problem === null
+        ? [...logStatisticsRows(report), ...logReadingRows(report), ...checkedRows(report)]
+        : [],
   });
 };
 
 const ruleText = (reason: Reason): string | null =>
   reason.rule && [`rule ${reason.rule}`, ...placesOf([reason])].join(", ");
 
-const placeText = ({ node, file, line }: LogPlace): string => `${node} at ${file}:${line}`;
+export const logPlaceText = ({ node, file, line }: LogPlace): string =>
+  `${node} at ${file}:${line}`;
 
 const wordingOf = (report: ValidateReport, limits: LimitOptions): Wording => {
   const { lines, rejection, violation, problem, stopped } = report;
@@ -79,10 +83,10 @@ const wordingOf = (report: ValidateReport, limits: LimitOptions): Wording => {
         "A run of the model does what the logs say. Other executions may differ.",
       ];
     case "not-explained":
-      return [`not explained${rejection === null ? "" : `: ${placeText(rejection)}`}`];
+      return [`not explained${rejection === null ? "" : `: ${logPlaceText(rejection)}`}`];
     case "violated": {
       const { property, at } = violation!;
-      const where = at === null ? "in a step that has no line" : `by ${placeText(at)}`;
+      const where = at === null ? "in a step that has no line" : `by ${logPlaceText(at)}`;
       return [
         `violated: ${property}, ${where}`,
         "The model allows these steps, so it violates the invariant too.",
@@ -95,10 +99,10 @@ const wordingOf = (report: ValidateReport, limits: LimitOptions): Wording => {
     case "budget-exceeded": {
       const best =
         rejection &&
-        `The best run ended before the line of ${placeText(rejection)}. ` +
+        `The best run ended before the line of ${logPlaceText(rejection)}. ` +
           `${stopped === "interrupt" ? "A later line" : "Another run"} may explain it.`;
       const stop = `${stopSentence(report, limits)} The logs are neither explained nor rejected.`;
-      return ["budget exceeded", stop, ...problems, ...(best === null ? [] : [best])];
+      return ["stopped early", stop, ...problems, ...(best === null ? [] : [best])];
     }
     case "invalid-model":
       return ["invalid model", ...problems];
@@ -164,51 +168,78 @@ const ruleNamer = (rules: readonly RuleUse[]) => {
   return ({ name }: RuleUse): string => (roles.size > 1 ? name : name.slice(name.indexOf(".") + 1));
 };
 
-const rowsOf = (report: ValidateReport): readonly Row[] => {
-  const { lines, nodes, seconds, verdict, assumptions } = report;
+/** The rows that a terminal shows only with `--verbose`. */
+export const logStatisticsRows = (report: ValidateReport): readonly Row[] => {
+  const { lines, nodes, seconds, verdict, rules } = report;
   const linesByNode = nodes.map(({ node, lines }) => `${node} ${grouped(lines)}`).join(", ");
   const counts = [
     `${grouped(lines.read)} read${linesByNode === "" ? "" : ` (${linesByNode})`}`,
     `${grouped(lines.explained)} explained`,
-    ...(lines.undone > 0 ? [`${grouped(lines.undone)} of them undone by restarts`] : []),
-    ...(lines.skipped > 0 ? [`${grouped(lines.skipped)} of other loggers skipped`] : []),
     secondsText(seconds),
   ];
 
-  const isComplete = verdict === "explained" || verdict === "vacuous";
-  const names = nodes.flatMap(({ node, name }) => (name === node ? [] : `${node} is ${name}`));
-  const compared = [...new Set(nodes.flatMap((node) => node.compared))].join(", ");
-  const rows = filledRows([
+  const used = rules.filter(({ logged }) => logged > 0).length;
+  return filledRows([
     ["lines", counts.join(", ")],
-    ["names", names.length > 0 && `in the log, ${names.join(", ")}`],
-    ["compared", verdict === "explained" && (compared || "no field of the state")],
-    ...(isComplete ? ruleRows(report) : []),
-    ...(verdict === "explained" ? propertyRows(report) : []),
+    ["exercised", usesText(report, "logged", `${used} of ${counted(rules.length, "rule")}: `)],
+    ["unchecked", verdict === "explained" && uncheckedPropertiesText(report)],
   ]);
-  return [...rows, ["assumes", assumptions.join("; ")]];
 };
 
-/** Returns the rows on how often the logs used each rule. The caller drops rows without text. */
-const ruleRows = ({ rules }: ValidateReport): readonly Row[] => {
-  const nameOf = ruleNamer(rules);
-  const uses = (count: "logged" | "unlogged" | "ignored", start = ""): string => {
-    const used = rules.filter((rule) => rule[count] > 0);
-    const texts = used.map((rule) => `${nameOf(rule)}${NO_BREAK_SPACE}${grouped(rule[count])}`);
-    return used.length === 0 ? "" : start + texts.join(", ");
-  };
-  const neverLogged = rules.filter(({ logged }) => logged === 0);
-  const exercised = `${rules.length - neverLogged.length} of ${counted(rules.length, "rule")}: `;
-  return [
-    ["exercised", uses("logged", exercised)],
-    ["never", neverLogged.map(nameOf).join(", ")],
-    ["unlogged", uses("unlogged")],
-    ["ignored", uses("ignored", "messages whose rule was not enabled: ")],
-  ];
+/** The rows on how the logs were read: what was renamed, skipped, inferred or never seen. */
+export const logReadingRows = (report: ValidateReport): readonly Row[] => {
+  const { nodes, lines, rules } = report;
+  const names = nodes.flatMap(({ node, name }) => (name === node ? [] : `${node} is ${name}`));
+  const neverLogged = rules.filter(({ logged }) => logged === 0).map(ruleNamer(rules));
+  return filledRows([
+    ["names", names.length > 0 && `in the log, ${names.join(", ")}`],
+    ["skipped", lines.skipped > 0 && `${counted(lines.skipped, "line")} of other loggers`],
+    ["undone", lines.undone > 0 && `${counted(lines.undone, "line")}, by restarts`],
+    ["unused", isComplete(report) && neverLogged.join(", ")],
+    ["unlogged", usesText(report, "unlogged")],
+    ["ignored", usesText(report, "ignored", "messages whose rule was not enabled: ")],
+  ]);
 };
 
-const propertyRows = ({ properties }: ValidateReport): readonly Row[] => {
-  const held = properties.filter(({ status }) => status === "holds").map(({ name }) => name);
-  const others = properties
+/** The rows of the page that a terminal shows in its ending. */
+const checkedRows = (report: ValidateReport): readonly Row[] => {
+  const isPass = report.verdict === "explained";
+  const { fields, invariants } = checkedInLogs(report);
+  const held =
+    invariants.length === 0
+      ? "no invariant was checked"
+      : `after every step: ${listed(invariants)}`;
+  return filledRows([
+    ["compared", isPass && (fields.join(", ") || "no field of the state")],
+    ["holds", isPass && held],
+    ["assumed", report.assumptions.join("; ")],
+  ]);
+};
+
+/** Names the fields of the state that were compared, and the invariants that hold. */
+export const checkedInLogs = ({ nodes, properties }: ValidateReport) => ({
+  fields: [...new Set(nodes.flatMap(({ compared }) => compared))],
+  invariants: properties.filter(({ status }) => status === "holds").map(({ name }) => name),
+});
+
+const isComplete = ({ verdict }: ValidateReport): boolean =>
+  verdict === "explained" || verdict === "vacuous";
+
+/** Says how often each rule was used in one way; empty if none was, or the check ended early. */
+const usesText = (
+  report: ValidateReport,
+  use: "logged" | "unlogged" | "ignored",
+  start = "",
+): string => {
+  const nameOf = ruleNamer(report.rules);
+  const texts = report.rules
+    .filter((rule) => rule[use] > 0)
+    .map((rule) => `${nameOf(rule)}${NO_BREAK_SPACE}${grouped(rule[use])}`);
+  return isComplete(report) && texts.length > 0 ? start + texts.join(", ") : "";
+};
+
+const uncheckedPropertiesText = ({ properties }: ValidateReport): string =>
+  properties
     .filter(({ status }) => status !== "holds")
     .map(({ name, kind, needsCommonClock }) => {
       if (needsCommonClock) return `${name}${NO_BREAK_SPACE}(needs a common clock)`;
@@ -219,9 +250,5 @@ const propertyRows = ({ properties }: ValidateReport): readonly Row[] => {
       const isInvariant = kind === "always" || kind === "alwaysStep";
       const other = kind === "refines" ? "only stutters, or reads inboxEmpty" : kind;
       return `${name}${NO_BREAK_SPACE}(${isInvariant ? "reads inboxEmpty" : other})`;
-    });
-  return [
-    ["holds", held.length === 0 ? "no invariant was checked" : `after every step: ${listed(held)}`],
-    ["unchecked", others.join(", ")],
-  ];
-};
+    })
+    .join(", ");

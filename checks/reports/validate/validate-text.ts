@@ -1,39 +1,42 @@
 /** Renders the report of `validate` for a terminal. */
-import type { LimitOptions } from "../../results/check-options.ts";
+import { logCaveatPhrases } from "../../results/log-caveats.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
+import { assumptionList } from "../render/assumption-list.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
-import { rowLines, summaryText } from "../render/summary-text.ts";
-import { wrapToLines, nonBreaking, paint, REPORT_WIDTH, wrapText } from "../render/terminal.ts";
+import { headLines } from "../render/summary-text.ts";
+import { filledRows } from "../render/summary.ts";
+import { wrapToLines, paint, paragraphs, REPORT_WIDTH, wrapText } from "../render/terminal.ts";
 import { excerptsAround } from "../trace/excerpts.ts";
 import { type StepDescriber, swimlane } from "../trace/swimlane/swimlane.ts";
 import { outcomeText } from "../trace/why-text.ts";
 import { excerptWords } from "./excerpt-wording.ts";
-import { type ReasonView, validateSummary } from "./validate-summary.ts";
+import {
+  logReadingRows,
+  logStatisticsRows,
+  type ReasonView,
+  validateSummary,
+} from "./validate-summary.ts";
 
-const LAYOUT = { labelWidth: 11 };
+/** Renders all that precedes the ending: the bounds, and the steps that lead to a failure. */
+export const validateBody = (report: ValidateReport, verbose = false): string => {
+  const { title, bounds, logged, reasons } = validateSummary(report, {});
+  const setting = filledRows([
+    ["allowed", logCaveatPhrases(report, "allowed").join("; ")],
+    ...(verbose ? logStatisticsRows(report) : []),
+    ...logReadingRows(report),
+  ]);
+  const quoted = logged ? wrapToLines(logged, 0, REPORT_WIDTH - 2) : [];
 
-/**
- * Renders the result of validating logs against a model.
- * @param limits the limits that the user set, so that the text can name a limit that was reached.
- */
-export const validateText = (report: ValidateReport, limits: LimitOptions = {}): string => {
-  const { logged, reasons, advice, rows = [], ...summary } = validateSummary(report, limits);
-  // The headline is not wrapped, so that its `file:line` stays beside the verdict. The statistics
-  // are moved to the end, since the steps from the log matter more.
-  return summaryText(
-    { ...summary, headline: nonBreaking(summary.headline) },
-    {
-      ...LAYOUT,
-      details: [
-        ...(logged ? wrapToLines(logged, 0, REPORT_WIDTH - 2) : []).map(
-          (line) => `  ${paint("faint", line)}`,
-        ),
-        ...reasons.flatMap(reasonLines),
-        ...advice.map(indent),
-      ],
-      sections: [...excerptParts(report), rowLines(rows, LAYOUT)],
-    },
-  );
+  return `${paragraphs([
+    headLines({ title, bounds, setting }, { labelWidth: 11 }),
+    [
+      ...(logged ? [paint("strong", "the first unexplained line")] : []),
+      ...quoted.map((line) => `  ${paint("faint", line)}`),
+      ...reasons.flatMap(reasonLines),
+    ],
+    ...excerptParts(report),
+    assumptionList(logCaveatPhrases(report, "assumed")),
+  ])}\n`;
 };
 
 const indent = (text: string): string => wrapText("  ", text);

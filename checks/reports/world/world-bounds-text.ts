@@ -24,14 +24,14 @@ export const worldBoundsText = ({ hosts, bounds, properties }: WorldReport): rea
   return nonEmptyTexts([
     hosts.length === 0 ? "no hosts" : `${hosts.length > 1 ? "hosts" : "host"} ${nodeRanges(hosts)}`,
     ...faultBudgetsText(faults),
-    `duration ${times([duration ?? DEFAULT_WORLD_DURATION])}${duration === null ? ` and ${EXTRA_STEPS} more steps` : ""}`,
+    `duration ${times([duration ?? DEFAULT_WORLD_DURATION])}${duration === null ? `, extended by up to ${EXTRA_STEPS} steps` : ""}`,
     hasLiveness && `${times([settle])} to settle`,
     delays.length === 0 ? "no network delays" : `network delays of ${times(delays)}`,
     longest > 0 && longest < MAX_JITTER && `local delays of up to ${times([MAX_JITTER])}`,
     longest > Math.max(1, ...delays) && `up to ${times([longest])} to meet another event`,
     outages.length > 0 &&
       LASTING_FAULTS.some(({ key }) => allowsFault(key)) &&
-      `outages of ${times(outages)}`,
+      `faults that last ${times(outages)}`,
     allowsFault("clockDrift") && `drift ${drift}`,
   ]);
 };

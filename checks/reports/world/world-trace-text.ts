@@ -13,7 +13,6 @@ import { placesOf } from "../trace/phrases.ts";
 import { type StepDescription, swimlane } from "../trace/swimlane/swimlane.ts";
 import { outcomeText } from "../trace/why-text.ts";
 import { handshakesOf, STEP_TEXT_WIDTH, shownSteps } from "./elision.ts";
-import { consequenceNotes } from "./failures-text.ts";
 import { hostOutputText } from "./output-text.ts";
 import { raceDifferenceLines } from "./race-text.ts";
 import { timelineLines } from "./timeline-text.ts";
@@ -68,13 +67,13 @@ export const worldTraceText = (
   report: WorldReport,
   width: number = REPORT_WIDTH,
 ): readonly string[] => {
-  const { counterexample, schedule, property, reason } = report;
+  const { counterexample, schedule, property } = report;
   if (counterexample === null || schedule === null) return plainRunText(report, width);
 
   const trace = shortened(counterexample);
   const indent = (text: string): string => wrapText("  ", sanitize(text), 4, width);
   const end = paint("bad", `violates "${sanitize(property ?? "")}"`);
-  // For an uncaught error, omit the source location here: the `reason` below includes it.
+  // For an uncaught error, omit the source location here: the report's ending includes it.
   const outcome = property === NO_UNCAUGHT_ERROR ? [end] : outcomeText(trace, end, width);
   const conflict = counterexample.conflict && conflictView(counterexample.conflict);
   const [heading, ...differences] = raceDifferenceLines(report);
@@ -85,12 +84,11 @@ export const worldTraceText = (
     "",
     ...outcome,
     ...(conflict === null
-      ? [reason].filter((text) => text !== null).map(indent)
+      ? []
       : [
           indent(conflict.sentence),
           ...timeAxisText(conflict.axis, width - 4).map((line) => `    ${line}`),
         ]),
-    ...consequenceNotes(schedule).map(indent),
   ];
 };
 

@@ -7,6 +7,7 @@ import { unknownName } from "../../base/names.ts";
 import { grouped, listed } from "../../base/text.ts";
 import type { WorldFault } from "../../results/constants.ts";
 import { faultCountText } from "../../results/faults.ts";
+import type { SpentBudget } from "../../results/world-report.ts";
 
 type Text<Key extends string> = Readonly<Record<Key, string>>;
 type Texts<Key extends string> = Readonly<Record<Key, readonly string[]>>;
@@ -307,3 +308,11 @@ export const joinAtomicStatements = (
     })),
   ];
 };
+
+/** Creates an assumption for each fault budget that no run has spent in full. */
+export const unspentBudgetAssumptions = (
+  budgets: readonly SpentBudget[],
+): readonly Caveat<"unspent-budget">[] =>
+  budgets
+    .filter(({ most, budget }) => most < (budget ?? Infinity))
+    .map(({ fault, hosts, most }) => ({ kind: "unspent-budget", fault, hosts, most }));

@@ -3,7 +3,12 @@ import { stripVTControlCharacters, types } from "node:util";
 import { conclusionOf } from "../../results/conclusion.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import type { WorldFailure, WorldReport } from "../../results/world-report.ts";
-import { joinAtomicStatements, type WorldAssumption, worldCaveatText } from "../kernel/caveats.ts";
+import {
+  joinAtomicStatements,
+  unspentBudgetAssumptions,
+  type WorldAssumption,
+  worldCaveatText,
+} from "../kernel/caveats.ts";
 import { tokenOf } from "../kernel/token.ts";
 import { maskReport } from "../secrets/mask-report.ts";
 import { worldTraceOf } from "../trace/counterexample.ts";
@@ -15,7 +20,6 @@ import type { RunCounts } from "./counts.ts";
 import type { ListedFailure } from "./failure-list.ts";
 import type { RunResult, Subject } from "./play.ts";
 import { raceAssumptions, racesOf } from "./race-report.ts";
-import { unspentBudgetAssumptions } from "./spent-budgets.ts";
 import { budgetedFaults, warningsOf } from "./vacuity.ts";
 
 export interface SearchResult {

@@ -1,7 +1,6 @@
 /** Compares each fault budget of a world with what the runs of a search have spent of it. */
 import type { SpentBudget } from "../../results/world-report.ts";
 import { accountOf } from "../kernel/budgets.ts";
-import type { WorldAssumption } from "../kernel/caveats.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { RunCounts } from "./counts.ts";
 import type { RunResult } from "./play.ts";
@@ -24,11 +23,3 @@ export const spentBudgetsOf = (
         most,
       };
     });
-
-/** Creates an assumption for each fault budget that no run has spent in full. */
-export const unspentBudgetAssumptions = (
-  budgets: readonly SpentBudget[],
-): readonly WorldAssumption[] =>
-  budgets
-    .filter(({ most, budget }) => most < (budget ?? Infinity))
-    .map(({ fault, hosts, most }) => ({ kind: "unspent-budget", fault, hosts, most }));

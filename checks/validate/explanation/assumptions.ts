@@ -8,6 +8,7 @@ import { initialOutcomes } from "../../model/initial.ts";
 import type { MessageType, Node } from "../../model/instance.ts";
 import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import { holdsCountdown, runningCountdownsIn } from "../../model/schema/countdowns.ts";
+import { type LogCaveat, logCaveat } from "../../results/log-caveats.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
 import type { Feed } from "../lines/feed.ts";
 import type { NodeLines } from "../lines/line.ts";
@@ -25,7 +26,7 @@ const networkFaultsText = ({ network, duplicate }: MessageType): string => {
 export const assumptionsOf = (
   { setup: { instance, mapping }, network }: SearchParts,
   { logs, doubtful }: Feed,
-): readonly string[] => {
+): readonly LogCaveat[] => {
   const withoutNotices = instance.nodes
     .filter(({ index }) => logs.some((_, peer) => network.endAt(index, peer)?.seesOpen === false))
     .map(({ id }) => id);
@@ -42,22 +43,21 @@ export const assumptionsOf = (
     [...new Set(types.map(({ tag }) => tag))].join(", ");
 
   return [
-    ...[...kinds].map(
-      ([faults, types]) => `${kinds.size === 1 ? "any message" : tagsOf(types)} may be ${faults}`,
+    ...[...kinds].map(([faults, types]) =>
+      logCaveat("network", kinds.size === 1 ? "any message" : tagsOf(types), faults),
     ),
-    "fault budgets, limits and the bounds of schemas do not apply",
-    instance.connections.length > 0 &&
-      "a connection may break at any time, so a message may overtake one on an earlier connection",
-    withoutNotices.length > 0 &&
-      `the connections of ${listed(withoutNotices)} are not checked, since Reconnected need not be logged`,
-    instance.scenario.resetsLinks && "a crash need not lose the messages to its node",
-    logs.some((log) => log.isStartGiven) && "the initial state in the log is taken on trust",
-    ...unsetFields.map((name) => `${name} is not compared, since it is undefined in every line`),
-    emptyLogs.length > 0 && `no line is from ${emptyLogs.map(({ node }) => node.id).join(", ")}`,
-    doubtful &&
-      `skipped lines are no steps, though an event of the model is named in ` +
-        `${counted(doubtful.count, "line")} of them, first at ${doubtful.first}`,
-  ].filter((text) => typeof text === "string");
+    logCaveat("unbounded"),
+    instance.connections.length > 0 && logCaveat("broken-connections"),
+    withoutNotices.length > 0 && logCaveat("unchecked-connections", listed(withoutNotices)),
+    instance.scenario.resetsLinks === true && logCaveat("crash-keeps-messages"),
+    logs.some((log) => log.isStartGiven) && logCaveat("given-start"),
+    ...unsetFields.map((name) => logCaveat("unset-field", name)),
+    emptyLogs.length > 0 &&
+      logCaveat("empty-logs", emptyLogs.map(({ node }) => node.id).join(", ")),
+    ...(doubtful
+      ? [logCaveat("skipped-events", counted(doubtful.count, "line"), doubtful.first)]
+      : []),
+  ].filter((caveat) => caveat !== false);
 };
 
 /**
@@ -68,7 +68,7 @@ export const assumptionsOfTime = (
   { instance, time }: LogSetup,
   logs: readonly NodeLines[],
   { verdict, properties }: Pick<ValidateReport, "verdict" | "properties">,
-): readonly string[] => {
+): readonly LogCaveat[] => {
   if (time === null) return [];
 
   const { nodes, scenario } = instance;
@@ -87,22 +87,19 @@ export const assumptionsOfTime = (
 
   const passAssumptions = [
     timed.some(({ node, lastRestart }) => startsRunning(node) || lastRestart >= 0) &&
-      "the right time passes before a node's first line, and wherever its clock begins again",
-    withDeadlines.length > 0 && "timers fire by their deadlines",
-    pausing.length > 0 && `a ${listed([...new Set(pausing)], "or")} that misses one was paused`,
-    scenario.delay !== undefined && "messages arrive within the delay",
-    withCountdowns.length > 1 && "clocks drift no more than the scenario allows",
-    unordered.length > 0 &&
-      `${listed(unordered)} ${unordered.length > 1 ? "hold" : "holds"}, ` +
-        "which the logs cannot decide without a common clock",
+      logCaveat("time-before-start"),
+    withDeadlines.length > 0 && logCaveat("punctual-timers"),
+    pausing.length > 0 && logCaveat("paused-nodes", listed([...new Set(pausing)], "or")),
+    scenario.delay !== undefined && logCaveat("punctual-messages"),
+    withCountdowns.length > 1 && logCaveat("bounded-drift"),
+    unordered.length > 0 && logCaveat("no-common-clock", ...unordered),
   ];
   return [
-    timed.length > 0 && `the time between two lines may be off by ${time.jitter} ms (jitter)`,
-    withCountdowns.some(({ untimed }) => untimed > 0) &&
-      `any whole units of time pass around a line that has no time (${remedy})`,
-    verdict === "violated" && "timers may miss their deadlines, and messages their delay",
+    timed.length > 0 && logCaveat("jitter", String(time.jitter)),
+    withCountdowns.some(({ untimed }) => untimed > 0) && logCaveat("untimed-lines", remedy),
+    verdict === "violated" && logCaveat("late-events"),
     ...(verdict === "explained" ? passAssumptions : []),
-  ].filter((text) => typeof text === "string");
+  ].filter((caveat) => caveat !== false);
 };
 
 /**
@@ -113,7 +110,7 @@ export const omissionsOf = (
   { instance: { scenario }, mapping: { unchecked = [] } }: LogSetup,
   logs: readonly NodeLines[],
   { rules, properties }: Pick<ValidateReport, "rules" | "properties">,
-): readonly string[] => {
+): readonly LogCaveat[] => {
   const undecidedProperties = properties.filter(
     ({ status, kind, needsCommonClock }) =>
       status !== "holds" && !isWitnessKind(kind) && !needsCommonClock,
@@ -125,19 +122,18 @@ export const omissionsOf = (
   );
   const nonEmptyLogs = logs.filter(({ length }) => length > 0);
   const unnumbered = nonEmptyLogs.filter(({ hasSeq }) => !hasSeq).map(({ node }) => node.id);
-  const whose = unnumbered.length === nonEmptyLogs.length ? "" : ` of ${listed(unnumbered, "or")}`;
+  const whose = unnumbered.length === nonEmptyLogs.length ? [] : unnumbered;
   const unmapped = logs.reduce((sum, log) => sum + log.unmapped, 0);
   const live = namesOf(true);
   const undecided = namesOf(false);
 
   return [
-    live.length > 0 && `liveness is not checked (${listed(live)})`,
-    undecided.length > 0 && `a log cannot decide ${listed(undecided)}`,
-    detectors.length > 0 && `${listed(detectors)} may expire at any time, even if the peer is up`,
-    properties.some(({ status }) => status === "holds") &&
-      "invariants are checked on only one of the runs that explain the logs",
-    unnumbered.length > 0 && `no line${whose} is missing, which only seq would show`,
-    unmapped > 0 && `the mapping gives no step for ${counted(unmapped, "line")}`,
-    unchecked.length > 0 && `the mapping does not check ${listed(unchecked)}`,
-  ].filter((text) => typeof text === "string");
+    live.length > 0 && logCaveat("liveness", listed(live)),
+    undecided.length > 0 && logCaveat("undecidable", listed(undecided)),
+    detectors.length > 0 && logCaveat("false-suspicions", listed(detectors)),
+    properties.some(({ status }) => status === "holds") && logCaveat("one-explanation"),
+    unnumbered.length > 0 && logCaveat("unnumbered", ...whose),
+    unmapped > 0 && logCaveat("unmapped-lines", counted(unmapped, "line")),
+    unchecked.length > 0 && logCaveat("unchecked-by-mapping", listed(unchecked)),
+  ].filter((caveat) => caveat !== false);
 };

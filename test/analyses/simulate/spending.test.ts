@@ -1,7 +1,7 @@
 /** A pass of random runs names the fault budgets that they have not spent. */
 import { describe, expect, it } from "vitest";
 import { conform, simulate } from "../../../checks/index.ts";
-import { conformEnd } from "../../../checks/reports/conform/conform-text.ts";
+import { conformEnding } from "../../../checks/reports/conform/conform-ending.ts";
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import { askers, questions } from "../../conform/toys.ts";
 
@@ -39,7 +39,9 @@ describe("conform", () => {
     const model = under({ faults: { ...UNLIMITED, crash: 20 } });
     const result = await conform(model, askers, { random: { runs: 100, steps: 40 } });
     expect(result.unexercised).toEqual(["the budget of crash beyond 3 of 20"]);
-    expect(conformEnd([result])).toContain("Not checked: in only, the budget of crash beyond 3");
+    expect(conformEnding("m", [result]).notCovered).toContain(
+      "in only, the budget of crash beyond 3 of 20",
+    );
   });
 
   it("names a role without events, and a fault that cannot occur", async () => {

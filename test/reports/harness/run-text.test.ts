@@ -23,11 +23,10 @@ describe("the text of a run", () => {
       stable    median 0.5 ms, p95 380 ms, p99 400 ms, max 1,200 ms, until all reads include a value
       messages  1,000 between servers, 12.50 per operation; 1,200 in all, 2 lost
 
-      nothing found
-        The history of this run is linearizable.
-        This is a test, not a proof: it is one sample, and another run may fail.
-
-      warning   no crash occurred
+      PASS (a sample), 1 warning  sample: the history of this run is linearizable
+        not covered  other runs, which may fail
+        warning      no crash occurred
+        next         inject faults with the option \`faults\`
       "
     `);
   });
@@ -59,8 +58,6 @@ describe("the text of a run", () => {
       latency   median 10 ms, p95 10 ms, p99 10 ms, max 10 ms
       messages  1,000 between servers, 12.50 per operation; 1,200 in all, 2 lost
 
-      violated: not linearizable
-
       these 2 calls on the key x cannot be ordered so that each takes effect between its invocation and
       its response:
 
@@ -86,14 +83,17 @@ describe("the text of a run", () => {
         2.200 s  ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌    until 2.800 s: crash n1
         3.000 s  │   ○───┼───┼──▶│   │    [2] read key x
         3.009 s  │   │◀──┼───┼───○   │    [2] error code 20
+
+      FAIL  sample: the history is not linearizable
+        no valid order explains the 2 calls above
+        next  correct the system; seed: 7 repeats these faults
       "
     `);
   });
 
   it("says where and when each transaction of an anomaly ran", async () => {
     const text = textOf(await runOf(CYCLE));
-    expect(text).toContain("violated: serializable (G1c)\n");
-    expect(text).toContain("G1c");
+    expect(text).toContain("FAIL  sample: the history violates serializable\n  G1c: ");
     for (const [client, steps] of [
       ["c1", "append 1 to x"],
       ["c2", "append 2 to y"],
@@ -112,23 +112,23 @@ describe("the text of a run", () => {
   });
 
   it.each([
-    ["vacuous", "vacuous: "],
-    ["budget-exceeded", "unknown: "],
-    ["violated", "violated: availability"],
+    ["vacuous", "INCOMPLETE .*vacuous"],
+    ["budget-exceeded", "INCOMPLETE .*did not finish"],
+    ["violated", "FAIL .*violates availability"],
   ] as const)(
     "gives the reason for %s, and not the verdict of a valid history",
     (verdict, start) => {
       const text = changed({ verdict, reasons: ["it went badly"] });
       expect(text).toMatch(new RegExp(`^${start}.*\n  It went badly\\.$`, "m"));
-      expect(text).not.toMatch(/nothing found|linearizable/);
+      expect(text).not.toMatch(/PASS|linearizable/);
     },
   );
 
   it("gives a problem with its node, its line and the end of standard error", () => {
     const problem = { node: "n1", line: 12, message: "not JSON", stderr: ["Error", "\tat main"] };
     expect(changed({ verdict: "invalid-model", problem })).toContain(
-      "cannot be tested\n  n1, line 12 of its output: not JSON\n\n" +
-        "its standard error ends with:\n  │ Error\n  │   at main\n",
+      "its standard error ends with:\n  │ Error\n  │   at main\n\n" +
+        "ERROR  sample: the program cannot be tested\n  n1, line 12 of its output: not JSON\n",
     );
   });
 

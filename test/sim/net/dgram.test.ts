@@ -207,7 +207,7 @@ describe("between simulated hosts", () => {
 
     const passed = await simulate(subject, { deviations: 2, faults: { duplicate: 1 } });
     expect(passed.verdict).toBe("holds-within-bounds");
-    expect(worldBoundsText(passed)).toContain("outages of 40 ms");
+    expect(worldBoundsText(passed)).toContain("faults that last 40 ms");
   });
 
   test("a broadcast needs permission, and reaches all hosts", async () => {

@@ -1,8 +1,8 @@
 /** Random runs can spend any fault budget, and a pass says how much of each was spent. */
 import { describe, expect, it } from "vitest";
 import { range } from "../../../checks/base/collections.ts";
-import { worldText } from "../../../checks/reports/world/world-text.ts";
 import { simulate, world } from "../../../checks/sim.ts";
+import { worldWords } from "../../reports/world-report-text.ts";
 
 /** Hosts that tick, of which the first fails at its restart number `fatal`. */
 const ticking = (fatal = Infinity, hosts = ["a"]) =>
@@ -88,14 +88,24 @@ describe("a pass", () => {
   it("separates the exhausted part of a budget from the sampled part", async () => {
     const report = await simulate(ticking(), { faults: { crash: 6 }, deviations: 1, runs: 50 });
     expect(report.assumptions).toEqual([]);
-    expect(worldText(report)).toContain("exhausted up to 1 crash, sampled up to 6 crashes");
-    expect(worldText(report)).toContain("the search is exhaustive only up to 1 fault");
+    expect(worldWords(report)).toContain("exhausted up to 1 crash, sampled up to 6 crashes");
+    expect(worldWords(report)).toContain(
+      "not covered other runs with more deviations, although the budgets allow more than 1 fault",
+    );
   });
 
   it("names each budget that no run has spent", async () => {
     const faults = { crash: { a: 20, b: 1 } };
     const { assumptions } = await simulate(ticking(5, ["a", "b"]), { faults, deviations: 1 });
     expect(assumptions).toEqual([expect.stringContaining("needs more than 1 crash of a,")]);
+  });
+
+  it("joins the unspent budgets into one phrase of its ending", async () => {
+    const report = await simulate(ticking(5), { faults: { crash: 3, pause: 3 }, deviations: 1 });
+    expect(report.assumptions).toHaveLength(2);
+    expect(worldWords(report).match(/no violation needs[^,]*/g)).toEqual([
+      "no violation needs more than 1 crash or 1 pause",
+    ]);
   });
 
   it.for([7, 8])("says so if partitions of %d hosts isolate only one", async (count) => {

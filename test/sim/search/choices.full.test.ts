@@ -1,8 +1,8 @@
 /** How the search spends its runs, and what it says about that. */
 import type { Socket } from "node:net";
 import { describe, expect, it } from "vitest";
-import { worldText } from "../../../checks/reports/world/world-text.ts";
 import { type Host, simulate, world, type WorldBuilder } from "../../../checks/sim.ts";
+import { worldWords } from "../../reports/world-report-text.ts";
 
 const call = (host: Host) => host.remote("db", new Map()).clear();
 
@@ -91,8 +91,8 @@ it("exhausts the small kinds of choice, and says that it has sampled a large one
   const depths = report.search.choices!.map(({ kind, depth }) => [kind, depth]);
   expect(Object.fromEntries(depths)).toMatchObject({ delays: 1, cuts: 0 });
   expect(report.verdict).toBe("nothing-found");
-  expect(worldText(report).replaceAll(/\s+/g, " ")).toMatch(
-    /exhausted up to 1 deviation: delays.*; sampled: \d+ of 60 TCP cuts/,
+  expect(worldWords(report, { verbose: true })).toMatch(
+    /exhausted up to 1 deviation: delays.*; sampled: \d+ of 60 splits of TCP writes/,
   );
 });
 

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { cached } from "../../../checks/base/collections.ts";
-import { worldText } from "../../../checks/reports/world/world-text.ts";
 import { assertHolds, redis, simulate, world } from "../../../checks/sim.ts";
 import { RACY, UNTESTABLE } from "./services/faulty.ts";
 import { RETRY } from "./services/toolkit.ts";
 import { serviceWorld } from "./services/world.ts";
+import { worldText } from "../../reports/world-report-text.ts";
 
 const searchRacy = cached((name: string) => {
   const { options, redisHost } = RACY[name]!;
@@ -64,8 +64,7 @@ test("a crash makes a retry charge twice, unless it has an idempotency key", asy
 test("a late race is shown before its assumptions, also in a replay", async () => {
   const late = serviceWorld("a late lost update");
   const report = await searchRacy("a late lost update");
-  const order =
-    /^(?:(?!assum).)*left n = 1(?:(?!assum).)*counterexample.*assumes that:.*api\.test/s;
+  const order = /^(?:(?!assum).)*counterexample(?=.*assum.*api\.test).*FAIL.*left n = 1/s;
 
   expect(worldText(report)).toMatch(order);
   await expect(assertHolds(late, { replay: report.schedule!.token })).rejects.toThrow(order);

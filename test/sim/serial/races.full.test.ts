@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { pageOfWorld } from "../../../checks/reports/world/world-page.ts";
-import { worldText } from "../../../checks/reports/world/world-text.ts";
 import { assertHolds, simulate } from "../../../checks/sim.ts";
 import { shop } from "./shop-world.ts";
+import { worldText, worldWords } from "../../reports/world-report-text.ts";
 import { runs } from "../../support/tiers.ts";
 
 const pair = (a: string, b = a, first?: string) => shop([a, b], { pairs: [[a, b]] }, first);
@@ -19,7 +19,7 @@ describe("requests at once", () => {
     expect(report).toMatchObject({ property: "serializable", reason: sentence });
     expect(report.search.runs).toBeLessThan(20);
     expect(report.races!.differences).toEqual([row, "signUp got 201 instead of 422"]);
-    expect(worldText(report)).toMatch(/left 2 rows.*extra row.*set-up.*INSERT.*shop\.ts:\d/s);
+    expect(worldText(report)).toMatch(/extra row.*set-up.*INSERT.*shop\.ts:\d.*FAIL.*left 2 rows/s);
     expect(pageOfWorld(report, report.counterexample!, []).difference).toContain(row);
     await expect(assertHolds(world, { replay: report.schedule!.token })).rejects.toThrow(sentence);
   });
@@ -109,7 +109,7 @@ test("a lock within one process passes, with a list of assumptions, until there 
   const report = await search(1);
   const text = worldText(report);
 
-  expect(text).toContain(`nothing found, under ${report.assumptions.length} assumptions`);
+  expect(text).toContain(`the ${report.assumptions.length} assumptions listed above`);
   expect(text.match(/^ {2}- /gm)).toHaveLength(report.assumptions.length);
   expect(text).toContain('such as "1; race depositInTurn+depositInTurn"');
   expect((await search(2)).reason).toMatch("left balance = 110");
@@ -148,7 +148,7 @@ describe("what was not checked is no pass", () => {
       expect.stringContaining("(hourly, then hourly) differ: orders has the extra row"),
       "not tried: add and add at once; raise `runs`",
     ]);
-    expect(worldText(report)).toContain('relation "nowhere" does not exist');
+    expect(worldWords(report)).toContain('relation "nowhere" does not exist');
   });
 
   test("a racy pair with too few runs to overlap", async () => {

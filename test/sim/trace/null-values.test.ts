@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { worldText } from "../../../checks/reports/world/world-text.ts";
 import { simulate, world } from "../../../checks/sim.ts";
+import { worldText } from "../../reports/world-report-text.ts";
 
 it("a trace shows null as an item and as a key, and an ellipsis only for what has no data", async () => {
   const subject = world((w) => {

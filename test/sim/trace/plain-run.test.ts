@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { pageOfWorld } from "../../../checks/reports/world/world-page.ts";
-import { worldText } from "../../../checks/reports/world/world-text.ts";
 import { simulate, world } from "../../../checks/sim.ts";
+import { worldText } from "../../reports/world-report-text.ts";
 
 const silent = world((w) => {
   w.host("api", async (host) => {

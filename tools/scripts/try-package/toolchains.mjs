@@ -29,7 +29,7 @@ export function tryFolders(tarball) {
       strategos(0, "check", "models/lock.js", "--bug", "no-fence"),
       /rules in models\/lock\.js\n[^]* line \d+/,
     );
-    expectIn(strategos(1, "simulate", "sim/shop.world.js"), /violated: never oversold/);
+    expectIn(strategos(1, "simulate", "sim/shop.world.js"), /^FAIL .*"never oversold"/m);
     expectIn(strategos(0, "prove", "reliable-broadcast"), /^PASS .*: proved that/m);
     expectIn(run(project, process.execPath, "proof.js"), /^proved$/m);
   }

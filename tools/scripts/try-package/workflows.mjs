@@ -75,7 +75,7 @@ function tryWorkflow(tarball, project, { manager, provider, exec, runner }) {
   const commands = (workflow.match(/(?<=- run: ).*/g) ?? [])
     .map((scalar) => (scalar.startsWith('"') ? JSON.parse(scalar) : scalar))
     .filter((command) => !command.startsWith("sudo apt-get"));
-  expectIn(shell(1, ...commands), /violat[^]*INSERT INTO users/);
+  expectIn(shell(1, ...commands), /INSERT INTO users[^]*violat/);
 
   writeFiles(project, { "migrations/1.sql": "CREATE TABLE users (email text UNIQUE)" });
   shell(0, ...commands);

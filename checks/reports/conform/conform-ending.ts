@@ -1,0 +1,158 @@
+/** Words the ending of `conform`: the overall result of comparing code with its model. */
+import { counted, listed, nonEmptyTexts } from "../../base/text.ts";
+import type { LimitOptions } from "../../results/check-options.ts";
+import { conclusionOfConformance, isSampledPass } from "../../results/conclusion.ts";
+import type { ConformResult } from "../../results/conform-report.ts";
+import { stopText } from "../check/stop-text.ts";
+import type { Ending } from "../render/ending.ts";
+import { differenceSentence } from "./difference-text.ts";
+
+interface ConformContext {
+  readonly limits?: LimitOptions;
+  /** The scenarios that were left out, because they are slow to search. */
+  readonly skipped?: readonly string[];
+  /** Returns the command that repeats one result. Absent in a test, which has options instead. */
+  readonly commandOf?: (result: ConformResult) => string;
+}
+
+type Results = readonly ConformResult[];
+type Parts = Omit<Ending, "subject">;
+
+export const conformEnding = (
+  model: string,
+  results: Results,
+  context: ConformContext = {},
+): Ending => {
+  const { skipped = [] } = context;
+  const { notCovered = [], ...parts } = partsOf(results, context);
+  const stopped = withVerdict(results, "budget-exceeded");
+  const untaken = untakenOf(results);
+
+  return {
+    subject: model,
+    ...parts,
+    notCovered: nonEmptyTexts([
+      stopped.length > 0 && `the rest of ${namesOf(stopped)}`,
+      skipped.length > 0 && `the skipped ${listed(skipped)}`,
+      ...notCovered,
+    ]),
+    warnings: nonEmptyTexts([
+      untaken.length > 0 &&
+        `what follows ${listed(untaken)} was not compared, since the code took another outcome; ` +
+          "let the adapter follow event.outcome",
+    ]),
+  };
+};
+
+const withVerdict = (results: Results, verdict: ConformResult["verdict"]): Results =>
+  results.filter((result) => result.verdict === verdict);
+
+const namesOf = (results: Results): string => listed(results.map(({ scenario }) => scenario));
+
+const untakenOf = (results: Results): readonly string[] => [
+  ...new Set(results.flatMap(({ untaken = [] }) => untaken)),
+];
+
+const partsOf = (results: Results, context: ConformContext): Parts => {
+  const differing = withVerdict(results, "differs");
+  const details = differing
+    .slice(0, 1)
+    .map(({ scenario, difference }) => `in ${scenario}, ${differenceSentence(difference!)}`);
+
+  switch (conclusionOfConformance(results)) {
+    case "passed":
+      return passParts(results, context);
+    case "failed": {
+      const text = "correct the code, its adapter or the model";
+      const command = context.commandOf?.(differing[0]!);
+      return {
+        result: `the code differs from the model in ${differing.length} of ${counted(results.length, "scenario")}`,
+        details,
+        next: command ? { text: `${text}, and compare again:`, lines: [command] } : { text },
+      };
+    }
+    case "invalid":
+      return {
+        result: `the model is invalid in ${namesOf(withVerdict(results, "invalid-model"))}`,
+        details,
+        next: { text: "correct the error above" },
+      };
+    case "vacuous":
+      return {
+        result: "no event was compared, so the test is vacuous",
+        next: { text: "check the scenario's limits and the adapter's roles" },
+      };
+    case "incomplete": {
+      const stops = withVerdict(results, "budget-exceeded").map((result) =>
+        stopText(result, context.limits ?? {}),
+      );
+      const sampling = results[0]!.random
+        ? ""
+        : `, or try a sample with ${runsOption(context, 100)}`;
+      return {
+        result: `stopped by ${listed([...new Set(stops)])}, with no difference so far`,
+        next: { text: `let the comparison run longer${sampling}` },
+      };
+    }
+  }
+};
+
+const runsOption = ({ commandOf }: ConformContext, runs: number): string =>
+  commandOf ? `--runs ${runs}` : `random: { runs: ${runs} }`;
+
+const passParts = (results: Results, context: ConformContext): Parts => {
+  const first = results[0]!;
+  const { random } = first;
+  const isSample = results.some(({ verdict }) => isSampledPass(verdict));
+  const events = results.reduce((sum, { pairs }) => sum + pairs, 0);
+  const runs = results.reduce((sum, result) => sum + (result.random?.done ?? 0), 0);
+  const amount = random
+    ? `${counted(runs, "random run")} of seed ${random.seed}, with ${counted(events, "event")}`
+    : `${isSample ? "" : "all "}${counted(events, "combination")} of a state and an event`;
+  const exercised = results.length - withVerdict(results, "vacuous").length;
+  const { covered = [], notCovered = [], assumed = [] } = asyncParts(first);
+  const more = random
+    ? `try more runs with ${runsOption(context, 10 * random.done)}`
+    : `try other ways with ${runsOption(context, 1000)}`;
+
+  return {
+    ...(isSample && { kind: "sample" }),
+    result: `the code matches the model in ${amount}`,
+    covered: [counted(exercised, "scenario"), ...covered],
+    notCovered: [
+      random ? "all other runs" : "other ways to reach a state than the shortest",
+      "larger bounds",
+      ...notCovered,
+      ...unexercisedPhrases(results),
+      ...new Set(results.flatMap(({ unchecked = [] }) => unchecked)),
+    ],
+    assumed,
+    next: { text: untakenOf(results).length > 0 ? "correct the adapter" : more },
+  };
+};
+
+/** Says which executions of asynchronous code were compared; empty for synchronous code. */
+const asyncParts = ({ async: coverage, random }: ConformResult): Partial<Parts> => {
+  if (coverage === undefined) return {};
+
+  const { overlaps, shortSleep, unit } = coverage;
+  const scope = random === null ? "each event" : "one event of each run";
+  return {
+    covered: overlaps === null ? [] : [`a second event at each await of ${scope}`],
+    notCovered: [overlaps === null ? "concurrent events" : "three concurrent events"],
+    // A timer of up to `shortSleep` ms is a sleep within a handler: it fires by itself, and takes no
+    // model time. A longer one is a timeout. `unit` is undefined if no compared role has countdowns:
+    // then no model time passes, and a timeout fires only if the adapter calls `host.fireTimer`.
+    assumed: [
+      unit === undefined
+        ? `timers above ${shortSleep} ms fire only through the adapter`
+        : `a unit of time is ${unit} ms, and timers of up to ${shortSleep} ms take none`,
+    ],
+  };
+};
+
+/** Names, for each scenario, the roles that got no event and the unspent fault budgets. */
+export const unexercisedPhrases = (results: Results): readonly string[] =>
+  results.flatMap(({ scenario, unexercised }) =>
+    unexercised === undefined ? [] : `in ${scenario}, ${listed(unexercised)}`,
+  );

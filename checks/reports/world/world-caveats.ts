@@ -1,0 +1,49 @@
+/** Words the assumptions and warnings of a world's report for a terminal. */
+import { counted, listed, sanitize } from "../../base/text.ts";
+import { faultCountText } from "../../results/faults.ts";
+import type { WorldReport } from "../../results/world-report.ts";
+import { unspentBudgetAssumptions, worldCaveatText } from "../../sim/kernel/caveats.ts";
+import { assumingText, printSubjectWarning } from "../check/caveats.ts";
+import { assumptionList } from "../render/assumption-list.ts";
+
+/** Lists the report's assumptions, with those about unspent fault budgets joined into one. */
+export const worldAssumptions = ({ assumptions, search }: WorldReport): readonly string[] => {
+  const unspent = unspentBudgetAssumptions(search.budgets ?? []).filter((assumption) =>
+    assumptions.includes(worldCaveatText(assumption)),
+  );
+  if (unspent.length === 0) return assumptions;
+
+  const joined = new Set(unspent.map(worldCaveatText));
+  const counts = unspent.map(({ fault, most, hosts }) => faultCountText(fault, most, hosts));
+  return [
+    ...assumptions.filter((text) => !joined.has(text)),
+    `no violation needs more than ${listed(counts, "or")}, the most in any run ` +
+      "(more runs or a longer duration may reach more)",
+  ];
+};
+
+/** Tells the user of `w.races` how to see a run, if the report shows none. Never wrap this line. */
+export const raceReplayLines = (report: WorldReport): readonly string[] => {
+  const { races, search, schedule, run, problem } = report;
+  if (races === undefined || schedule || run || problem) return [];
+
+  const token = sanitize(JSON.stringify(`${search.seed}; ${races.trials[0]!.name}`));
+  return [
+    `To see a run, pass a token such as ${token} as the option \`replay\`, or with --replay.`,
+  ];
+};
+
+/** Prints the assumptions and warnings, if any, to standard error, for a test that passes. */
+export const warnOfWorld = (report: WorldReport): void => {
+  const { world, verdict, warnings } = report;
+  const assumptions = worldAssumptions(report);
+  const items = assumptionList(assumptions).slice(1);
+  const suffix =
+    items.length === 0
+      ? assumingText({ assumptions })
+      : `, under ${counted(items.length, "assumption")}`;
+
+  if (assumptions.length > 0) printSubjectWarning(world, verdict + suffix);
+  for (const line of [...items, ...raceReplayLines(report)]) process.stderr.write(`${line}\n`);
+  for (const warning of warnings) printSubjectWarning(world, `warning: ${warning}`);
+};
