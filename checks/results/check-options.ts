@@ -38,7 +38,7 @@ export interface CheckOptions extends LimitOptions {
    * which combines the results of the protocol's sub-instances. `lemmas` proves invariants without
    * global states, and leaves unknown what it cannot decide.
    */
-  readonly method?: Exclude<Method, "proof">;
+  readonly method?: Exclude<Method, "proof" | "simulation">;
   /**
    * The number of threads in one search, including the calling thread. Results do not depend on it.
    * Default: 1.
@@ -62,8 +62,9 @@ export interface CheckOptions extends LimitOptions {
   /** Whether to use partial-order reduction. Default: as the scenario says, or else false. */
   readonly reduce?: boolean;
   /**
-   * Whether to reach the verdict by the fastest sound method, including state-space reductions that
-   * the scenario does not enable. The verdict gains no assumptions, but state counts may differ.
+   * Whether to reach the verdict by the fastest sound method: a search with all reductions that
+   * apply, guided simulation, or lemmas. State counts may differ, and a counterexample may not be
+   * the shortest.
    */
   readonly fastest?: boolean;
   /**

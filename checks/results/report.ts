@@ -115,6 +115,7 @@ export const MethodSchema = S.Literal(
   "abstraction",
   "lemmas",
   "proof",
+  "simulation",
 ).annotations({
   identifier: "Method",
 });
@@ -126,7 +127,8 @@ export const MethodSchema = S.Literal(
  * - `abstraction` proves a synchronous model on an over-approximation of its runs; where that
  *   fails, the check is a `search`;
  * - `lemmas` proves invariants on each node's graph of local states, and stores no global state;
- * - `proof` asks an SMT solver, which only `bounds` and `prove` do.
+ * - `proof` asks an SMT solver, which only `bounds` and `prove` do;
+ * - `simulation` has found a violation by guided random runs, before the search did.
  */
 export type Method = typeof MethodSchema.Type;
 
@@ -427,7 +429,8 @@ export const reportFields = {
   initial: count,
   /**
    * The number of states generated, counting duplicates, as TLC reports it: the initial states,
-   * plus one for each enabled action of each expanded state. With lemmas, a measure of their work.
+   * plus one for each enabled action of each expanded state. With lemmas or simulation, a measure
+   * of their work.
    */
   generated: count,
   /**
@@ -495,8 +498,18 @@ export const reportFields = {
    * Present if the option `fastest` was given: the techniques that it used to speed up the check.
    */
   fastest: optional(
-    S.Array(S.Literal("symmetric", "reduce", "abstraction", "lemmas")),
+    S.Array(S.Literal("symmetric", "reduce", "abstraction", "lemmas", "simulation")),
     "With the option fastest: which of its means were used. Pinned counts do not apply.",
+  ),
+  /** The limit that stopped the search of the command `check`, if `method` has answered instead. */
+  answeredAfter: optional(
+    S.Literal("time", "memory", "heap"),
+    "The limit that stopped the search; the report is that of another method.",
+  ),
+  /** What another method had found when Ctrl-C stopped the search of the command `check`. */
+  earlyAnswer: optional(
+    S.Struct({ method: MethodSchema, property: Text, assumptions: caveatFields.assumptions }),
+    "What another method had found before an interrupt: the violated property, or null for a pass.",
   ),
   /** Coverage statistics of the search; null if no search was run. */
   coverage: defaulted(S.NullOr(struct<Coverage>(coverageFields, "Coverage")), null),

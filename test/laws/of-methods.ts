@@ -43,8 +43,8 @@ const labelsOf = ({
   ];
 };
 
-/** Runs that a limit cuts short cannot show that a condition holds forever. */
-const UNDECIDED = "timerLimits: eventuallyAlways";
+/** Runs that a limit cuts short cannot show that a condition holds forever, nor can random runs. */
+const UNDECIDED = new Set(["timerLimits: eventuallyAlways", "simulation: holds-within-bounds"]);
 
 /** What the families must cover together: each combination, and each variant's passes and kinds. */
 export const REQUIRED_LABELS = [
@@ -54,7 +54,7 @@ export const REQUIRED_LABELS = [
       (label) => `${name}: ${label}`,
     ),
   ),
-].filter((label) => label !== UNDECIDED);
+].filter((label) => !UNDECIDED.has(label));
 
 const lawOf = (name: string, family: ModelFamily): Law =>
   law({

@@ -42,7 +42,7 @@ export const METHODS: readonly Mutant[] = [
   },
   {
     name: "race-qualifies-no-witness",
-    ...inCheck("lemmas/race"),
+    ...inCheck("portfolio/partial-proof"),
     find: "some(isAboutAllRuns)",
     replace: 'some(({ status }) => status === "holds")',
   },

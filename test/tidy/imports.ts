@@ -38,7 +38,10 @@ const HOST =
 const SCHEMAS = /^checks\/results\/(?:fields|trace|(?:[\w-]+-)?report)\.ts$/;
 const DOCUMENTS = /^checks\/reports\/documents\//;
 
-/** The layers of `checks`, lowest first: each may import those before it. */
+/**
+ * The layers of `checks`, lowest first: each may import those before it. The layer `analyses` holds
+ * `check` and `simulate`, since simulation is also a method of a check.
+ */
 const LAYERS = `
   effect.ts
   base/values.ts base/errors.ts base/host base base/memory
@@ -53,7 +56,7 @@ const LAYERS = `
   sim/kernel sim/builtins sim/disk sim/net sim/modules sim/guards sim sim/servers sim/postgres
   sim/redis sim/redis/real sim/app sim/serial sim/world sim/consensus sim/redis/imitation
   sim/trace sim/secrets sim/search sim/library.ts
-  analyses/check analyses/diagram analyses/cover analyses/scenes analyses/simulate analyses/play analyses/suite analyses/compare
+  analyses analyses/diagram analyses/cover analyses/scenes analyses/play analyses/suite analyses/compare
   conform validate
   proofs/solver proofs/prove proofs/synthesize proofs/quorums bounds
   harness/processes harness/nemesis harness/run harness/workloads harness/maelstrom

@@ -142,8 +142,8 @@ const engineFor = (
     round: async () => {
       const { output: help } = await timeProgram(build, ["check", "--help"]);
       runs.push({
-        one: verified(who, await search("unreduced", "--threads", "1"), size),
-        two: verified(who, await search("unreduced", "--threads", "2"), size),
+        one: verified(who, await search("unreduced", "--method=search", "--threads=1"), size),
+        two: verified(who, await search("unreduced", "--method=search", "--threads=2"), size),
         verdict: await search("bounded", ...(help.includes("--fastest") ? ["--fastest"] : [])),
       });
     },

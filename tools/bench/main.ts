@@ -24,6 +24,7 @@
  *     lemmas          only by name, since searches run for minutes: five nodes by local lemmas
  *     lemmas-survey   only by name: lemmas on each scenario of the catalogue above 100,000 states
  *     lemma-solvers   only by name: the SAT solver of lemmas, against Z3
+ *     portfolio       only by name: `--fastest` against the best single method, on 15 models
  *     simulate        only by name: time that guided simulation takes for each bug
  *     consensus       only by name: time to find and to shrink eight bugs of Raft; speed with Python
  *     consensus-soak  only by name: alarms, speed and heap of our Raft, Multi-Paxos, ZAB and PBFT
@@ -42,6 +43,7 @@ import { compareWithSpin } from "./comparison.ts";
 import { measureConsensus, soakConsensus } from "./consensus.ts";
 import { measureHistories } from "./histories.ts";
 import { measureLemmas, surveyLemmas } from "./lemmas.ts";
+import { measurePortfolio } from "./portfolio.ts";
 import { scriptOf } from "./program.ts";
 import { measureProofs } from "./proofs.ts";
 import { PROTOCOLS } from "./protocols.ts";
@@ -77,6 +79,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   lemmas: measureLemmas,
   "lemmas-survey": surveyLemmas,
   "lemma-solvers": script("lemma-solvers"),
+  portfolio: measurePortfolio,
   simulate: measureSimulation,
   consensus: measureConsensus,
   "consensus-soak": soakConsensus,
@@ -89,6 +92,7 @@ const ONLY_BY_NAME = new Set([
   "lemmas",
   "lemmas-survey",
   "lemma-solvers",
+  "portfolio",
   "simulate",
   "consensus",
   "consensus-soak",

@@ -41,8 +41,8 @@ const { output } = await build({
         if (name !== undefined) return join(root, `checks/base/host/browser/${name}.ts`);
         if (/\/(side-effects|syntax\/list-order|syntax\/sources)\.ts$/.test(id))
           return join(root, "checks/model/functions/syntax/browser.ts");
-        if (id.endsWith("/lemmas/method.ts"))
-          return join(root, "checks/analyses/check/lemmas/browser.ts");
+        if (id.endsWith("/portfolio/entry.ts"))
+          return join(root, "checks/analyses/check/portfolio/browser.ts");
         return id === ENTRY ? id : null;
       },
       load: (id) => (id === ENTRY ? entry : null),

@@ -13,11 +13,11 @@ import { Ledger, openLedger } from "./evidence/ledger.ts";
 import { VALIDITY } from "./evidence/obligations.ts";
 import { blameReduction, type RejectedReduction, violatesSafety } from "./fallback.ts";
 import { VersionsGrow } from "./growing-versions.ts";
-import { checkByLemmas } from "./lemmas/method.ts";
 import { checkLiveness } from "./liveness.ts";
 import { exceedsStrategies, type MethodChoice, chooseCheckMethod } from "./method.ts";
 import { minimise } from "./minimise.ts";
 import { type CheckPlan, planNormalised, planWithout } from "./plan.ts";
+import { checkByLemmas, checkBySimulation } from "./portfolio/entry.ts";
 import { type InstanceResult, resultOfLedger } from "./result.ts";
 import { resultOfSearch } from "./search-result.ts";
 import { findInapplicableReduction, searchStates } from "./search.ts";
@@ -110,6 +110,9 @@ const runMethod = async (plan: CheckPlan, context: CheckContext): Promise<Outcom
     return finishWith(
       resultOfLedger(Ledger.open([VALIDITY]), plan, { ...choice, stopped: "strategies" }),
     );
+
+  if (options.bySimulation === true)
+    return finishWith({ ...(await checkBySimulation(task)), ...choice, method: "simulation" });
 
   if (choice.method === "lemmas") return finishWith({ ...(await checkByLemmas(task)), ...choice });
 

@@ -25,10 +25,10 @@ import { recordFallbacks } from "./fallback.ts";
 import { planFastest, planSymmetryVerification } from "./fastest.ts";
 import { withOriginOfRun } from "./continue-trace.ts";
 import { reportIdentityOf, selectionOf, catchModelDefects } from "./identity.ts";
-import { raceWithLemmas } from "./lemmas/method.ts";
 import { withScenarioMethod } from "./lemmas/scenario-method.ts";
 import { type CheckResources, resolveOptions } from "./options.ts";
 import { type CheckPlan, initialPlan } from "./plan.ts";
+import { checkByPortfolio } from "./portfolio/entry.ts";
 import { buildCheckReport, buildDefectReport } from "./report.ts";
 import type { InstanceResult } from "./result.ts";
 import { type CheckContext, type CheckTask, createCheckTask } from "./task.ts";
@@ -50,7 +50,7 @@ import { withFailingRun } from "./traced-defect.ts";
  * @category Checking a model
  */
 export const check = async (model: Model, given: CheckOptions = {}): Promise<CheckReport> =>
-  raceWithLemmas(withScenarioMethod(model, given), (options, onSearch) =>
+  checkByPortfolio(withScenarioMethod(model, given), (options, onSearch) =>
     checkByOneMethod(model, options, onSearch),
   );
 
@@ -83,6 +83,11 @@ const checkByOneMethod = async (
 
   return catchModelDefects(model, options, runCheck, async (defect, error) => {
     const task = latest?.task ?? (requested && context && createCheckTask(requested, context));
+    const aborted = () => ({ instance, plan: requested, seconds: host.now() - since });
+    // Finding the run to an error may take a whole search, which `maxWork` would not limit.
+    if (requested?.options.maxWork !== undefined)
+      return buildDefectReport(identity, aborted(), defect, error);
+
     const traced = await withFailingRun(
       defect,
       error,
@@ -92,8 +97,7 @@ const checkByOneMethod = async (
           ? { untraced: BEFORE_ANY_RUN }
           : traceCheckFailure(task, latest?.search ?? null, error),
     );
-    const aborted = { instance, plan: requested, seconds: host.now() - since };
-    return buildDefectReport(identity, aborted, traced, error);
+    return buildDefectReport(identity, aborted(), traced, error);
   });
 };
 

@@ -52,6 +52,7 @@ const whyNotReproducible = ({ stopped, problem, method }: CheckReport): string |
     return "it was composed of recursive calls, and no state was visited";
   if (method === "abstraction") return "its states are those of an abstraction";
   if (method === "lemmas") return "its states are local states";
+  if (method === "simulation") return "a simulation has ended the search";
   if (stopped !== null && ["memory", "heap", "time", "interrupt"].includes(stopped))
     return `${stopped} ended the search, so counts vary between runs`;
   return stopped === "strategies" ? "nothing was searched" : null;

@@ -18,8 +18,8 @@ import { expectsViolation } from "./search.ts";
 
 /** Adds to a plan every speed-up that may apply. Options that the user has set take precedence. */
 export const planFastest = (plan: CheckPlan): CheckPlan => {
-  // Lemmas find the symmetry themselves, and have no interleavings to reduce.
-  if (plan.options.method === "lemmas") return plan;
+  // Only a search has global states and interleavings to reduce.
+  if (plan.options.method === "lemmas" || plan.options.bySimulation === true) return plan;
 
   const options = { ...fasterOptionsFor(plan), ...plan.options };
   const symmetric = withSymmetry(plan.instance);
@@ -63,7 +63,7 @@ export const speedUpsUsed = (
   return [
     ...(isSymmetric ? (["symmetric"] as const) : []),
     ...(reduced === undefined ? [] : (["reduce"] as const)),
-    ...(method === "abstraction" || method === "lemmas" ? [method] : []),
+    ...(method === "abstraction" || method === "lemmas" || method === "simulation" ? [method] : []),
   ];
 };
 

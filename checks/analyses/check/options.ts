@@ -13,6 +13,7 @@ import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
+import type { PortfolioTuning } from "./portfolio/tuning.ts";
 
 /** The options of `check`, with further options that only the checker and its tests may set. */
 export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOptions, "onSlice"> {
@@ -34,30 +35,31 @@ export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOption
   readonly skip?: readonly string[];
   /**
    * If false, only the option `method` selects lemmas: the scenario's `method` and `skip` are
-   * ignored, and `fastest` starts no race.
+   * ignored, and no other method joins the search.
    */
   readonly implicitLemmas?: false;
-  /** The most work of the method `lemmas`, which reports its work as `generated`. */
-  readonly maxLemmaWork?: number;
-  /** Checks the same model in a second process. Resolves to null if that gives no report. */
-  readonly checkBeside?: (options: CheckOptions) => Promise<CheckReport | null>;
-  /** Called once with the report of lemmas, if they have ended and the search goes on. */
-  readonly onLemmas?: (report: CheckReport) => void;
-  /** Lemmas wait for this at each pause, and pass the seconds for which they have just run. */
-  readonly awaitTurn?: (seconds: number) => Promise<void>;
-  readonly raceTuning?: RaceTuning;
+  /** Gives simulation and lemmas one turn if the search lasts, and the model pins no result. */
+  readonly shortTurn?: boolean;
+  /** Looks for a violation by guided simulation, in place of the search. */
+  readonly bySimulation?: true;
+  /** The most work of lemmas or simulation, which report their work as `generated`. */
+  readonly maxWork?: number;
+  /** Called when other methods join the search, so that a short check loads nothing for them. */
+  readonly loadServices?: () => Promise<PortfolioServices>;
+  /** Lemmas and simulation wait for this at each pause. */
+  readonly awaitTurn?: () => Promise<void>;
+  readonly portfolioTuning?: Partial<PortfolioTuning>;
 }
 
-/** The rules of the race between the search and lemmas. */
-export interface RaceTuning {
-  /** The seconds before lemmas start. Until then, V8 needs the second core to compile the search. */
-  readonly delay: number;
-  /** A search that ends with fewer transitions is reported as if lemmas had not run. */
-  readonly headStart: number;
-  /** A search that finds a violation within this many transitions always reports its own trace. */
-  readonly ownTrace: number;
-  /** The transitions that take about as long as one unit of the lemmas' work. */
-  readonly perLemmaWork: number;
+/** What the command line offers to the methods that join a search. */
+export interface PortfolioServices {
+  /**
+   * Checks the same model in another process. Resolves to null if that gives no report.
+   * @param urgentWork after this much work, the process leaves busy cores to the search.
+   */
+  readonly checkBeside?: (options: CheckOptions, urgentWork: number) => Promise<CheckReport | null>;
+  /** Called once with the report of another method, if that has ended and the search goes on. */
+  readonly onAnswer?: (report: CheckReport) => void;
 }
 
 /** When, and on how many states, liveness is checked while a search is still running. */
@@ -101,7 +103,7 @@ const SETTINGS = [
     "searchTuning",
     "earlyLivenessTuning",
   ] as const),
-  ...(["maxLemmaWork", "awaitTurn"] as const),
+  ...(["bySimulation", "maxWork", "awaitTurn"] as const),
 ] as const;
 
 export type CheckSettings = Pick<InternalCheckOptions, (typeof SETTINGS)[number]>;
@@ -117,6 +119,8 @@ export type CheckObservers = Pick<CheckOptions, (typeof OBSERVERS)[number]>;
 
 export interface CheckResources extends Pick<InternalCheckOptions, (typeof CONTROLS)[number]> {
   readonly deadline: Deadline;
+  /** The work of all attempts so far, which `maxWork` limits. */
+  readonly spent: { work: number };
   /** The limits of each search. Its time limit is whatever remains until `deadline`. */
   readonly limits: Omit<SearchLimits, "timeout">;
 }
@@ -128,7 +132,12 @@ export const resolveOptions = (
   const { timeout, ...limits } = limitsOf(options, host);
   return {
     settings: picked(options, ...SETTINGS),
-    resources: { ...picked(options, ...CONTROLS), deadline: new Deadline(timeout), limits },
+    resources: {
+      ...picked(options, ...CONTROLS),
+      deadline: new Deadline(timeout),
+      limits,
+      spent: { work: 0 },
+    },
     observers: picked(options, ...OBSERVERS),
   };
 };

@@ -17,14 +17,18 @@ import { BEFORE_ANY_RUN } from "../../results/constants.ts";
 import { withFailingRun } from "../check/traced-defect.ts";
 import { noCounts, runCoverageOf } from "./coverage.ts";
 import { traceScheduleFailure } from "./failing-schedule.ts";
-import { inThisProcess, GuidedSearcher, type SearchRunner } from "./guided/searcher.ts";
+import {
+  GUIDED_BUDGET,
+  inThisProcess,
+  GuidedSearcher,
+  type SearchRunner,
+} from "./guided/searcher.ts";
 import { unspentBudgetsOf } from "./spending.ts";
 import { UnguidedSimulation } from "./unguided.ts";
 import { simulationWarningsOf } from "./warnings.ts";
 
 /** The default number of runs, and of steps per run, in an unguided simulation. */
 export const UNGUIDED_BUDGET = { runs: 1_000, steps: 200 };
-const GUIDED_BUDGET = { runs: 100_000, steps: 1_000 };
 /** The number of seconds past the timeout that may be spent on shrinking a violation. */
 const GRACE_SECONDS = 1;
 

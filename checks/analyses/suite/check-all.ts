@@ -32,7 +32,7 @@ import {
   withPinnedSize,
   withPinWarnings,
 } from "./expectation.ts";
-import { isWonByLemmas, markLateRules } from "./late-rules.ts";
+import { isWonByRival, markLateRules } from "./late-rules.ts";
 import {
   checksOfModel,
   checkNameOf,
@@ -270,7 +270,7 @@ const collectResults = async (
 
 /**
  * Random runs may miss a rule that fires rarely. So while a rule looks dead, the searches that
- * lemmas have ended are repeated in full. If one reaches a limit, the result by lemmas stays.
+ * another method has ended are repeated in full. If one reaches a limit, that method's result stays.
  */
 const repeatEndedSearches = async (
   subject: PlannedSubject,
@@ -279,7 +279,7 @@ const repeatEndedSearches = async (
 ): Promise<readonly CheckResult[]> => {
   const repeated = [...results];
   for (const [at, result] of results.entries()) {
-    if (!isWonByLemmas(result) || !mayHideDeadRules(repeated)) continue;
+    if (!isWonByRival(result) || !mayHideDeadRules(repeated)) continue;
     const raced = checksOf([subject], options)[at]!;
     const search: SuiteCheck = { ...raced, options: { ...raced.options, method: "search" } };
     for await (const outcome of runSequentially([search], options.signal)) {
@@ -287,7 +287,10 @@ const repeatEndedSearches = async (
       repeated[at] = resultOf(subject, subject.checks[at]!.options, outcome);
     }
   }
-  return repeated;
+  const hasNewViolation = repeated.some(
+    (result, at) => result !== results[at] && result.verdict === "violated",
+  );
+  return hasNewViolation ? markLateRules(subject.model, repeated, options) : repeated;
 };
 
 const resultOf = (

@@ -5,22 +5,22 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "../../base/host/host.ts";
 import type { CheckResult, SilentRule } from "../../results/check-all-report.ts";
-import { firedRulesOf, isWonByLemmas } from "./late-rules.ts";
+import { firedRulesOf, isWonByRival } from "./late-rules.ts";
 
 export const deadRulesText = (rules: string): string => `vacuous: no scenario fires ${rules}`;
 
 /**
  * Returns the rules that fire in none of a model's checks. Returns an empty list if a check may
  * have missed a firing. That happens if a search was incomplete, or if the option `fastest` turned
- * on the reduction `deadMessages`, which skips deliveries that change nothing, or let lemmas end a
- * search.
+ * on the reduction `deadMessages`, which skips deliveries that change nothing, or let another
+ * method end a search.
  */
 export const findDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] =>
-  results.some(isWonByLemmas) ? [] : findUnfiredRules(results);
+  results.some(isWonByRival) ? [] : findUnfiredRules(results);
 
-/** Whether a rule looks dead, but may fire in a search that lemmas have ended. */
+/** Whether a rule looks dead, but may fire in a search that another method has ended. */
 export const mayHideDeadRules = (results: readonly CheckResult[]): boolean =>
-  results.some(isWonByLemmas) && findUnfiredRules(results).length > 0;
+  results.some(isWonByRival) && findUnfiredRules(results).length > 0;
 
 const findUnfiredRules = (results: readonly CheckResult[]): readonly SilentRule[] => {
   const scenarioResults = results.filter(({ bug }) => bug === null);
@@ -65,9 +65,11 @@ export const withRuleSources = (
     results.flatMap(({ rules }) => rules.flatMap(({ rule, fired }) => (fired ? [rule] : []))),
   );
 
-  // A check by lemmas lists only the rules that fire in no search.
+  // A check by lemmas or simulation lists only the rules that fire in no search.
   const rulesOf = ({ method, rules }: CheckResult) =>
-    rules.filter(({ rule }) => method !== "lemmas" || !firing.has(rule));
+    rules.filter(
+      ({ rule }) => (method !== "lemmas" && method !== "simulation") || !firing.has(rule),
+    );
 
   return results.map((result) => ({
     ...result,

@@ -175,9 +175,9 @@ const mismatchedCounts = (expected: Expectation, report: CheckReport) => {
   if (report.notLeast !== null && livenessEvidence !== undefined) return [];
 
   const length = counterexample?.length ?? 0;
-  // The expected length is minimal, and partial-order reduction or lemmas may find a longer trace.
+  // The expected length is minimal, and a reduction or another method may find a longer trace.
   const isLengthComparable =
-    (report.reduced === undefined && report.method !== "lemmas") ||
+    (report.reduced === undefined && !["lemmas", "simulation"].includes(report.method)) ||
     counterexample?.minimal === true ||
     length < (expected.counts.length ?? 0);
   // The expected state counts are those of a search with exactly the scenario's reductions. The

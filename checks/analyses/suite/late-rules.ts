@@ -32,9 +32,9 @@ const MAX_STATES_IN_SHARD = 5_000;
  */
 const FURTHER_LEVELS = [1, 2, 4, 8, 16, Infinity];
 
-/** Whether lemmas have ended the check's search, under the option `fastest`. */
-export const isWonByLemmas = ({ method, fastest }: CheckResult): boolean =>
-  method === "lemmas" && fastest !== undefined;
+/** Whether lemmas or simulation have ended the check's search, under the option `fastest`. */
+export const isWonByRival = ({ method, fastest }: CheckResult): boolean =>
+  (method === "lemmas" || method === "simulation") && fastest !== undefined;
 
 /** Returns the names of the rules that fire in some check, before or after its violation. */
 export const firedRulesOf = (results: readonly CheckResult[]): ReadonlySet<string> =>
@@ -75,18 +75,18 @@ export const markLateRules = async (
   }
 
   for (const [at, result] of results.entries()) {
-    if (result.method !== "lemmas" || !result.ok) continue;
+    if ((result.method !== "lemmas" && !isWonByRival(result)) || !result.ok) continue;
     const fired = firedRulesOf(marked);
     const isMissing = marked.some(({ rules }) => rules.some(({ rule }) => !fired.has(rule)));
     // A shard cannot know which rules the other shards miss.
-    if (isMissing || isWonByLemmas(result) || options.shard !== undefined)
+    if (isMissing || isWonByRival(result) || options.shard !== undefined)
       marked[at] = { ...result, rules: await simulateRules(model, result, limits) };
   }
   return marked;
 };
 
 /**
- * Lists the rules that fire in random runs of a check's scenario. If lemmas have ended its search,
+ * Lists the rules that fire in random runs of a check's scenario. If a rival has ended its search,
  * the other rules are listed too, as that search would have done.
  */
 const simulateRules = async (
@@ -103,7 +103,7 @@ const simulateRules = async (
   });
   const unfired = { fired: false, times: 0, depth: null, declined: 0 };
   return coverage.rules
-    .filter(({ times }) => times > 0 || isWonByLemmas(result))
+    .filter(({ times }) => times > 0 || isWonByRival(result))
     .map(({ rule, times }) => ({
       rule,
       ...unfired,

@@ -22,8 +22,9 @@ import { beyondBounds } from "../../reports/check/beyond-bounds.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { checkEnding } from "../../reports/check/check-ending.ts";
 import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
+import { announceAnswer } from "../../reports/check/early-answer.ts";
 import type { StatedExpectation } from "../../reports/check/expectation-ending.ts";
-import { announceLemmas, type LemmaCommand } from "../../reports/check/lemma-advice.ts";
+import type { LemmaCommand } from "../../reports/check/lemma-advice.ts";
 import { furtherParts } from "../../reports/check/further-text.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
 import { passRemedies } from "../../reports/check/pass-remedies.ts";
@@ -86,7 +87,7 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
       {
         ...threaded,
         ...diagnoses.observers,
-        ...(await raceOptionsOf(loaded, name, flags)),
+        ...portfolioOptionsOf(loaded, name, flags),
         probeProperties: true,
       },
       model.name,
@@ -99,8 +100,10 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     const expected = expectationOf(model, options, diagnosed.scenario, flags.expect);
     const report = withPinWarnings(expected, diagnosed);
     const differences = unmetExpectations(expected, report);
-    const result = { name, flags, model, options, report, expected, differences };
-    const command = commandOf(name, flags);
+    // Suggested commands have no limits, so a plain search might never reach this answer.
+    const again = report.answeredAfter === undefined ? flags : { ...flags, fastest: true as const };
+    const result = { name, flags: again, model, options, report, expected, differences };
+    const command = commandOf(name, again);
     const replayOf = (trace: Counterexample) => replayCommands(name, [trace], choiceWords(flags));
     const drawn = await drawDiagrams?.(report, signal);
     const further = session.isText && loaded.module !== null ? await furtherOf(result, signal) : {};
@@ -127,22 +130,25 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
   });
 };
 
-/** Gives `--fastest` a second process for its lemmas, and prints their result while it searches. */
-const raceOptionsOf = async (
+/** Lets simulation and lemmas join a long search, and prints their answer while it goes on. */
+const portfolioOptionsOf = (
   loaded: Loaded,
   name: string,
   flags: Flags<"check">,
-): Promise<InternalCheckOptions> => {
-  if (!flags.fastest) return {};
-  // An import takes many turns of the event loop, which would last seconds during a search.
-  const { secondProcessFor } = await import("../../jobs/kinds/check-beside.ts");
-  const { referenceTo } = await import("../../jobs/kinds/model-jobs.ts");
-  const options = picked(flags, "fastest", "workers");
-  return {
-    ...(canForkWorkers() && secondProcessFor({ ...referenceTo(loaded), options })),
-    onLemmas: (report) => announceLemmas(report, lemmaCommandOf(name, flags)),
-  };
-};
+): InternalCheckOptions => ({
+  shortTurn: flags.expect === undefined,
+  loadServices: async () => {
+    const { secondProcessFor } = await import("../../jobs/kinds/check-beside.ts");
+    const { referenceTo } = await import("../../jobs/kinds/model-jobs.ts");
+    const replay = ({ counterexample }: CheckReport): string =>
+      replayCommands(name, [counterexample!], choiceWords(flags))[0] ??
+      commandOf(name, { ...flags, fastest: true });
+    return {
+      ...(canForkWorkers() && secondProcessFor(referenceTo(loaded))),
+      onAnswer: (report) => announceAnswer(report, { replay, lemmas: lemmaCommandOf(name, flags) }),
+    };
+  },
+});
 
 const lemmaCommandOf = (name: string, given: Flags<"check">): LemmaCommand => {
   const { fastest: _, ...flags } = given;

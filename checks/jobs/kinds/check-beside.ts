@@ -1,36 +1,38 @@
-/** Runs one check in a second process, for the race of the option `fastest`. */
-import type { InternalCheckOptions } from "../../analyses/check/options.ts";
+/** Runs one check in a second process, beside the search of the same scenario. */
+import type { PortfolioServices } from "../../analyses/check/options.ts";
 import type { CheckOutcome } from "../../analyses/suite/runner.ts";
 import { shownFiles } from "../../base/host/paths.ts";
 import { environmentOfWorker, RECORDING } from "../../io/modules/reads.ts";
+import type { Progress } from "../../results/check-options.ts";
 import type { JobOf } from "../job.ts";
 import { WorkerProcess } from "../worker-process.ts";
 
-/**
- * Returns the option with which a check runs its lemmas in a second process; none if the job has no
- * race, or the user has confined it to one thread.
- */
+/** Returns the service with which a check runs lemmas and simulation in other processes. */
 export const secondProcessFor = ({
   model,
   digest,
-  options: { fastest, workers },
-}: Omit<JobOf<"check">, "kind">): Pick<InternalCheckOptions, "checkBeside"> => {
-  if (fastest !== true || workers === 1) return {};
+}: Pick<JobOf<"check">, "model" | "digest">): PortfolioServices => {
   // The cache must know every file that a check reads, and would miss those of a second process.
   if (RECORDING in environmentOfWorker()) return {};
   return {
-    checkBeside: async ({ signal, onProgress, ...options }) => {
+    checkBeside: async ({ signal, onProgress, ...options }, urgentWork) => {
       if (signal?.aborted === true) return null;
 
       const worker = new WorkerProcess();
       const end = (): void => worker.end();
       signal?.addEventListener("abort", end);
-      try {
+      let isUrgent = true;
+      const follow = (progress: Progress): void => {
+        onProgress?.(progress);
+        if (!isUrgent || progress.generated <= urgentWork) return;
+        isUrgent = false;
         // Even a search on one thread uses the second core, for compilation and garbage collection.
         worker.lowerPriority();
+      };
+      try {
         const reply = await worker.run(
           { kind: "check", model, digest, options },
-          { processes: 1, onProgress: (progress) => onProgress?.(progress) },
+          { processes: 1, onProgress: follow },
         );
         if (reply.kind !== "done") return null;
         for (const [path, file] of reply.files) shownFiles.set(path, file);

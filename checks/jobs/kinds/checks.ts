@@ -30,7 +30,7 @@ export const checks: JobKind<JobOf<"check">, CheckOutcome> = {
     const { processes, signal, maxMemory: _, ...listener } = context;
     const options = {
       ...withThreads(job.options, processes),
-      ...secondProcessFor(job),
+      loadServices: async () => secondProcessFor(job),
       ...listener,
     };
     if (options.checkpoints !== undefined) {
@@ -78,7 +78,7 @@ export const checkRunnerFor = (
         const { model, options } = suite[index]!;
         const shared = {
           ...withThreads(options, processes),
-          ...(options.fastest && canForkWorkers() && secondProcessFor(jobAt(index))),
+          loadServices: async () => (canForkWorkers() ? secondProcessFor(jobAt(index)) : {}),
           ...(onProgress && { onProgress }),
         };
         return runProbing({ model, options: shared }, processes, jobSignal);

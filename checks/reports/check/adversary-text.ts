@@ -23,6 +23,7 @@ export const adversaryRows = (report: CheckReport, nodes: number): readonly Row[
 const METHOD_TEXTS = {
   proof: "an SMT solver, on the threshold automaton of the rules",
   search: "search",
+  simulation: "guided simulation",
   lemmas: "local lemmas, on each node's graph of local states",
   composition: "composition of recursive calls; it computes what the nodes can decide in each",
   abstraction:

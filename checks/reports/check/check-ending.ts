@@ -10,6 +10,7 @@ import { isVacuousForLoyalty } from "./adversary-text.ts";
 import { adviceParts, otherAdviceText } from "./advice-text.ts";
 import { assumedPhrases, warningParts } from "./caveats.ts";
 import type { CheckTextOptions } from "./check-text.ts";
+import { withEarlyAnswer } from "./early-answer.ts";
 import { withExpectation } from "./expectation-ending.ts";
 import { problemEnding } from "./failure-text.ts";
 import { problemLine, stopText } from "./stop-text.ts";
@@ -26,7 +27,7 @@ export const checkEnding = (
 ): Ending => {
   const gaps = [unexercisedParts(report), options.leftOut ?? {}];
   const ending = extendEnding(
-    verdictEnding(report, options),
+    withEarlyAnswer(verdictEnding(report, options), report),
     {
       details: otherViolationTexts(report),
       notCovered: report.problem === null ? uncheckedPhrases(report, options) : [],

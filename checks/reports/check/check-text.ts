@@ -151,7 +151,8 @@ const fewerCounterexamplesText = (
   requested: number,
 ): string => {
   const found = `${grouped(1 + others.length)} of ${counted(requested, "counterexample")}`;
-  if (method === "lemmas") return `${found}: a check by lemmas finds only one`;
+  if (method === "lemmas" || method === "simulation")
+    return `${found}: a check by ${method} finds only one`;
   if (method === "composition") return `${found}: a compositional check finds only one`;
   if ((counterexample?.loop ?? counterexample?.trap ?? counterexample?.why?.formula) !== undefined)
     return `${found}: a liveness check finds only one`;

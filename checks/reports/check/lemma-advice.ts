@@ -3,9 +3,6 @@ import { listed } from "../../base/text.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
 import { hasLemmaFindings } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
-import { progressLine } from "../render/progress.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { printSubjectWarning } from "./caveats.ts";
 import { adviceItem } from "./diagnosis-text.ts";
 
 /** Returns the command that checks these properties by lemmas; null keeps the selection. */
@@ -13,25 +10,6 @@ export type LemmaCommand = (properties: readonly string[] | null) => string;
 
 const lemmaOptions: LemmaCommand = (properties) =>
   `method: "lemmas"${properties === null ? "" : `, properties: ${JSON.stringify(properties)}`}`;
-
-/** Prints at once what lemmas have found, since the search that goes on may never end. */
-export const announceLemmas = (lemmas: CheckReport, commandOf: LemmaCommand): void => {
-  const report = sanitizeReport(lemmas);
-  const items =
-    report.verdict === "violated"
-      ? [
-          adviceItem(
-            `${report.property} is violated; for a trace that may not be the shortest`,
-            commandOf(null),
-          ),
-        ]
-      : lemmaAdvice(report, undefined, commandOf);
-  if (items.length === 0) return;
-
-  progressLine(report.model).clear();
-  printSubjectWarning(report.model, "local lemmas have ended, and the search goes on");
-  process.stderr.write(`${items.join("\n")}\n`);
-};
 
 /**
  * Returns the items about lemmas for the section "what may help".

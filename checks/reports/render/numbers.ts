@@ -18,6 +18,7 @@ const STATE_NOUNS = {
   search: "state",
   composition: "decision vector",
   abstraction: "abstract state",
+  simulation: "sampled state",
   lemmas: "local state",
 };
 

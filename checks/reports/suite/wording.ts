@@ -112,7 +112,7 @@ export const noteTexts = ({ results, shard }: CheckAllReport): readonly string[]
     const own = results.filter(({ model }) => model === result.model);
     const scenarios = own.filter(({ bug }) => bug === null);
     if (shard === undefined && mayHideDeadRules(own))
-      entries.push({ result, text: "lemmas ended a search, so dead rules go unnoticed" });
+      entries.push({ result, text: "another method ended a search, so dead rules go unnoticed" });
     if (
       shard === undefined &&
       scenarios.every(({ method, fastest }) =>

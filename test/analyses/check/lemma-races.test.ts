@@ -15,6 +15,7 @@ import {
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";
+import { earlyLemmas } from "./scaled-portfolio.ts";
 
 const TOP = 300;
 const HOLDS = "holds-within-bounds";
@@ -22,7 +23,7 @@ const HOLDS = "holds-within-bounds";
 const LEMMAS_FIRST: InternalCheckOptions = {
   fastest: true,
   maxStates: 5,
-  raceTuning: { delay: 0, headStart: 1, ownTrace: 1, perLemmaWork: 0.001 },
+  ...earlyLemmas(),
 };
 
 const { model, observe } = vocabulary({
@@ -107,10 +108,12 @@ it("a race asks its lemmas for the same verification as its search", async () =>
   const racing: InternalCheckOptions = {
     ...LEMMAS_FIRST,
     verifyReductions: true,
-    checkBeside: (options) => {
-      asked.push(options.verifyReductions);
-      return check(raced, options);
-    },
+    ...earlyLemmas({
+      checkBeside: (options) => {
+        asked.push(options.verifyReductions);
+        return check(raced, options);
+      },
+    }),
   };
   const report = await check(raced, racing);
   expect([report.method, asked]).toEqual(["lemmas", [true]]);

@@ -13,6 +13,7 @@ import {
   vocabulary,
   within,
 } from "../../../models/language/protocol.ts";
+import { earlyLemmas } from "./scaled-portfolio.ts";
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({}),
@@ -222,13 +223,12 @@ describe("a pass", () => {
 
   it("keeps its warnings and notes when lemmas win the race", async () => {
     const pair = pairWith({ Ping: forgetPong }, atMost(5));
-    const raceTuning = { delay: 0, headStart: 1, ownTrace: Infinity, perLemmaWork: 1e-3 };
     const options = {
       fastest: true,
       reduce: false,
       maxStates: 2,
       probeProperties: true,
-      raceTuning,
+      ...earlyLemmas(),
     };
     const { method, warnings, unexercised } = await byLemmas(pair);
     expect(await check(pair, options)).toMatchObject({ method, warnings, unexercised });

@@ -12,6 +12,7 @@ import {
   NodeId,
   vocabulary,
 } from "../../../models/language/protocol.ts";
+import { earlyLemmas } from "./scaled-portfolio.ts";
 
 const ONLY_COUNTING =
   "nodes only count votes (partly verified; check --verify-reductions verifies it fully)";
@@ -207,8 +208,7 @@ describe("countsVotes", () => {
     const racing = {
       fastest: true,
       reduce: false,
-      raceTuning: { delay: 0, headStart: 1, ownTrace: Infinity, perLemmaWork: 0.001 },
-      checkBeside: async () => lemmas,
+      ...earlyLemmas({ checkBeside: async () => lemmas }),
     };
     const { method, verdict, assumptions = [] } = await check(voting, racing);
     expect([method, verdict, assumptions]).toEqual(["search", PASS, []]);

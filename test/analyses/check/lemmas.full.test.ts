@@ -2,8 +2,10 @@
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
-import { LemmaTurns } from "../../../checks/analyses/check/lemmas/turns.ts";
-import type { InternalCheckOptions } from "../../../checks/analyses/check/options.ts";
+import type {
+  InternalCheckOptions,
+  PortfolioServices,
+} from "../../../checks/analyses/check/options.ts";
 import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { checkAll } from "../../../checks/analyses/suite/check-all.ts";
 import { picked } from "../../../checks/base/values.ts";
@@ -18,6 +20,7 @@ import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 import { strategos } from "../../cli/strategos.ts";
 import { project } from "../../jobs/cache/project.ts";
+import { earlyLemmas, scaledPortfolio } from "./scaled-portfolio.ts";
 
 const method = "lemmas";
 const PASS = { method, verdict: "holds-within-bounds" };
@@ -58,8 +61,7 @@ describe("a scenario with the method lemmas", () => {
       {
         reduce: false,
         maxStates: 10,
-        raceTuning: { delay: 0, headStart: 1, ownTrace: 1, perLemmaWork: 1 / 64 },
-        checkBeside: (options) => check(skipping, options),
+        ...earlyLemmas({ checkBeside: (options) => check(skipping, options) }),
       },
       skipping,
     );
@@ -183,66 +185,48 @@ const race = (options: InternalCheckOptions, model: Model = paxos) =>
   check(model, { ...options, fastest: true });
 
 describe("the race", () => {
-  const EARLY = { delay: 0, headStart: 1, ownTrace: Infinity, perLemmaWork: 1e-3 };
-
   it("leaves the report of a short search as it is", async () => {
     const alone = await race({ scenario: "two-ballots", method: "search" });
     expect({ ...(await race({ scenario: "two-ballots" })), seconds: alone.seconds }).toEqual(alone);
   });
 
   it("ends a long search with a pass, also if the second process fails", async () => {
-    const raceTuning = { ...EARLY, perLemmaWork: 1 };
     const report = await race({
       ...FIVE,
       maxStates: 2_000,
-      raceTuning,
-      checkBeside: async () => null,
+      ...earlyLemmas({ checkBeside: async () => null }),
     });
     expect(report).toMatchObject({ ...PASS, fastest: ["lemmas"] });
   });
 
   it.for([
-    ["search", EARLY],
-    ["lemmas", { ...EARLY, ownTrace: 1 }],
-    ["search", { ...EARLY, ownTrace: 1, perLemmaWork: 1e9 }],
-  ] as const)("takes the trace of %s, whoever ends first: %o", async ([winner, raceTuning]) => {
+    ["search", -Infinity],
+    ["lemmas", Infinity],
+  ] as const)("takes the trace of %s, whoever ends first", async ([winner, lead]) => {
+    const tuning = { methods: [method], lead: { simulation: 0, lemmas: lead } } as const;
     const { counterexample } = await race({ ...SMALL_QUORUMS, method: winner });
-    const afterLongerSearch: InternalCheckOptions["checkBeside"] = async (options) => {
+    const afterLongerSearch: PortfolioServices["checkBeside"] = async (options) => {
       for (const _ of [1, 2]) await race({ ...SMALL_QUORUMS, method: "search" });
       return check(paxos, options);
     };
     for (const beside of [{}, { checkBeside: afterLongerSearch }]) {
-      const report = await race({ ...SMALL_QUORUMS, raceTuning, ...beside });
+      const report = await race({ ...SMALL_QUORUMS, ...scaledPortfolio(tuning, beside) });
       expect(report).toMatchObject({ method: winner, verdict: "violated", counterexample });
     }
-  });
-
-  it("gives lemmas at most a tenth of one thread, until the search ends", async () => {
-    const turns = new LemmaTurns();
-    let seconds = 0;
-    const lemmas = (async () => {
-      for (; seconds < 50; seconds++) await turns.awaitTurn(1);
-    })();
-    turns.advanceTo(110);
-    await setImmediate();
-    expect(seconds).toBeGreaterThan(5);
-    expect(seconds).toBeLessThan(10);
-    turns.advanceTo(Infinity);
-    await lemmas;
   });
 
   it("announces what lemmas have proved while the search goes on", async () => {
     const properties = ["agreement", "no-hole-stays"];
     const proved = await check(multiPaxos, { properties, method });
     const announced: CheckReport[] = [];
-    const beside = { checkBeside: async () => proved, onLemmas: announced.push.bind(announced) };
-    await race({ properties, maxStates: 500, raceTuning: EARLY, ...beside }, multiPaxos);
+    const beside = { checkBeside: async () => proved, onAnswer: announced.push.bind(announced) };
+    await race({ properties, maxStates: 500, ...earlyLemmas(beside) }, multiPaxos);
     expect(announced).toEqual([proved]);
   });
 
   it("says how far lemmas got if both methods are stopped", async () => {
     const abort = new AbortController();
-    const checkBeside: InternalCheckOptions["checkBeside"] = (options) =>
+    const checkBeside: PortfolioServices["checkBeside"] = (options) =>
       check(paxos, {
         ...options,
         onProgress: (progress) => {
@@ -250,7 +234,7 @@ describe("the race", () => {
           if (progress.states > 0) abort.abort();
         },
       });
-    const report = await race({ ...FIVE, raceTuning: EARLY, signal: abort.signal, checkBeside });
+    const report = await race({ ...FIVE, signal: abort.signal, ...earlyLemmas({ checkBeside }) });
     expect(report.properties[0]!.reason).toMatch(
       /beside the search.* [1-9][\d,]* local states? while \w+ing /,
     );
@@ -258,7 +242,7 @@ describe("the race", () => {
 
   it("keeps what lemmas have proved if the search is stopped", async () => {
     const properties = ["agreement", "no-hole-stays"];
-    const report = await race({ properties, maxStates: 100, raceTuning: EARLY }, multiPaxos);
+    const report = await race({ properties, maxStates: 100, ...earlyLemmas() }, multiPaxos);
     expect(report).toMatchObject({ method: "search", verdict: "budget-exceeded" });
     expect(Object.values(statusesOf(report))).toEqual(["holds", "unknown"]);
   });

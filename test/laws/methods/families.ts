@@ -107,6 +107,7 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
         kinds: ["leadsTo", "atQuiescence", "temporal"],
         options: { verifyReductions: "never" },
       },
+      { variants: ["countsVotes", "simulation"], kinds: ["always"] },
       { variants: ["countsVotes", "lemmas"], kinds: ["always", "sometimes", "budget"] },
     ],
     models: 1,
@@ -145,6 +146,7 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
         readsInbox: true,
         isBesideViolation: true,
       },
+      { variants: ["obsolete", "simulation"], kinds: ["always"], readsInbox: true },
     ],
     models: 1,
     questions: 8,
@@ -188,7 +190,10 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
     draw: () => withClock(firstVoteWins()),
     variants: ["timeUnit", "timerLimits"],
     partners: [...OF_SEARCH, "lossy", "obsolete"],
-    sweeps: [{ variants: ["timeUnit"], kinds: ["always", "sometimes"] }],
+    sweeps: [
+      { variants: ["timeUnit"], kinds: ["always", "sometimes"] },
+      { variants: ["timeUnit", "simulation"], kinds: ["always"] },
+    ],
     isSystematic: true,
     models: 1,
     questions: 8,
@@ -278,6 +283,27 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
     isSystematic: true,
     models: 1,
     questions: 16,
+  },
+  "simulated-votes": {
+    draw: () => firstVoteWins(),
+    variants: ["simulation"],
+    sweeps: [
+      { variants: ["simulation"], kinds: ALL_KINDS },
+      { variants: ["simulation", "lossy"], kinds: ["always"] },
+      { variants: ["simulation", "obsolete"], kinds: ["always"] },
+    ],
+    models: 1,
+    questions: 0,
+  },
+  "simulated-faults": {
+    draw: (prng) =>
+      prng.chance(0.5)
+        ? varied(modelOf(randomSpec(prng)), { stronglyFair: prng.some(["A", "Pong"], 0.2) })
+        : pruned(modelOfRecipe((prng.chance(0.3) ? randomByzantineRecipe : randomRecipe)(prng))),
+    variants: ["simulation"],
+    partners: ["lossy", "obsolete"],
+    models: 4,
+    questions: 5,
   },
   "broken-votes": {
     draw: () => firstVoteWins({ faults: { disconnect: { learner: 1 } } }),

@@ -3,10 +3,11 @@ import type { Technique } from "../../../checks/analyses/check/evidence/techniqu
 import type { InternalCheckOptions } from "../../../checks/analyses/check/options.ts";
 import type { CheckOptions, CheckReport } from "../../../checks/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
+import { scaledPortfolio } from "../../analyses/check/scaled-portfolio.ts";
 import type { Claims } from "../claims.ts";
 import { scenarioOf, varied } from "../outcome.ts";
 import { claimsOfBounds, claimsOfProof, claimsOfScenes } from "./commands.ts";
-import type { DrawnProperty } from "./properties.ts";
+import { ALL_KINDS, type DrawnProperty } from "./properties.ts";
 
 /**
  * Every technique needs a variant, except the two of the plain search itself: no option switches
@@ -116,12 +117,17 @@ export const VARIANTS: Readonly<Record<VariantName, Variant>> = {
     options: { fastest: true },
     wasUsed: ({ fastest = [] }) => fastest.length > 0,
   },
-  // Lemmas join only a search of half a million transitions, so the race is scaled down.
+  simulation: {
+    options: { bySimulation: true, maxWork: 1 },
+    kinds: ALL_KINDS.filter((kind) => kind !== "sometimes" && kind !== "budget"),
+    wasUsed: ({ method }) => method === "simulation",
+  },
+  // Lemmas join only a long search, so the race is scaled down.
   race: {
     options: {
       fastest: true,
       maxStates: 2,
-      raceTuning: { delay: Infinity, headStart: 1, ownTrace: 1, perLemmaWork: 0.1 },
+      ...scaledPortfolio({ methods: ["lemmas"], workPerState: 640 }),
     },
     kinds: OF_LEMMAS,
     wasUsed: ({ fastest = [] }) => fastest.includes("lemmas"),
@@ -142,6 +148,7 @@ const METHODS = [
   "abstraction",
   "lemmas",
   "proof",
+  "simulation",
   "race",
   "scenes",
   "bounds",
@@ -175,6 +182,8 @@ const EXCLUSIONS: readonly (readonly [readonly VariantName[], readonly VariantNa
     ["lemmas", "race", "proof", "bounds"],
     ["reduce", "versions", "timeUnit", "timerLimits", "connections"],
   ],
+  // A simulation uses no reduction that only saves states, and claims nothing about omitted runs.
+  [["simulation"], ["symmetric", "reduce", "fastest", "versions", "timerLimits", "connections"]],
   // A check refuses these pairs, or always falls back from one of the two.
   [
     ["versions", "connections"],

@@ -108,6 +108,9 @@ export const TECHNIQUES: Readonly<Record<Technique, TechniqueRules>> = {
     },
   },
 
+  // Random runs say nothing about the runs that they have missed.
+  simulation: { preserves: ONLY_RUN },
+
   // The prover reports only exact runs. Its proofs count once searches at small sizes agree.
   proof: {
     preserves: {

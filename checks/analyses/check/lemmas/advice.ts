@@ -15,7 +15,7 @@ const MAX_SECONDS = 30;
 export const tryLemmas = (model: Model, options: CheckOptions): Promise<CheckReport> => {
   const trial: InternalCheckOptions = {
     ...picked(options, "scenario", "bug", "parameters", "properties", "maxMemory", "signal"),
-    maxLemmaWork: TRIAL.work,
+    maxWork: TRIAL.work,
     timeout: Math.min(MAX_SECONDS, TRIAL.shareOfTimeout * (options.timeout ?? Infinity)),
     method: "lemmas",
     implicitLemmas: false,

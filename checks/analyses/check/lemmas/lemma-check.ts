@@ -82,7 +82,6 @@ class LemmaCheck {
   #phase = "taking random runs";
   #isPauseDue = false;
   #acceptedProofs = 0;
-  #resumedAt = host.now();
 
   constructor(task: CheckTask, findings: LemmaFindings) {
     const { instance, properties, options } = task;
@@ -103,9 +102,9 @@ class LemmaCheck {
       await this.#decide();
     } finally {
       this.#findings.localStates += this.#builder.unfinishedStates;
-      // `--fastest` and `tryLemmas` set this limit. Their user has not asked for lemmas, and gets
+      // `Rival` and `tryLemmas` set this limit. Their user has not asked for lemmas, and gets
       // other advice.
-      if (this.#task.options.maxLemmaWork === undefined) this.#explainOpenProperties();
+      if (this.#task.options.maxWork === undefined) this.#explainOpenProperties();
     }
   }
 
@@ -359,9 +358,8 @@ class LemmaCheck {
   /** Yields to the event loop, without which no timer or message could abort the signal. */
   async #pause(): Promise<void> {
     this.#isPauseDue = false;
-    await this.#task.options.awaitTurn?.(host.now() - this.#resumedAt);
+    await this.#task.options.awaitTurn?.();
     await host.pause();
-    this.#resumedAt = host.now();
     this.#checkLimits();
     if (this.#findings.stopped !== null) throw new Interrupted("a limit was reached");
   }
@@ -379,11 +377,8 @@ class LemmaCheck {
   #countWork(): boolean {
     const { limits, options } = this.#task;
     const findings = this.#findings;
-    findings.work++;
-    if (
-      findings.localStates > limits.maxStates ||
-      findings.work > (options.maxLemmaWork ?? Infinity)
-    )
+    findings.work = options.maxWork === undefined ? findings.work + 1 : ++this.#task.spent.work;
+    if (findings.localStates > limits.maxStates || findings.work > (options.maxWork ?? Infinity))
       findings.stopped ??= "states";
 
     // Measuring memory is slow, so the other limits are checked once in each time slice.

@@ -5,10 +5,16 @@ import { isPastDeadline, withDeadline } from "../../../base/replay-deadline.ts";
 import { StateChecker } from "../../../engine/evaluation/state-checker.ts";
 import { counterexampleAlong } from "../../../engine/liveness/counterexample.ts";
 import { replayerOf } from "../../../engine/states/path-replayer.ts";
-import { type NumberedAction, pathFrom, pathArgument } from "../../../engine/states/path.ts";
+import {
+  type NumberedAction,
+  type Path,
+  pathFrom,
+  pathArgument,
+} from "../../../engine/states/path.ts";
 import { withShadows } from "../../../engine/states/shadows.ts";
+import type { Tables } from "../../../engine/states/tables.ts";
 import { FAULT, UNFAIR } from "../../../engine/store/entries.ts";
-import { propertyScope } from "../../../model/properties/checked-property.ts";
+import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
 import { kindOf } from "../../../semantics/actions.ts";
 import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
 import type { ExplainedViolation } from "../coverage.ts";
@@ -23,11 +29,13 @@ import type { ViolatingPath } from "./search.ts";
 
 /**
  * Shrinks the violating path that a guided search found, and replays it to build a counterexample.
+ * @param confirm may reject the shrunk path of an asynchronous model by throwing.
  * @throws Error if the replayed run does not violate the property, which is an engine bug.
  */
 export const explainViolatingPath = (
   explorer: Explorer,
   found: ViolatingPath,
+  confirm?: (tables: Tables, property: CheckedProperty, path: Path, loop?: number) => void,
 ): ExplainedViolation => {
   const { tables, properties } = explorer;
   if (tables.instance.inRounds) return explainSynchronous(explorer, found);
@@ -35,6 +43,7 @@ export const explainViolatingPath = (
   const [initial = 0] = found.numbers;
   const { property, moves, ...lasso } = new Shrinker(explorer, found).shrink();
   const run = { ...lasso, path: pathFrom(explorer.starts[initial]!, initial, moves) };
+  confirm?.(tables, property, run.path, run.loop);
   if (isLivenessProperty(property)) {
     const bounds = new StateChecker(tables, []);
     const mayExpand = (columns: readonly number[]): boolean => !bounds.isOutside(columns);

@@ -16,6 +16,7 @@
  */
 import { increase } from "../../../base/collections.ts";
 import type { Random } from "../../../base/random.ts";
+import { charge } from "../../../engine/memos/work-meter.ts";
 import { isRetransmitting } from "../../../engine/states/quiescence.ts";
 import { noCounts, type ScheduleCounts } from "../coverage.ts";
 import { raiseSpending, recordSpending } from "../spending.ts";
@@ -56,6 +57,8 @@ const PROBE_PHASES = 10;
  * look for liveness violations (`PROBE_SHARE`) are not counted.
  */
 const SELF_AVOIDING_SHARE = 7 / 8;
+/** The work of entering a state, besides one unit for each of its enabled actions. */
+const STATE_COST = 32;
 
 const acceptAny = (): boolean => true;
 
@@ -209,6 +212,7 @@ export class GuidedSearch {
     const { run, novelty } = this.#explorer;
     const { length, pending, monitors } = run;
     const path = { state: run.state.slice(), length, pending, monitors, before, number };
+    if (run.violation === null) charge(STATE_COST + run.actions.count);
     if (run.isOutside) return path;
     this.#countState();
     if (length === this.#maxLength || run.actions.count === 0) return path;

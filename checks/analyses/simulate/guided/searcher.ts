@@ -28,6 +28,8 @@ import { type ViolatingPath, GuidedSearch } from "./search.ts";
  * This is the number of runs in each search.
  */
 export const SEARCH_SIZE = 10_000;
+/** The default number of runs, and of steps per run. */
+export const GUIDED_BUDGET = { runs: 100_000, steps: 1_000 };
 
 export type SearchOptions = Pick<
   SimulateOptions,

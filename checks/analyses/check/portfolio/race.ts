@@ -1,0 +1,162 @@
+/**
+ * The option `fastest` races guided simulation and lemmas against a long search.
+ *
+ * Invariant: unless time or memory runs out, the verdict and the trace depend only on counts of
+ * work, and never on which method ends first.
+ * - A search that ends within its head start is reported as if it had no rivals.
+ * - A pass by lemmas ends the race at once, since the search could only agree. But if it assumes
+ *   just that nodes only count votes, the search goes on, since it may pass with no assumption.
+ * - A rival's violation falls *due* when the search has done about as much work. The violation that
+ *   is due first wins, so a method that ends early waits until the others have caught up.
+ * - If a limit stops the search, the report takes over what the rivals have decided.
+ */
+import type { CheckReport } from "../../../results/report.ts";
+import type { PortfolioServices } from "../options.ts";
+import type { MeteredSearch, PortfolioPolicy } from "./metered-search.ts";
+import { withLemmaProgress, withProved } from "./partial-proof.ts";
+import { Rival, rivalMethodsOf, stopRivalsAtMemoryLimit } from "./rival.ts";
+import { answerInFreedMemory } from "./short-turn.ts";
+
+/**
+ * The order in which rivals in this process begin, each until its work is this multiple of its
+ * `firstTurn`. Simulation finds most bugs at once, so lemmas need not wait for all of it.
+ */
+const OPENING = [
+  ["simulation", 0.5],
+  ["lemmas", 1],
+  ["simulation", 2],
+] as const;
+/**
+ * The work that these rivals get together for each unit of the search's. After the opening, the rest
+ * of a tenth is for their garbage.
+ */
+const SHARES = { opening: 6, later: 0.08 };
+
+export class MethodRace implements PortfolioPolicy {
+  readonly #search: MeteredSearch;
+  readonly #rivals: readonly Rival[];
+  readonly #lemmas: Rival | undefined;
+  readonly #headStart: number;
+  #announce: PortfolioServices["onAnswer"];
+
+  constructor(search: MeteredSearch, services: PortfolioServices) {
+    const { options, tuning, task } = search;
+    const maxWork = Math.ceil(tuning.workPerState * task.limits.maxStates);
+    const setup = { maxWork, ...(options.workers !== 1 && services) };
+    this.#search = search;
+    this.#announce = services.onAnswer;
+    this.#rivals = rivalMethodsOf(search).map((method) => new Rival(method, search, setup));
+    this.#lemmas = this.#rivals.find(({ method }) => method === "lemmas");
+    this.#headStart = tuning.headStart.race;
+  }
+
+  async takeTurn(): Promise<void> {
+    const { task, end, work } = this.#search;
+    stopRivalsAtMemoryLimit(this.#rivals, task);
+    await this.#shareThread();
+    if (work < this.#headStart) return;
+
+    const pass = this.#lemmas?.pass;
+    const isDue = this.#mayTakeTrace && this.#rivals.some((rival) => this.#dueAt(rival) <= work);
+    if (isDue || (pass && !assumesOnlyCounting(pass))) return end.abort();
+
+    const report = this.#violation ?? this.#lemmas?.report;
+    if (!report || (report.verdict === "violated" && this.#mayTakeTrace)) return;
+    this.#announce?.(report);
+    this.#announce = undefined;
+  }
+
+  async conclude(searched: CheckReport): Promise<CheckReport> {
+    const { verdict, stopped, problem } = searched;
+    const { work, end } = this.#search;
+    if (work < this.#headStart && stopped !== "time") return searched;
+    if (verdict === "violated" || verdict === "invalid-model")
+      return (await this.#firstDueViolation()) ?? searched;
+
+    // A rival may have cut short the verification of a pass, which would then carry an assumption.
+    const isCutShort = verdict === "budget-exceeded" || end.signal.aborted;
+    if (!isCutShort || problem !== null) return searched;
+    return (await this.#answerAfter(stopped)) ?? this.#withPartialProof(searched);
+  }
+
+  stop(): void {
+    for (const rival of this.#rivals) rival.stop();
+  }
+
+  /** Lets the rivals in this process do the work that the search owes them. */
+  async #shareThread(): Promise<void> {
+    const { clock, tuning } = this.#search;
+    const elapsed = clock - this.#headStart;
+    const running = this.#rivals.filter(({ hasEnded, isBeside }) => !hasEnded && !isBeside);
+    for (const [method, turns] of OPENING) {
+      const rival = running.find((candidate) => candidate.method === method);
+      if (rival === undefined || (this.#violation ?? this.#lemmas?.pass)) continue;
+
+      const spent = this.#rivals.reduce((sum, { work }) => sum + work, 0);
+      const earned = rival.work + SHARES.opening * elapsed - spent;
+      const allowed = turns * tuning.firstTurn[method] + (SHARES.later * elapsed) / running.length;
+      await rival.advanceTo(Math.min(earned, allowed));
+    }
+  }
+
+  get #violation(): CheckReport | null {
+    return this.#rivals.find(({ violation }) => violation !== null)?.violation ?? null;
+  }
+
+  /** Whether one counterexample is all that the caller wants. */
+  get #mayTakeTrace(): boolean {
+    const { goOn = false, counterexamples = 1 } = this.#search.options;
+    return !goOn && counterexamples === 1;
+  }
+
+  /** Returns the work of the search at which a rival's violation counts; infinite if it has none. */
+  #dueAt({ method, violation, work }: Rival): number {
+    if (violation === null) return Infinity;
+    return this.#headStart + Math.max(0, work - this.#search.tuning.lead[method]);
+  }
+
+  /** Lets each rival catch up, and returns the violation that fell due first before the search ended. */
+  async #firstDueViolation(): Promise<CheckReport | null> {
+    if (!this.#mayTakeTrace) return null;
+    const { work, tuning } = this.#search;
+    const firstDue = () => Math.min(work, ...this.#rivals.map((rival) => this.#dueAt(rival)));
+    for (const rival of this.#rivals) {
+      const owed = firstDue() - this.#headStart + tuning.lead[rival.method];
+      if (owed > 0) await rival.advanceTo(owed);
+    }
+    return this.#rivals.find((rival) => this.#dueAt(rival) === firstDue())?.violation ?? null;
+  }
+
+  /** Returns a rival's verdict for a search that a limit, an interrupt or the race has stopped. */
+  async #answerAfter(stopped: CheckReport["stopped"]): Promise<CheckReport | null> {
+    const lemmas = this.#lemmas;
+    if (lemmas?.pass) return lemmas.pass;
+
+    if (stopped === "states" || this.#search.end.signal.aborted) {
+      const due = await this.#firstDueViolation();
+      if (due !== null) return due;
+      await lemmas?.advanceTo(Infinity);
+      return lemmas?.pass ?? lemmas?.violation ?? null;
+    }
+
+    if (this.#violation !== null || stopped !== "memory") return this.#violation;
+    return answerInFreedMemory(this.#search, this.#rivals);
+  }
+
+  #withPartialProof(searched: CheckReport): CheckReport {
+    const { report: proof = null, progress = null } = this.#lemmas ?? {};
+    const report = proof === null ? searched : withProved(searched, proof);
+    // The last progress depends on timing, which must not show in a report of `maxStates`.
+    if (progress === null || proof?.stopped === null || searched.stopped === "states")
+      return report;
+    return withLemmaProgress(report, this.#search.task, progress);
+  }
+}
+
+/**
+ * Whether the search may verify all that a pass by lemmas assumes. It tries only the votes of real
+ * runs, and its limit for that grows with its size.
+ */
+const assumesOnlyCounting = ({ assumed = [] }: CheckReport): boolean =>
+  assumed.length > 0 &&
+  assumed.every(({ kind }) => kind === "only-counting" || kind === "run-with-single-votes");

@@ -1,0 +1,110 @@
+/**
+ * The command `check` gives each other method one short turn during a long search, and shows the
+ * first verdict at once. The search goes on, for its exact counts and its shortest trace.
+ *
+ * Invariant: another method's report replaces that of the search only if time or memory ran out.
+ */
+import { collectGarbage } from "../../../base/host/host.ts";
+import { picked } from "../../../base/values.ts";
+import type { CheckReport } from "../../../results/report.ts";
+import type { CheckQuestion, PortfolioServices } from "../options.ts";
+import type { MeteredSearch, PortfolioPolicy } from "./metered-search.ts";
+import { Rival, rivalMethodsOf, stopRivalsAtMemoryLimit } from "./rival.ts";
+import type { RivalMethod } from "./tuning.ts";
+
+/** Ends a turn in which a rule never returns from a state that the search does not reach. */
+const MAX_SECONDS = 30;
+/** A search with a lower limit on its states ends soon by itself. */
+const MIN_STATE_LIMIT = 2 ** 20;
+
+export class ShortTurn implements PortfolioPolicy {
+  readonly #search: MeteredSearch;
+  readonly #services: PortfolioServices;
+  readonly #methods: readonly RivalMethod[];
+  readonly #rivals: Rival[] = [];
+  #answer: CheckReport | null = null;
+
+  constructor(search: MeteredSearch, services: PortfolioServices) {
+    this.#services = services;
+    this.#search = search;
+    const isShort = search.task.limits.maxStates < MIN_STATE_LIMIT;
+    this.#methods = isShort || hasPinnedResult(search.task) ? [] : rivalMethodsOf(search);
+  }
+
+  async takeTurn(): Promise<void> {
+    const { options, task, hasViolation } = this.#search;
+    stopRivalsAtMemoryLimit(this.#rivals, task);
+    for (const [at, method] of this.#methods.entries()) {
+      if (this.#answer !== null || (hasViolation && at === this.#rivals.length)) return;
+      // Even on one thread, a second process keeps the turn's garbage and hangs from the search.
+      this.#rivals[at] ??= rivalForOneTurn(method, this.#search, this.#services);
+      const rival = this.#rivals[at];
+      if (rival.isBeside && options.workers !== 1) return;
+
+      await rival.advanceTo(Infinity);
+      this.#answer = rival.violation ?? rival.pass;
+      if (this.#answer !== null) this.#services.onAnswer?.(this.#answer);
+    }
+  }
+
+  async conclude(searched: CheckReport): Promise<CheckReport> {
+    const { verdict, stopped, problem } = searched;
+    if (verdict !== "budget-exceeded" || problem !== null || this.#methods.length === 0)
+      return searched;
+
+    const answer =
+      this.#answer ??
+      (stopped === "memory" ? await answerInFreedMemory(this.#search, this.#rivals) : null);
+    if (answer === null) return searched;
+    if (stopped === "time" || stopped === "memory" || stopped === "heap")
+      return { ...answer, answeredAfter: stopped };
+
+    // A report of `maxStates` must not depend on whether the turn has ended in time.
+    if (stopped !== "interrupt") return searched;
+    const { method, property } = answer;
+    return { ...searched, earlyAnswer: { method, property, ...picked(answer, "assumptions") } };
+  }
+
+  stop(): void {
+    for (const rival of this.#rivals) rival.stop();
+  }
+}
+
+/** Whether the model states the result of this very search. */
+const hasPinnedResult = ({ instance, options }: CheckQuestion): boolean => {
+  const { bug, scenario, scenarioName } = instance;
+  if (Object.keys(options.parameters ?? {}).length > 0) return false;
+  if (bug === null) return scenario.expect !== undefined;
+  return bug.in === scenarioName && bug.length !== undefined;
+};
+
+const rivalForOneTurn = (
+  method: RivalMethod,
+  search: MeteredSearch,
+  services: PortfolioServices = {},
+): Rival => {
+  const maxWork = search.tuning.firstTurn[method];
+  return new Rival(method, search, { ...services, maxWork, timeout: MAX_SECONDS });
+};
+
+/** After a search has run out of memory, repeats the first turns that it has left no room for. */
+export const answerInFreedMemory = async (
+  search: MeteredSearch,
+  earlier: readonly Rival[],
+): Promise<CheckReport | null> => {
+  const served = earlier.filter(
+    ({ method, report, work }) =>
+      report?.stopped === null || work > search.tuning.firstTurn[method],
+  );
+  for (const rival of earlier) rival.stop();
+
+  for (const method of rivalMethodsOf(search)) {
+    if (served.some((rival) => rival.method === method)) continue;
+    collectGarbage();
+    const rival = rivalForOneTurn(method, search);
+    await rival.advanceTo(Infinity);
+    const answer = rival.violation ?? rival.pass;
+    if (answer !== null) return answer;
+  }
+  return null;
+};

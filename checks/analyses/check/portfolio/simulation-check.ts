@@ -1,0 +1,121 @@
+/**
+ * Guided simulation as a method of `check`. Its only evidence is a run that violates a property, so
+ * it never passes. Unlike the command `simulate`, it confirms that no reduction has added that run.
+ */
+import { Interrupted, InvalidModel, OutOfMemory } from "../../../base/errors.ts";
+import { host } from "../../../base/host/host.ts";
+import { Pacer, type StopReason } from "../../../base/pacer.ts";
+import { Random } from "../../../base/random.ts";
+import { withDeadline } from "../../../base/replay-deadline.ts";
+import { runMetered } from "../../../engine/memos/work-meter.ts";
+import { runReliesOnObsolete } from "../../../engine/reductions/assumptions.ts";
+import { confirmPath } from "../../../engine/reductions/votes/confirm-path.ts";
+import { NotReducible } from "../../../model/reductions.ts";
+import { explainViolatingPath } from "../../simulate/guided/counterexample.ts";
+import { Explorer } from "../../simulate/guided/explorer.ts";
+import { GuidedSearch, type ViolatingPath } from "../../simulate/guided/search.ts";
+import { GUIDED_BUDGET, SEARCH_SIZE } from "../../simulate/guided/searcher.ts";
+import { type Confirmation, NO_EVIDENCE, openLedger } from "../evidence/ledger.ts";
+import { reductionsOfTables } from "../evidence/techniques.ts";
+import { isViolable } from "../evidence/verdict.ts";
+import { type InstanceResult, resultOfLedger } from "../result.ts";
+import { type CheckTask, searchSettingsOf } from "../task.ts";
+import { verifyTime } from "../time/verify-time.ts";
+import { isRefutableBySimulation } from "./refutable.ts";
+
+const SEED = 1;
+/** These end a simulation without evidence. The search reports an invalid model, with a shortest run. */
+const INCONCLUSIVE = [Interrupted, OutOfMemory, NotReducible, InvalidModel];
+
+export const refuteBySimulation = async (task: CheckTask): Promise<InstanceResult> => {
+  const simulation = new SimulationCheck(task);
+  const result = await simulation.run().catch((error: unknown) => {
+    if (INCONCLUSIVE.some((kind) => error instanceof kind)) return null;
+    throw error;
+  });
+  return result ?? resultOfLedger(openLedger(task), task, simulation.statistics);
+};
+
+class SimulationCheck {
+  readonly #task: CheckTask;
+  readonly #pacer: Pacer;
+  readonly #meter = { isOver: () => this.#countWork(), work: 0 };
+  #stopped: StopReason | "states" | null = null;
+  #states = 0;
+
+  constructor(task: CheckTask) {
+    this.#task = task;
+    this.#pacer = new Pacer(host, { ...searchSettingsOf(task), signal: task.signal });
+  }
+
+  get statistics() {
+    const { spent, deadline } = this.#task;
+    const counts = { states: this.#states, generated: spent.work, rules: [] };
+    return { ...counts, seconds: deadline.elapsedSeconds, stopped: this.#stopped };
+  }
+
+  async run(): Promise<InstanceResult | null> {
+    const { instance, properties } = this.#task;
+    const sought = properties.map((property) =>
+      isRefutableBySimulation(instance, property) ? property : { ...property, decides: false },
+    );
+    const explorer = runMetered(this.#meter, () => new Explorer(instance, sought));
+
+    for (let index = 0; index < GUIDED_BUDGET.runs / SEARCH_SIZE; index++) {
+      const search = new GuidedSearch(explorer, new Random(SEED, index), GUIDED_BUDGET.steps);
+      while (search.schedules < SEARCH_SIZE) {
+        if (this.#pacer.shouldYield) await this.#pause();
+        if (this.#stopped !== null) return null;
+
+        const found = runMetered(this.#meter, () => search.play());
+        this.#states = Math.max(this.#states, explorer.run.states);
+        if (found !== null) return this.#resultOf(explorer, found);
+      }
+    }
+    return null;
+  }
+
+  /** Shrinks and replays a violation. Returns null if the ledger does not accept it. */
+  async #resultOf(explorer: Explorer, found: ViolatingPath): Promise<InstanceResult | null> {
+    const task = this.#task;
+    const { tables } = explorer;
+    const violation = withDeadline(
+      () => this.#pacer.poll() !== null,
+      () => explainViolatingPath(explorer, found, confirmPath),
+    );
+    tables.obsolete.verify(null);
+
+    const property = task.properties.find(({ name }) => name === violation.property)!;
+    // These reductions change which messages are in flight, which `inboxEmpty` can see.
+    const confirmed = [
+      ...(tables.observed.dependsOnInbox ? [] : (["lossy", "countsVotes"] as const)),
+      ...(runReliesOnObsolete(tables, property) ? [] : (["obsolete"] as const)),
+    ];
+    const ledger = openLedger(task)
+      .record(["simulation", ...reductionsOfTables(tables)], (obligation) =>
+        isViolable(obligation) && obligation.name === property.name
+          ? { answer: "run" }
+          : NO_EVIDENCE,
+      )
+      .confirm(...confirmed.map((technique): Confirmation => ({ technique, answer: "run" })));
+
+    const result = resultOfLedger(ledger, task, { ...this.statistics, ...violation });
+    return result.verdict === "violated" ? verifyTime(result, task, tables) : null;
+  }
+
+  /** Counts a unit of work, and returns whether a limit is reached. */
+  #countWork(): boolean {
+    const { spent, options } = this.#task;
+    this.#stopped ??= ++spent.work > (options.maxWork ?? Infinity) ? "states" : this.#pacer.poll();
+    return this.#stopped !== null;
+  }
+
+  async #pause(): Promise<void> {
+    const { options, observers } = this.#task;
+    const { states, generated, seconds } = this.statistics;
+    const counts = { states, generated, depth: 0, frontier: 0 };
+    observers.onProgress?.({ ...counts, phase: "simulating", seconds, memory: host.memory() });
+    await options.awaitTurn?.();
+    this.#stopped ??= await this.#pacer.pause();
+  }
+}

@@ -1,0 +1,26 @@
+/**
+ * How the methods share a check. All amounts are *work*, which is counted and so the same on every
+ * machine. A unit takes one to three milliseconds on a slow core.
+ */
+export type RivalMethod = "simulation" | "lemmas";
+
+export interface PortfolioTuning {
+  /** The methods that join the search, in the order of their turns. */
+  readonly methods: readonly RivalMethod[];
+  /** The work that the search does alone. */
+  readonly headStart: Readonly<Record<"race" | "shortTurn", number>>;
+  /** The work of each method's first turn. */
+  readonly firstTurn: Readonly<Record<RivalMethod, number>>;
+  /** In a race, a method's violation counts once the search is at most this far behind it. */
+  readonly lead: Readonly<Record<RivalMethod, number>>;
+  /** Converts the option `maxStates` into a limit on the work of each method. */
+  readonly workPerState: number;
+}
+
+export const PORTFOLIO_TUNING: PortfolioTuning = {
+  methods: ["simulation", "lemmas"],
+  headStart: { race: 200, shortTurn: 1_000 },
+  firstTurn: { simulation: 800, lemmas: 1_500 },
+  lead: { simulation: 800, lemmas: 0 },
+  workPerState: 1 / 32,
+};
