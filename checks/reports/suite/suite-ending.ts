@@ -5,6 +5,7 @@ import type { CheckAllReport, CheckResult } from "../../results/check-all-report
 import { CONCLUSIONS } from "../../results/conclusion.ts";
 import { adviceParts } from "../check/advice-text.ts";
 import { stopText } from "../check/stop-text.ts";
+import { unexercisedParts } from "../check/unexercised-text.ts";
 import type { Ending, NextStep } from "../render/ending.ts";
 import type { RerunCommand, SuiteContext } from "./reporter.ts";
 import {
@@ -13,6 +14,7 @@ import {
   hasFailed,
   isUnfinished,
   noteTexts,
+  passesOf,
   tallyText,
   violationOf,
   warningTexts,
@@ -60,7 +62,7 @@ export const suiteEnding = (
 const shortened = (items: readonly string[]): readonly string[] =>
   items.length <= MAX_NAMED_CHECKS
     ? items
-    : [...items.slice(0, MAX_NAMED_CHECKS - 1), `and ${items.length - MAX_LISTED + 1} more`];
+    : [...items.slice(0, MAX_NAMED_CHECKS - 1), `and ${items.length - MAX_NAMED_CHECKS + 1} more`];
 
 /** Orders failures, the most severe first. A wrong verdict matters more than a changed count. */
 const rankOf = (result: CheckResult): number =>
@@ -140,7 +142,12 @@ const nextAfterPass = (
       text: "combine the --output-file of every shard:",
       lines: [`${commandLine("merge")} FILE...`],
     };
-  if (hasWarnings) return { text: "resolve each warning" };
+  if (hasWarnings) {
+    const doubt = passesOf(results)
+      .map(unexercisedParts)
+      .find(({ warnings }) => warnings.length > 0);
+    return doubt?.next ?? { text: "resolve each warning" };
+  }
   if (updated.length > 0) return { text: "review the changed counts, and commit them" };
   if (nightly.length > 0) return { text: "add --nightly to include the slow checks" };
 

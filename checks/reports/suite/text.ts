@@ -9,7 +9,7 @@ import { sanitize } from "../../base/text.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
 import { problemLine } from "../check/stop-text.ts";
-import { withEnding } from "../render/ending.ts";
+import { endingText } from "../render/ending.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { paint, wrapText } from "../render/terminal.ts";
 import {
@@ -42,7 +42,7 @@ export const textReporter = (again: RerunCommand, verbose = false): Reporter => 
 });
 
 const endingOf = (run: CheckAllReport, again: RerunCommand, context: SuiteContext): string =>
-  withEnding("", conclusionOfSuite(run, context), suiteEnding(run, again, context));
+  endingText(conclusionOfSuite(run, context), suiteEnding(run, again, context));
 
 /** Renders the lines between the results and the ending: notes, skipped checks, a written file. */
 const remarksText = (

@@ -86,7 +86,7 @@ const PER_SCENARIO_KINDS: ReadonlySet<Unexercised["kind"]> = new Set([
  * message that no node sends. Scenarios often complement each other, so an entry is kept only if all
  * passing checks of the model have it, or if it is of `PER_SCENARIO_KINDS`.
  */
-const passesOf = (results: readonly CheckResult[]): readonly CheckResult[] => {
+export const passesOf = (results: readonly CheckResult[]): readonly CheckResult[] => {
   const passes = results.filter(({ verdict }) => verdict === "holds-within-bounds");
   return passes.map((result) => {
     // Lemmas do not notice what a run never does, so they must not cancel the notes of searches.
