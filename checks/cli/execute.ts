@@ -53,7 +53,7 @@ export interface CommandSession {
  * A command's result in each output format. Costly formats are given as functions, which `execute`
  * calls only if the flags ask for that format.
  */
-export interface CommandOutcome {
+interface OutcomeFields {
   /** Decides the exit status. A command that checks nothing omits it, and exits with 0. */
   readonly conclusion?: Conclusion;
   /** The JSON report; absent if the command ends with an error and no report. */
@@ -80,6 +80,14 @@ export interface CommandOutcome {
   /** A last step, which runs after printing so that an error in it cannot lose the report. */
   readonly finish?: () => void;
 }
+
+/** An outcome with both a conclusion and a text must have an ending, which states the conclusion. */
+export type CommandOutcome = OutcomeFields &
+  (
+    | Required<Pick<OutcomeFields, "ending">>
+    | { readonly conclusion?: never }
+    | { readonly text?: never }
+  );
 
 type Work = (session: CommandSession) => CommandOutcome | Promise<CommandOutcome>;
 

@@ -8,9 +8,14 @@ import {
   markdownTable,
   prose,
 } from "../../checks/reports/render/markdown.ts";
-import { reproductionLines, summaryText } from "../../checks/reports/render/summary-text.ts";
+import {
+  headLines,
+  reproductionLines,
+  rowLines,
+  verdictLines,
+} from "../../checks/reports/render/summary-text.ts";
 import type { Summary } from "../../checks/reports/render/summary.ts";
-import { stripColours } from "../../checks/reports/render/terminal.ts";
+import { paragraphs, stripColours } from "../../checks/reports/render/terminal.ts";
 import { CONCLUSIONS } from "../../checks/results/conclusion.ts";
 
 const HOSTILE = '\u001b[2J<a href="x">&|`';
@@ -25,7 +30,6 @@ const summary: Summary = {
   conclusion: "failed",
   headline: `violated: ${HOSTILE}, assuming ${LONG}`,
   sentences: [`${LONG}.`, HOSTILE],
-  notes: [["warning", `${HOSTILE} ${LONG}`]],
   rows: [
     ["source", PATH],
     ["", HOSTILE],
@@ -34,16 +38,17 @@ const summary: Summary = {
 
 describe("the renderer for", () => {
   it("a terminal aligns, wraps and escapes every part of a summary", async () => {
-    const sections = [
+    const narrow = { labelWidth: 14, breaksWords: true };
+    const text = paragraphs([
+      headLines(summary),
+      verdictLines(summary),
+      rowLines(summary.rows!),
       [],
-      ["a trace"],
       reproductionLines([`npx strategos check ${HOSTILE} ${LONG}`]),
-    ];
-    const texts = [
-      summaryText(summary, { details: ["    a detail"], sections }),
-      summaryText(summary, { labelWidth: 14, breaksWords: true }),
-    ];
-    await expect(stripColours(texts.join("---\n"))).toMatchFileSnapshot("golden/summary.txt");
+      headLines(summary, narrow),
+      rowLines(summary.rows!, narrow),
+    ]);
+    await expect(stripColours(`${text}\n`)).toMatchFileSnapshot("golden/summary.txt");
   });
 
   it("JUnit separates failures from errors, and counts them", async () => {

@@ -261,7 +261,6 @@ export const GRID_OPTIONS = underHeading("Options for a grid:", {
   },
   searchOnly: flag("--search-only", "answer no cell by a proof, even if z3-solver is installed"),
   fastest,
-  verbose: shared.verbose,
   maxStates: shared.maxStates,
   maxDepth: shared.limits.maxDepth,
   maxMemory: shared.maxMemory,

@@ -84,7 +84,8 @@ export const executeSuite = (
       throw error;
     }
     const written = destination?.files[0];
-    return { conclusion, text: () => reporter.end(report, { ...context, written }) };
+    session.print(reporter.end(report, { ...context, written }));
+    return { conclusion };
   });
 };
 

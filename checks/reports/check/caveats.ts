@@ -94,7 +94,7 @@ export const caveatNotes = (caveats: Caveats): readonly string[] => {
 };
 
 /** Returns the phrases of the row `assumed` in an ending. */
-export const assumedPhrases = ({
+export const caveatPhrases = ({
   assumptions = [],
   holdingAssumptions = [],
   sampled = [],

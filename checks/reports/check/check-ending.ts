@@ -8,7 +8,7 @@ import { unbrokenIfShort } from "../render/terminal.ts";
 import { specificationText } from "../trace/refinement-view.ts";
 import { isVacuousForLoyalty } from "./adversary-text.ts";
 import { adviceParts, otherAdviceText } from "./advice-text.ts";
-import { assumedPhrases, warningParts } from "./caveats.ts";
+import { caveatPhrases, warningParts } from "./caveats.ts";
 import type { CheckTextOptions } from "./check-text.ts";
 import { withEarlyAnswer } from "./early-answer.ts";
 import { withExpectation } from "./expectation-ending.ts";
@@ -31,7 +31,7 @@ export const checkEnding = (
     {
       details: otherViolationTexts(report),
       notCovered: report.problem === null ? uncheckedPhrases(report, options) : [],
-      assumed: assumedPhrases(report),
+      assumed: caveatPhrases(report),
     },
     warningParts(report.warnings),
     ...(further.warnings?.length ? [further, ...gaps] : [...gaps, further]),

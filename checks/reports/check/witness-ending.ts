@@ -3,7 +3,7 @@ import { counted } from "../../base/text.ts";
 import type { WitnessReport } from "../../results/report.ts";
 import type { Ending } from "../render/ending.ts";
 import { lengthUnit } from "../render/numbers.ts";
-import { assumedPhrases } from "./caveats.ts";
+import { caveatPhrases } from "./caveats.ts";
 import type { ReportContext } from "./report-context.ts";
 import { stopText } from "./stop-text.ts";
 import { scenarioHead, subjectOfCheck } from "./titles.ts";
@@ -11,7 +11,7 @@ import { scenarioHead, subjectOfCheck } from "./titles.ts";
 export const witnessEnding = (report: WitnessReport, context: ReportContext): Ending => {
   const { property, witness, states } = report;
   const subject = subjectOfCheck(report);
-  const assumed = assumedPhrases(report);
+  const assumed = caveatPhrases(report);
 
   switch (report.status) {
     case "met":

@@ -1,20 +1,9 @@
-/** Renders the summary of a report for a terminal, with its control characters escaped. */
+/** Renders the head and the rows of a report for a terminal, with control characters escaped. */
 import { sanitize } from "../../base/text.ts";
 import { filledRows, type Row, type Summary, TONES, type VerdictSummary } from "./summary.ts";
-import { wrapAfterPrefix, paint, paragraphs, wrapText } from "./terminal.ts";
+import { wrapAfterPrefix, paint, wrapText } from "./terminal.ts";
 
 type Lines = readonly string[];
-
-/**
- * Text that the terminal output of a report adds to its `Summary`. The caller must escape control
- * characters in `details` and `sections`.
- */
-interface TerminalParts extends RowOptions {
-  /** Extra lines to print directly below the verdict and its explanation. */
-  readonly details?: Lines;
-  /** Paragraphs to print at the end of the report, such as a trace. */
-  readonly sections?: readonly Lines[];
-}
 
 interface RowOptions {
   /** The width of the column of labels. Default: the length of the longest label plus two. */
@@ -25,14 +14,6 @@ interface RowOptions {
    */
   readonly breaksWords?: boolean;
 }
-
-export const summaryText = (summary: Summary, parts: TerminalParts = {}): string =>
-  `${paragraphs([
-    headLines(summary, parts),
-    verdictLines(summary, parts),
-    rowLines(summary.rows ?? [], parts),
-    ...(parts.sections ?? []),
-  ])}\n`;
 
 /** Renders the top of a report: its title, its bounds, and further settings such as the seed. */
 export const headLines = (
@@ -47,17 +28,10 @@ export const headLines = (
   ];
 };
 
-export const verdictLines = (
-  { conclusion, headline, sentences, notes = [] }: VerdictSummary & Pick<Summary, "notes">,
-  { details = [], breaksWords = false }: TerminalParts = {},
-): Lines => [
-  paint(
-    TONES[conclusion],
-    breaksWords ? wrapAfterPrefix("", sanitize(headline)) : wrapText("", sanitize(headline), 2),
-  ),
-  ...sentences.map((text) => (breaksWords ? wrapAfterPrefix : wrapText)("  ", sanitize(text))),
-  ...details,
-  ...notes.map(([label, text]) => wrapText(`  ${label}: `, sanitize(text), 4)),
+/** Renders a verdict as its page words it, for an excerpt that has no ending. */
+export const verdictLines = ({ conclusion, headline, sentences }: VerdictSummary): Lines => [
+  paint(TONES[conclusion], wrapText("", sanitize(headline), 2)),
+  ...sentences.map((text) => wrapText("  ", sanitize(text))),
 ];
 
 /** Renders labelled texts in two columns. */

@@ -1,6 +1,6 @@
 /**
- * Declares the structure that most reports share: title, bounds, verdict, notes and statistics.
- * Each command words its result as a `Summary`, and the terminal and the HTML pages lay it out.
+ * Declares the parts that most reports share: title, bounds, verdict and statistics. HTML pages lay
+ * out all of them. A text report states its verdict in its ending instead (`ending.ts`).
  */
 import { type AnyVerdict, type Conclusion, conclusionOf } from "../../results/conclusion.ts";
 
@@ -26,8 +26,6 @@ export interface Summary extends VerdictSummary {
   readonly bounds: readonly string[];
   /** Further settings to print between the bounds and the verdict, such as the random seed. */
   readonly setting?: readonly Row[];
-  /** Caveats and warnings to print directly below the verdict. */
-  readonly notes?: readonly Row[];
   /** Statistics to print after the verdict, such as the number of states explored. */
   readonly rows?: readonly Row[];
 }

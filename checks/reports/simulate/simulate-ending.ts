@@ -5,7 +5,7 @@ import { isNamed } from "../../model/instance/for-each.ts";
 import { conclusionOfSimulation } from "../../results/conclusion.ts";
 import { NOT_CHECKED_REASONS } from "../../results/constants.ts";
 import type { NotChecked, SimulateReport } from "../../results/simulate-report.ts";
-import { assumedPhrases, warningParts } from "../check/caveats.ts";
+import { caveatPhrases, warningParts } from "../check/caveats.ts";
 import { type StatedExpectation, withExpectation } from "../check/expectation-ending.ts";
 import { problemEnding } from "../check/failure-text.ts";
 import { stopText } from "../check/stop-text.ts";
@@ -20,7 +20,7 @@ export const simulateEnding = (report: SimulateReport, options: SimulateTextOpti
 
   const ending = extendEnding(
     verdictEnding(report, options),
-    { notCovered: uncheckedPhrases(report), assumed: assumedPhrases(report) },
+    { notCovered: uncheckedPhrases(report), assumed: caveatPhrases(report) },
     warningParts(report.warnings),
     { next: { text: report.random.guided ? TRY_MORE : TRY_GUIDED } },
     options.beyondPass ?? {},
