@@ -40,10 +40,14 @@ const counters = (name: string, variant: Variant = {}): string => {
   );
 };
 
-/** Returns the items under "what may help", each on one line. */
 const adviceOf = async (...args: readonly string[]): Promise<readonly string[]> => {
   const { out } = await strategosHere(["check", ...args]);
   expect(out).toContain("INCOMPLETE");
+  return itemsIn(out);
+};
+
+/** Returns the items under "what may help", each on one line. */
+const itemsIn = (out: string): readonly string[] => {
   const [, block = ""] = /what may help:\n(.*?)(?:\n\n|$)/s.exec(out) ?? [];
   return block
     .split(/^ {2}- /m)
@@ -73,12 +77,10 @@ describe("a check that runs out of budget", () => {
 
   it("names an unbounded channel, which no reduction would bound", async () => {
     const scenario = 'down: ["node1"]';
-    expect(
-      await adviceOf(counters("flood", { guard: "true", scenario }), "--max-depth=12"),
-    ).toEqual([
-      expect.stringMatching(/a trial finishes .* limits: \{ Tick: 3 \},$/),
-      expect.stringContaining("strategos simulate"),
-    ]);
+    const file = counters("flood", { guard: "true", scenario });
+    const { out } = await strategosHere(["check", file, "--max-depth=12"]);
+    expect(out).toMatch(/cannot finish[^]*next .*a trial finishes[^]*limits: \{ Tick: 3 \},\n$/);
+    expect(itemsIn(out)).toEqual([expect.stringContaining("strategos simulate")]);
   });
 
   it("recommends counting votes only where they are delivered one by one", async () => {
