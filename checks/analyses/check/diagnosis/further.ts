@@ -9,6 +9,7 @@ import { orNull } from "../../../base/values.ts";
 import { observingWork } from "../../../engine/memos/work-meter.ts";
 import { seemsToLog } from "../../../model/functions/syntax/effects-guess.ts";
 import { instanceOf } from "../../../model/instance.ts";
+import { isWitnessKind } from "../../../model/kinds.ts";
 import type { CheckOptions } from "../../../results/check-options.ts";
 import type { SmallerScenario } from "../../../results/diagnosis-report.ts";
 import type { CheckReport } from "../../../results/report.ts";
@@ -49,7 +50,7 @@ export const tryFurther = async (
   seconds = MAX_SECONDS,
 ): Promise<readonly FurtherTrial[]> => {
   const { verdict, method, states, scenario } = report;
-  if (verdict !== "holds-within-bounds" || method !== "search") return [];
+  if (verdict !== "holds-within-bounds" || method !== "search" || needsRepair(report)) return [];
   // Verifying counted votes can take far longer than the search, and that work is not metered.
   if (model.scenarios[scenario]!.countsVotes === true || logs(model)) return [];
   if (2 * states * WORK_PER_STATE > TOTAL_WORK || report.seconds > seconds) return [];
@@ -79,6 +80,17 @@ export const tryFurther = async (
     if (outcome === "violated" && wider.isArtificial) break;
   }
   return trials;
+};
+
+/** Wider bounds tell nothing about a model that has a probable error, or no property that can fail. */
+const needsRepair = ({ warnings, properties, unexercised = [] }: CheckReport): boolean => {
+  const unfailing = unexercised
+    .filter(({ kind }) => kind === "always-true")
+    .map(({ name }) => name);
+  return (
+    warnings.length > 0 ||
+    properties.every(({ name, kind }) => isWitnessKind(kind) || unfailing.includes(name))
+  );
 };
 
 /** A model that logs would print states of the trials, which its scenario does not have. */

@@ -59,7 +59,7 @@ describe("the trials beyond a pass", () => {
     expect(details[0]).toMatch(/no result with Move: 3 or network: "bag"\.$/);
   });
 
-  it("say nothing after Ctrl-C, or if a rule logs", async () => {
+  it("say nothing after Ctrl-C, if a rule logs, or if no property can fail", async () => {
     const logging: Edit = [
       "{ nodes }) => {",
       "{ nodes }) => { if (node.epoch > 9) console.log(node);",
@@ -67,6 +67,7 @@ describe("the trials beyond a pass", () => {
     const nothing = { details: [], warnings: [] };
     expect(await partsOf([STALE_ACK], { signal: AbortSignal.abort() })).toEqual(nothing);
     expect(await partsOf([STALE_ACK, logging])).toEqual(nothing);
+    expect(await partsOf([["always(serving", "sometimes(serving"]])).toEqual(nothing);
   });
 });
 
