@@ -84,7 +84,10 @@ const resultText = (
  */
 const failedCheckText = (result: CheckResult, again: string, status: UpdateStatus): string => {
   const refusal = status === "refused" ? [REFUSAL] : [];
-  const reasons = [...failureReasonsOf(result), ...refusal, `try ${again}`];
+  const causes = isUnfinished(result)
+    ? [`no verdict after ${statisticsText(result)}`]
+    : failureReasonsOf(result);
+  const reasons = [...causes, ...refusal, `try ${again}`];
   const mark = result.cached ? `  ${CACHED}` : "";
   const word = isUnfinished(result) ? paint("doubtful", "stop") : paint("bad", "FAIL");
   const head = `${word}  ${result.model} ${labelOf(result)}${mark}\n`;
