@@ -110,7 +110,7 @@ it.each([
   ["simulate counter.ts --scenario many --runs 20", 1],
   ["witness counter.ts moves", 1],
   ["replay counter.ts --scenario many --path 0.0.0.0.0", 1],
-  ["check --all counter.ts --format dot", 2],
+  ["check --all counter.ts --format dot", 3],
   ["check --all counter.ts --format junit", 2],
   ["check --all counter.ts --format markdown", 2],
 ])("%s prints the timeline only with --verbose", async (line, commands) => {
