@@ -35,7 +35,7 @@ export interface CheckOptions extends LimitOptions {
   /**
    * The checking method. Default: `search`, which visits every state. If the model declares itself
    * recursive and the adversary has too many strategies to search, the default is `composition`,
-   * which combines the results of the protocol's sub-instances. `lemmas` proves invariants without
+   * which combines the results of the protocol's recursive calls. `lemmas` proves invariants without
    * global states, and leaves unknown what it cannot decide.
    */
   readonly method?: Exclude<Method, "proof" | "simulation">;

@@ -6,9 +6,9 @@ import type { NodeId, Observation, Send } from "./protocol-values.ts";
 
 /**
  * Declares a protocol as recursive, like OM(m) of the Byzantine Generals. A commander sends an
- * order to all lieutenants. Each relays it as the commander of a sub-instance among the rest,
+ * order to all lieutenants. Each relays it as the commander of a recursive call among the rest,
  * `relays` levels deep. Each then votes on the order that it received and on the results of the
- * others' sub-instances. Sub-instances are independent, so their results can be computed
+ * others' recursive calls. The calls are independent, so their results can be computed
  * separately.
  * @category Analyses
  */
@@ -42,7 +42,7 @@ export interface Recursion<
    */
   readonly shows: { readonly [R in RoleName]?: (order: Order) => States[R] };
   /**
-   * The number of adversary strategies above which `bounds` checks sub-instances separately, even
+   * The number of adversary strategies above which `bounds` checks recursive calls separately, even
    * if a full search would finish. Composition sees only orders and decisions, so set it only if
    * no property reads anything else.
    */

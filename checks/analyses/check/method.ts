@@ -1,7 +1,7 @@
 /**
  * Chooses the method of a check, and sizes up the Byzantine adversary. The usual method is a search
  * of all states. Models in synchronous rounds have two more: composition, which combines results
- * for the sub-instances of a recursive protocol, and abstraction, which over-approximates the runs.
+ * for the recursive calls of a protocol, and abstraction, which over-approximates the runs.
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel, UsageError, attempt } from "../../base/errors.ts";

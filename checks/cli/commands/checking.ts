@@ -358,7 +358,7 @@ Metrics that the model defines in "figures", such as probabilities, are printed 
 Limits apply to each grid cell separately, and --max-memory to each worker process.
 If z3-solver is installed, cells of more than four nodes are proved where the command prove can.
 
-Exit status: 0 if every verdict matches the model's prediction, or it predicts nothing; 1 if a cell
+Exit status: 0 if every verdict matches the model's prediction, or it makes none; 1 if a cell
 differs or is vacuous; otherwise 3 if a limit stopped a search. With --for-all, --out writes
 resilience.json, .automaton.json and .smt2, and the status is 0 if a bound is proved; 1 if there is
 none, or the model declares a weaker one; 3 if it is unknown.
