@@ -11,7 +11,7 @@ export const measureSizes: Benchmark = async ({ build, smoke }) => {
   const model = join(build.root, COMPILED, "test/reference/two-phase.js");
   const lines = [];
   for (const managers of smoke ? ([4] as const) : ([9, 10, 11] as const)) {
-    const args = ["check", model, "--param", `rms=${managers}`, "--json"];
+    const args = ["check", model, "--param", `rms=${managers}`, "--method=search", "--json"];
     const { output, seconds, bytes } = await timeProgram(build, args);
     const { states, generated } = JSON.parse(output) as { states: number; generated: number };
     if (states !== STATES[managers])

@@ -48,7 +48,7 @@ export const adviceText = (report: CheckReport, remedies?: Remedies): readonly s
 export const otherAdviceText = (report: CheckReport, remedies?: Remedies): readonly string[] =>
   sectionOf(
     scenarioSteps(report, remedies).slice(needsOtherScenario(report) ? 1 : 0),
-    searchAdvice(report, remedies),
+    report.earlyAnswer ? [] : searchAdvice(report, remedies),
   );
 
 /** Returns the parts of an ending, if only a change to the scenario can lead to a pass. */

@@ -190,10 +190,7 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
     draw: () => withClock(firstVoteWins()),
     variants: ["timeUnit", "timerLimits"],
     partners: [...OF_SEARCH, "lossy", "obsolete"],
-    sweeps: [
-      { variants: ["timeUnit"], kinds: ["always", "sometimes"] },
-      { variants: ["timeUnit", "simulation"], kinds: ["always"] },
-    ],
+    sweeps: [{ variants: ["timeUnit"], kinds: ["always", "sometimes"] }],
     isSystematic: true,
     models: 1,
     questions: 8,
@@ -290,8 +287,16 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
     sweeps: [
       { variants: ["simulation"], kinds: ALL_KINDS },
       { variants: ["simulation", "lossy"], kinds: ["always"] },
+      { variants: ["simulation", "countsVotes"], kinds: ["always"] },
       { variants: ["simulation", "obsolete"], kinds: ["always"] },
     ],
+    models: 1,
+    questions: 0,
+  },
+  "simulated-clocks": {
+    draw: () => withClock(firstVoteWins()),
+    variants: ["simulation"],
+    sweeps: [{ variants: ["simulation", "timeUnit"], kinds: ["always"] }],
     models: 1,
     questions: 0,
   },

@@ -127,7 +127,11 @@ export const VARIANTS: Readonly<Record<VariantName, Variant>> = {
     options: {
       fastest: true,
       maxStates: 2,
-      ...scaledPortfolio({ methods: ["lemmas"], workPerState: 640 }),
+      ...scaledPortfolio({
+        methods: ["lemmas"],
+        workPerState: 640,
+        lead: { simulation: 0, lemmas: Infinity },
+      }),
     },
     kinds: OF_LEMMAS,
     wasUsed: ({ fastest = [] }) => fastest.includes("lemmas"),

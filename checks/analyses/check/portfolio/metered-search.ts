@@ -97,8 +97,9 @@ export class MeteredSearch {
 const workOf = (search: CheckingSearch | null): number => {
   if (search === null) return 0;
   const { symmetry, steps } = search.tables;
-  const transitions =
-    search.generated * (search instanceof ReducedSearch ? SLOWDOWNS.partialOrder : 1);
-  const work = COSTS.transition * transitions + COSTS.ruleCall * steps.size;
+  const isReduced = search instanceof ReducedSearch;
+  const transitions = search.generated * (isReduced ? SLOWDOWNS.partialOrder : 1);
+  const calls = steps.size + (isReduced ? search.probe.tables.steps.size : 0);
+  const work = COSTS.transition * transitions + COSTS.ruleCall * calls;
   return symmetry === null ? work : SLOWDOWNS.symmetry * work;
 };

@@ -22,7 +22,7 @@ import { answerInFreedMemory } from "./short-turn.ts";
  * `firstTurn`. Simulation finds most bugs at once, so lemmas need not wait for all of it.
  */
 const OPENING = [
-  ["simulation", 0.5],
+  ["simulation", 0.25],
   ["lemmas", 1],
   ["simulation", 2],
 ] as const;

@@ -24,6 +24,7 @@ import { UrgentSteps } from "./urgent-steps.ts";
 
 export class ReducedSearch extends CheckingSearch {
   readonly applicability: Applicability;
+  readonly probe: InferenceState["probe"];
   readonly #urgent: UrgentSteps | null;
   readonly deferred: DeferredSteps | null;
   readonly #earlierSeconds: number;
@@ -61,6 +62,7 @@ export class ReducedSearch extends CheckingSearch {
       deferred?.monitor,
     );
     this.applicability = applicability;
+    this.probe = inferred.probe;
     this.#urgent = urgent;
     this.deferred = deferred;
     this.#earlierSeconds = earlierSeconds;
