@@ -277,6 +277,8 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
   pairs: {
     draw: () => firstVoteWins(),
     variants: [...OF_MESSAGES, "countsVotes", "obsolete"],
+    // The reduced search of counted votes would end before lemmas could decide anything.
+    sweeps: [{ variants: ["race", "countsVotes"], kinds: ["always"], options: { reduce: false } }],
     isSystematic: true,
     models: 1,
     questions: 16,
@@ -285,7 +287,7 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
     draw: () => firstVoteWins(),
     variants: ["simulation"],
     sweeps: [
-      { variants: ["simulation"], kinds: ALL_KINDS },
+      { variants: ["simulation"], kinds: ALL_KINDS, negatesOther: true },
       { variants: ["simulation", "lossy"], kinds: ["always"] },
       { variants: ["simulation", "countsVotes"], kinds: ["always"] },
       { variants: ["simulation", "obsolete"], kinds: ["always"] },

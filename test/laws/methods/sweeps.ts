@@ -15,6 +15,8 @@ export interface Sweep {
   readonly readsInbox?: true;
   /** Whether a false invariant determines the verdict, so that only a status can be wrong. */
   readonly isBesideViolation?: true;
+  /** Whether the second condition of a property is the negation of the first, and not the same. */
+  readonly negatesOther?: true;
 }
 
 const about = (kind: DrawnProperty["kind"], goal: DrawnProperty["goal"]): DrawnProperty => ({
@@ -46,7 +48,11 @@ export const trialsOfSweep = (sweep: Sweep, atoms: readonly Atom[]): readonly Tr
     .flatMap((atom) => standings.map((standing) => ({ ...atom, ...standing, of: "some" as const })))
     .flatMap((goal) =>
       sweep.kinds.map((kind) =>
-        trialOf(sweep.variants, [...beside, about(kind, goal)], sweep.options),
+        trialOf(
+          sweep.variants,
+          [...beside, { kind, goal, other: sweep.negatesOther ? { ...goal, of: "none" } : goal }],
+          sweep.options,
+        ),
       ),
     );
 };
