@@ -68,6 +68,10 @@ const shortened = (items: readonly string[]): readonly string[] =>
 const rankOf = (result: CheckResult): number =>
   2 * CONCLUSIONS.indexOf(conclusionOfResult(result)) + Number(result.verdict === result.expected);
 
+/** Whether a check passes alone, and is vacuous only since a rule fires in no scenario. */
+const hasOnlyDeadRules = ({ verdict, vacuity }: CheckResult): boolean =>
+  verdict === "vacuous" && vacuity.length === 0;
+
 const failureText = (result: CheckResult): string => {
   const { verdict, expected, problem, stopped, vacuity, differences } = result;
   if (verdict === "invalid-model") return `has an error in ${problem?.rule ?? "the model"}`;
@@ -78,7 +82,8 @@ const failureText = (result: CheckResult): string => {
     return `has no verdict: ${adviceParts(result).result ?? cause}`;
   }
   if (verdict === expected) return `has changed (${differences.join("; ")})`;
-  if (verdict === "vacuous") return `tests too little: ${vacuity[0] ?? differences.join("; ")}`;
+  if (hasOnlyDeadRules(result)) return `is ${differences.join("; ")}`;
+  if (verdict === "vacuous") return `tests too little: ${vacuity[0]}`;
   return violationOf(result) ?? "holds, but the model expects it to fail";
 };
 
@@ -127,6 +132,8 @@ const nextAfterFailure = (result: CheckResult, command: string): NextStep => {
     );
   if (verdict === expected)
     return { text: "if only counts differ, and should, add --update; else see:", lines: [command] };
+  if (hasOnlyDeadRules(result))
+    return { text: "add a scenario in which that rule fires, or correct its guard" };
   const text = verdict === "violated" ? "read the counterexample:" : "read the whole report:";
   return { text, lines: [command] };
 };
