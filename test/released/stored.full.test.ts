@@ -28,7 +28,7 @@ describe("the files of commit 1d6136cc", () => {
 
   it.for([
     ["a model's trace", "trace/trace.json", "violates refunded"],
-    ["a token of version 3", "world/trace.json", "still violates early"],
+    ["a token of version 3", "world/trace.json", 'still violates "early"'],
   ])("%s replays", async ([, file, text]) => {
     expect(await run(`replay ${file}`)).toMatchObject({
       status: 0,
