@@ -3,7 +3,15 @@ import { UsageError } from "../../../base/errors.ts";
 import type * as node from "./entry.ts";
 
 const searchAlone: typeof node.checkByPortfolio = (options, check) => check(options);
-const refuse: typeof node.checkByLemmas = () =>
-  Promise.reject(new UsageError("method lemmas: it needs Node"));
+const refusalOf =
+  (method: string): typeof node.checkByLemmas =>
+  () =>
+    Promise.reject(new UsageError(`method ${method}: it needs Node`));
+const refuseLemmas = refusalOf("lemmas");
+const refuseSimulation = refusalOf("simulation");
 
-export { searchAlone as checkByPortfolio, refuse as checkByLemmas, refuse as checkBySimulation };
+export {
+  searchAlone as checkByPortfolio,
+  refuseLemmas as checkByLemmas,
+  refuseSimulation as checkBySimulation,
+};
