@@ -18,7 +18,7 @@ const CHECKS = [
   "test/reference/fenced-manifest.ts --param writers=3 --bug no-fence",
   "test/reference/non-blocking-commit.ts --param processes=4 --bug commits-on-a-majority",
   "two-phase-commit --param participants=5",
-  "three-phase-commit --param participants=4",
+  "three-phase-commit --param participants=3",
   "presumed-abort --param participants=4",
   "try-confirm-cancel --param branches=4",
   "chang-roberts --nodes 6",
