@@ -22,5 +22,5 @@ export default model({
 
 it("a bound on counted refusals leaves liveness undecided, and the report says what helps", async () => {
   const { out } = await strategosHere(["check", write(fixtureFolder(), "shop.mjs", MODEL)]);
-  expect(out.replace(/\s+/g, " ")).toMatch(/vacuous.*give up after some tries.*stronglyFair/);
+  expect(out.replace(/\s+/g, " ")).toMatch(/give up after some tries.*stronglyFair.*vacuous/);
 });
