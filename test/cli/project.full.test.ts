@@ -38,6 +38,7 @@ describe("the search for models", () => {
     ["files", 'const { make } = require("../factory"); module.exports = make(3);'],
     ["files", 'import raft from "strategos/models/raft"; export default { ...raft };'],
     ["doubtful", NAMED],
+    ["doubtful", `${BASE} const vary = (rules) => ({ ...base, rules }); export default vary({});`],
     ["doubtful", `${BASE} import { serve } from "server"; export default serve(base);`],
     ["doubtful", `${BASE} export default process.env.A ? base : null;`],
     [null, 'import { model } from "mongoose"; export default model("User", {});'],
@@ -143,6 +144,15 @@ describe("check of a project", () => {
       /^PASS, 2 warnings .*the model b of a.ts.*low may be unable to fail.*named.ts may hold/,
     );
     expect((await checkIn(cwd, "--json")).err).toContain("named.ts may hold");
+  });
+
+  it("does not take a model for a mere part of another that imports its file", async () => {
+    const cwd = projectOf({ "a.ts": `import "./named.ts"; ${HOLDING}`, "named.ts": NAMED });
+    expect((await checkIn(cwd)).ending).toContain("named.ts may hold a model");
+    expect((await checkIn(cwd, "a.ts", "named.ts")).status).toBe(2);
+
+    const reexport = 'export { counter as default } from "./named.ts";';
+    expect(findModels(projectOf({ "a.ts": reexport, "named.ts": NAMED })).doubtful).toEqual([]);
   });
 
   it("applies the options of one check to its only model", async () => {

@@ -19,7 +19,7 @@ import {
 } from "../modules/dependents.ts";
 import { importCandidates } from "../modules/watch-files.ts";
 import { isModule } from "./load-model.ts";
-import { buildsModel, exportsModel } from "./model-syntax.ts";
+import { buildsModel, exportsModel, mayVaryModel, namedModelsIn } from "./model-syntax.ts";
 
 /** All paths are relative to the current folder. */
 export interface FoundModels {
@@ -36,12 +36,13 @@ const IS_TEST = /^(?:await )?(?:describe|suite|it|test)(?:\.\w+)*\(|["'](?:vites
 const IS_LANGUAGE = /^strategos\/model(?:$|s\/)|\/language\/protocol\.ts$/;
 const HAS_DEFAULT_EXPORT = /export\s+default|\bdefault\s*[,}=]|\bexports?\s*=/;
 const MAY_BUILD_MODEL = /\bscenarios\b|\bmodel\(/;
+const MAY_VARY_MODEL = /\b(?:rules|properties)\b/;
 
 export const findModels = (folder: string): FoundModels => {
   const { modules, unsearched } = readFolder(resolve(folder));
   const all = withImportedModules(modules);
   const related = withDependents(all.filter(usesLanguage), all);
-  const { answerFor, hasModelCode, importsOf } = analyse(related);
+  const { answerFor, mayHoldModel, hasUnusedModel, importsOf } = analyse(related);
 
   const candidates = modules.filter((module) => related.includes(module));
   const models = candidates.filter((module) => answerFor(module) === "yes");
@@ -51,7 +52,9 @@ export const findModels = (folder: string): FoundModels => {
   const doubtful = candidates.filter(
     (module) =>
       answerFor(module) === "maybe" ||
-      (!parts.has(module) && !IS_TEST.test(module.text) && hasModelCode(module)),
+      (parts.has(module)
+        ? !models.includes(module) && hasUnusedModel(module, [...parts])
+        : !IS_TEST.test(module.text) && mayHoldModel(module)),
   );
 
   return {
@@ -79,7 +82,21 @@ const analyse = (modules: readonly ModuleText[]) => {
   const hasModelCode = (module: ModuleText): boolean =>
     MAY_BUILD_MODEL.test(module.text) && (treeOf(module)?.nodes.some(buildsModel) ?? true);
 
-  /** @param importers the chain of imports that has led to the module, which ends a cycle. */
+  const mayHoldModel = (module: ModuleText): boolean =>
+    hasModelCode(module) ||
+    (MAY_VARY_MODEL.test(module.text) && treeOf(module)?.nodes.some(mayVaryModel) === true);
+
+  /** Whether a module exports a model by a name that no other of the `users` mentions. */
+  const hasUnusedModel = (module: ModuleText, users: readonly ModuleText[]): boolean => {
+    const tree = hasModelCode(module) ? treeOf(module) : null;
+    const isUsed = (name: string): boolean =>
+      users.some(
+        (user) => user !== module && treeOf(user)?.nodes.some((node) => node.name === name),
+      );
+    return tree !== null && !namedModelsIn(tree).every(isUsed);
+  };
+
+  /** @param importers the modules whose imports have led here, so that a cycle is not followed. */
   const answerFor = (module: ModuleText, importers: readonly ModuleText[] = []) => {
     if (!HAS_DEFAULT_EXPORT.test(module.text)) return "no";
     const tree = treeOf(module);
@@ -102,7 +119,7 @@ const analyse = (modules: readonly ModuleText[]) => {
 
   const importsOf = (module: ModuleText) =>
     importedPaths(module.text).flatMap((specifier) => modulesNamed(specifier, module));
-  return { answerFor, hasModelCode, importsOf };
+  return { answerFor, mayHoldModel, hasUnusedModel, importsOf };
 };
 
 const readModule = (path: string): ModuleText => ({

@@ -25,6 +25,18 @@ export const buildsModel = (node: BabelNode): boolean => {
   return keys.includes("scenarios") && (keys.includes("population") || keys.includes(null));
 };
 
+/** Matches `{ ...base, rules }` and `{ ...base, properties }`, which other code may contain too. */
+export const mayVaryModel = (node: BabelNode): boolean => {
+  const keys = objectMembersOf(node)?.map(memberKeyOf) ?? [];
+  return keys.includes(null) && (keys.includes("rules") || keys.includes("properties"));
+};
+
+/** The names in a module's statements of the form `export const name = model({ ... })`. */
+export const namedModelsIn = ({ program }: ParsedModule): readonly string[] =>
+  program.body
+    .flatMap(({ declaration }: BabelNode) => declaration?.declarations ?? [])
+    .flatMap(({ id, init }: BabelNode) => (id.name && init && buildsModel(init) ? [id.name] : []));
+
 /** Says whether a module's default export is a model. */
 export const exportsModel = (module: ParsedModule, suppliesModel: SuppliesModel): Answer => {
   const visited = new Set<BabelNode>();

@@ -70,8 +70,8 @@ export interface SelectedModel extends Loaded {
 
 /**
  * Loads each model once, even if several modules export it.
- * A module that one of the models imports need not export any, since `models/*.ts` also names their
- * shared parts.
+ * A module without a model is skipped if one of the models imports it, since `models/*.ts` also
+ * matches their shared parts.
  * @param onError receives the error of a module that does not load, exports no model, or has an
  * invalid scenario. The other modules are still loaded.
  * @throws UsageError instead, if there is only one name.
@@ -87,19 +87,23 @@ export const loadModels = async (
     });
 
   const all: (Loaded & { readonly operand: string; readonly exports: unknown })[] = [];
-  const modelless: string[] = [];
+  const modelless = new Map<string, unknown>();
   for (const operand of names)
     await attempt(operand, async () => {
       const exports = isPath(operand) ? await importUserModule(operand) : null;
       const loaded = await (isPath(operand) ? modelIn(exports, operand) : loadModel(operand));
       if (loaded !== null && names.length > 1) assertScenarios(loaded);
-      if (loaded === null) modelless.push(operand);
+      if (loaded === null) modelless.set(operand, exports);
       else all.push({ ...loaded, operand, exports });
     });
 
-  for (const path of modelless)
+  const isLeftOut = (value: unknown) => isModel(value) && all.every(({ model }) => model !== value);
+  for (const [path, exports] of modelless)
     // `loadModel` throws an error that says what the module exports instead.
-    if (!all.some(({ module }) => imports(module, path)))
+    if (
+      Object.values(Object(exports)).some(isLeftOut) ||
+      !all.some(({ module }) => imports(module, path))
+    )
       await attempt(path, () => loadModel(path));
 
   const byModel = new Map<unknown, (typeof all)[number]>();
