@@ -16,17 +16,24 @@ export const deadRulesText = (rules: string): string => `vacuous: no scenario fi
  * method end a search.
  */
 export const findDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] =>
-  results.some(isWonByRival) ? [] : findUnfiredRules(results);
+  results.some(isWonByRival) || results.some(skipsDeadMessages) ? [] : findUnfiredRules(results);
 
 /** Whether a rule looks dead, but may fire in a search that another method has ended. */
 export const mayHideDeadRules = (results: readonly CheckResult[]): boolean =>
-  results.some(isWonByRival) && findUnfiredRules(results).length > 0;
+  results.some(isWonByRival) &&
+  !results.some(skipsDeadMessages) &&
+  findUnfiredRules(results).length > 0;
+
+/** Returns the rules that look dead, but may fire in deliveries that `fastest` has skipped. */
+export const possiblyDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] =>
+  results.some(skipsDeadMessages) ? findUnfiredRules(results) : [];
+
+const skipsDeadMessages = ({ fastest, reduced }: CheckResult): boolean =>
+  fastest !== undefined && reduced?.includes("deadMessages") === true;
 
 const findUnfiredRules = (results: readonly CheckResult[]): readonly SilentRule[] => {
   const scenarioResults = results.filter(({ bug }) => bug === null);
   if (results.some(({ verdict }) => verdict === "budget-exceeded" || verdict === "invalid-model"))
-    return [];
-  if (results.some(({ fastest, reduced }) => fastest && reduced?.includes("deadMessages")))
     return [];
   // Unexpected violations stop searches early, so rule coverage is meaningless until they are
   // fixed.

@@ -87,6 +87,13 @@ it("a suite says so if a limit leaves open whether a rule is dead", async () => 
   expect(noteTexts(report).join()).toContain("dead rules go unnoticed");
 });
 
+it("a suite names a rule that looks dead if fastest has skipped deliveries", async () => {
+  const dead = { ...counter(TOP + 1), bugs: {} };
+  const run = await checkSubjects([{ model: dead, module: null }], { fastest: true });
+  const reduced = { ...run.results[0]!, verdict: HOLDS, reduced: ["deadMessages"] } as const;
+  expect(noteTexts({ ...run, results: [reduced] }).join()).toContain("node.Reset may never fire");
+});
+
 it("a proof of a bug's target alone neither wins a race nor satisfies an assertion", async () => {
   const bug = "overshoots";
   expect((await check(counter(1), { ...LEMMAS_FIRST, bug })).verdict).toBe("budget-exceeded");
