@@ -31,7 +31,7 @@ export class CheckDiagnoses {
     this.#clearProgress = clearProgress;
   }
 
-  /** The options that let a check announce that it is endless. No model of the catalogue is. */
+  /** The options that let a check announce an endless search. The catalogue has no such search. */
   get observers(): InternalCheckOptions {
     if (this.#loaded.module === null || (this.#options.timeout ?? Infinity) < MIN_TIMEOUT)
       return {};

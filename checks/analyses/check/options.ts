@@ -42,6 +42,8 @@ export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOption
   readonly shortTurn?: boolean;
   /** Looks for a violation by guided simulation, in place of the search. */
   readonly bySimulation?: true;
+  /** Makes lemmas verify as much as under `fastest`, since their pass may replace a long search. */
+  readonly replacesSearch?: true;
   /** The most work of lemmas or simulation, which report their work as `generated`. */
   readonly maxWork?: number;
   /** Called when other methods join the search, so that a short check loads nothing for them. */
@@ -55,7 +57,7 @@ export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOption
 export interface PortfolioServices {
   /**
    * Checks the same model in another process. Resolves to null if that gives no report.
-   * @param urgentWork after this much work, the process leaves busy cores to the search.
+   * @param urgentWork after this much work, the process gets a lower priority than the search.
    */
   readonly checkBeside?: (options: CheckOptions, urgentWork: number) => Promise<CheckReport | null>;
   /** Called once with the report of another method, if that has ended and the search goes on. */
@@ -103,7 +105,7 @@ const SETTINGS = [
     "searchTuning",
     "earlyLivenessTuning",
   ] as const),
-  ...(["bySimulation", "maxWork", "awaitTurn"] as const),
+  ...(["bySimulation", "replacesSearch", "maxWork", "awaitTurn"] as const),
 ] as const;
 
 export type CheckSettings = Pick<InternalCheckOptions, (typeof SETTINGS)[number]>;

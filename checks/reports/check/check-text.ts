@@ -33,8 +33,8 @@ export interface CheckTextOptions extends ReportContext, CoverageOptions {
    */
   readonly wanted: { readonly counterexamples: number; readonly samples: boolean };
   /**
-   * The result that the model, a saved trace or `--expect` states. Absent if nothing states one,
-   * although a pass is then expected.
+   * The result that the model, a saved trace or `--expect` states. If it is absent, a pass is
+   * expected by default.
    */
   readonly expected?: StatedExpectation;
   /** The parts of the model that this check has left out, such as its other scenarios. */

@@ -52,7 +52,7 @@ export const memoryText = (bytes: number): string => `${grouped(Math.round(bytes
 
 /**
  * Returns the noun in which a trace's length is counted: messages read for a model with synchronous
- * rounds, and actions for any other model.
+ * rounds, and steps for any other model.
  */
 export const lengthUnit = (inRounds: boolean | undefined): string =>
   inRounds ? "message" : "step";

@@ -12,7 +12,7 @@ import {
   NodeId,
   vocabulary,
 } from "../../../models/language/protocol.ts";
-import { earlyLemmas } from "./scaled-portfolio.ts";
+import { earlyLemmas, scaledPortfolio } from "./scaled-portfolio.ts";
 
 const ONLY_COUNTING =
   "nodes only count votes (partly verified; check --verify-reductions verifies it fully)";
@@ -166,8 +166,8 @@ describe.for([{}, { fastest: true }, { verifyReductions: true }])(
 );
 
 describe("countsVotes", () => {
-  const assumptionsWith = async (size: number, options: object) => {
-    const voting = peers(size, {
+  const voters = (size: number) =>
+    peers(size, {
       initial: {
         peer: ({ self, peers: others }) => [
           self === "peer1" ? become(start) : become(start, to(others[0]!, "Hello")),
@@ -177,7 +177,11 @@ describe("countsVotes", () => {
       rules: countingWhile((count) => count < 1),
       scenarios: { only: { parameters: {}, countsVotes: true } },
     });
-    const { verdict, assumptions = [] } = await check(voting, { ...options, method: "lemmas" });
+  const assumptionsWith = async (size: number, options: object) => {
+    const { verdict, assumptions = [] } = await check(voters(size), {
+      ...options,
+      method: "lemmas",
+    });
     expect(verdict).toBe(PASS);
     return assumptions;
   };
@@ -186,6 +190,17 @@ describe("countsVotes", () => {
     expect(await assumptionsWith(4, {})).toEqual([]);
     expect(await assumptionsWith(14, {})).toEqual([ONLY_COUNTING]);
     expect(await assumptionsWith(14, { fastest: true })).toEqual([]);
+  });
+
+  it("is verified as far in the short turn of a plain check", async () => {
+    const abort = new AbortController();
+    const scaled = scaledPortfolio(
+      { methods: ["lemmas"], firstTurn: { simulation: 0, lemmas: Infinity } },
+      { onAnswer: () => abort.abort() },
+    );
+    const options = { ...scaled, shortTurn: true, signal: abort.signal };
+    const { earlyAnswer } = await check(voters(14), options);
+    expect(earlyAnswer).toEqual({ method: "lemmas", property: null });
   });
 
   it("is assumed in a race only if the search, which could verify it, is stopped", async () => {

@@ -61,6 +61,16 @@ describe("a race", () => {
     },
   );
 
+  it("prefers a counterexample to a proof that contradicts it", async () => {
+    const proof = await check(twoPhase, { ...HOLDING, method: "lemmas" });
+    const violation = await race(Infinity, 0);
+    const checkBeside: PortfolioServices["checkBeside"] = async ({ method }) =>
+      method === "lemmas" ? proof : violation;
+    const scaled = scaledPortfolio({}, { checkBeside });
+    const report = await check(twoPhase, { ...FAILING, fastest: true, maxStates: 3, ...scaled });
+    expect(report).toMatchObject({ method: "simulation", verdict: "violated" });
+  });
+
   it("is no pass if only a simulation has found nothing", async () => {
     const scaled = scaledPortfolio({ methods: ["simulation"], workPerState: 1 });
     const report = await check(twoPhase, { ...HOLDING, fastest: true, maxStates: 3, ...scaled });

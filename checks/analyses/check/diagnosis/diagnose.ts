@@ -26,7 +26,7 @@ const MIN_STATES_FOR_COSTS = 100;
  * tried only while the verdict is `vacuous`.
  */
 const TRIED_TURNS = [1, 2, USUAL_TURNS, 5, 8];
-/** If no limit has set the effort of a diagnosis, it is that after a search of this many states. */
+/** A diagnosis scales with the size of the stopped search. This size is used if none has stopped. */
 const USUAL_STATES = 10_000;
 
 /**

@@ -79,6 +79,7 @@ class LemmaCheck {
   readonly #pacer: Pacer;
   readonly #runs: RealRunFinder;
   readonly #builder: LocalSystemBuilder;
+  readonly #replacesSearch: boolean;
   #phase = "taking random runs";
   #isPauseDue = false;
   #acceptedProofs = 0;
@@ -90,7 +91,8 @@ class LemmaCheck {
     this.#pacer = new Pacer(host, { ...searchSettingsOf(task), signal: task.signal });
 
     const tables = tablesOf(instance, readsHistory(instance, properties));
-    const limited = options.fastest === true ? "racing" : "usual";
+    this.#replacesSearch = options.fastest === true || options.replacesSearch === true;
+    const limited = this.#replacesSearch ? "racing" : "usual";
     const verification = options.verifyReductions === true ? "exhaustive" : limited;
     this.#builder = new LocalSystemBuilder(instance, { poll: this.#poll, verification });
     this.#runs = this.#metered(() => new RealRunFinder(tables));
@@ -284,7 +286,7 @@ class LemmaCheck {
         sought,
         this.#poll,
         settled,
-        this.#task.options.fastest !== true,
+        !this.#replacesSearch,
       ),
     );
     for (const { property, reason } of goals.undecided)
@@ -292,7 +294,7 @@ class LemmaCheck {
         open.find(({ name }) => name === property)!,
         reason,
       );
-    if (this.#task.options.fastest === true && goals.assumptions.length > 0)
+    if (this.#replacesSearch && goals.assumptions.length > 0)
       throw new OutsideLocalGraphs(
         `--fastest may not assume that ${assumptionText(goals.assumptions[0]!)}`,
       );

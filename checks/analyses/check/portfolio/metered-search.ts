@@ -34,7 +34,7 @@ export class MeteredSearch {
   readonly end = new AbortController();
   #task: CheckTask | null = null;
   #search: CheckingSearch | null = null;
-  /** The work of earlier searches, less what the current one has taken over from them. */
+  /** The work of earlier searches, minus any that the current search had counted when it began. */
   #earlierWork = 0;
   #waitedSeconds = 0;
 
@@ -79,7 +79,7 @@ export class MeteredSearch {
     return Math.max(this.work, MIN_WORK_PER_SECOND * seconds);
   }
 
-  /** Returns a signal that this controller aborts, and so does the caller of the check. */
+  /** Returns a signal that aborts with the given controller, or with the signal of the check. */
   signalOf({ signal }: AbortController): AbortSignal {
     return AbortSignal.any([signal, this.options.signal ?? signal]);
   }

@@ -18,8 +18,8 @@ import { Rival, rivalMethodsOf, stopRivalsAtMemoryLimit } from "./rival.ts";
 import { answerInFreedMemory } from "./short-turn.ts";
 
 /**
- * The order in which rivals in this process begin, each until its work is this multiple of its
- * `firstTurn`. Simulation finds most bugs at once, so lemmas need not wait for all of it.
+ * The first turns of the rivals in this process, in order. A turn lasts until the method's total work
+ * is the given multiple of its `firstTurn`. Simulation finds most bugs at once, so it starts briefly.
  */
 const OPENING = [
   ["simulation", 0.25],
@@ -27,8 +27,8 @@ const OPENING = [
   ["simulation", 2],
 ] as const;
 /**
- * The work that these rivals get together for each unit of the search's. After the opening, the rest
- * of a tenth is for their garbage.
+ * The work that these rivals get together for each unit of the search's, during and after `OPENING`.
+ * With the collection of their garbage, `later` slows the search by about 10 %.
  */
 const SHARES = { opening: 6, later: 0.08 };
 
@@ -130,13 +130,14 @@ export class MethodRace implements PortfolioPolicy {
   /** Returns a rival's verdict for a search that a limit, an interrupt or the race has stopped. */
   async #answerAfter(stopped: CheckReport["stopped"]): Promise<CheckReport | null> {
     const lemmas = this.#lemmas;
-    if (lemmas?.pass) return lemmas.pass;
+    // A proof may rest on a false assumption, whereas a counterexample has been replayed.
+    if (lemmas?.pass) return this.#violation ?? lemmas.pass;
 
     if (stopped === "states" || this.#search.end.signal.aborted) {
       const due = await this.#firstDueViolation();
       if (due !== null) return due;
       await lemmas?.advanceTo(Infinity);
-      return lemmas?.pass ?? lemmas?.violation ?? null;
+      return lemmas?.pass ? (this.#violation ?? lemmas.pass) : (lemmas?.violation ?? null);
     }
 
     if (this.#violation !== null || stopped !== "memory") return this.#violation;

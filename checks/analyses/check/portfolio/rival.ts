@@ -117,6 +117,7 @@ export class Rival {
       ...(this.method === "lemmas" ? { method: "lemmas" } : { bySimulation: true, reduce: false }),
       // The search does not leave out what the scenario lists in `skip`, so a rival must not either.
       implicitLemmas: false,
+      replacesSearch: true,
       maxWork,
       timeout: Math.min(timeout, task.deadline.remainingSeconds),
       signal: this.#search.signalOf(this.#end),

@@ -36,7 +36,8 @@ export class ShortTurn implements PortfolioPolicy {
     stopRivalsAtMemoryLimit(this.#rivals, task);
     for (const [at, method] of this.#methods.entries()) {
       if (this.#answer !== null || (hasViolation && at === this.#rivals.length)) return;
-      // Even on one thread, a second process keeps the turn's garbage and hangs from the search.
+      // A second process is used even with `--workers 1`, so that the rival cannot fill the search's
+      // heap. The search then waits for that process.
       this.#rivals[at] ??= rivalForOneTurn(method, this.#search, this.#services);
       const rival = this.#rivals[at];
       if (rival.isBeside && options.workers !== 1) return;
@@ -87,7 +88,7 @@ const rivalForOneTurn = (
   return new Rival(method, search, { ...services, maxWork, timeout: MAX_SECONDS });
 };
 
-/** After a search has run out of memory, repeats the first turns that it has left no room for. */
+/** After the search has run out of memory, gives a new turn to each method that had no full one. */
 export const answerInFreedMemory = async (
   search: MeteredSearch,
   earlier: readonly Rival[],
