@@ -11,5 +11,7 @@ it("a trace on a page names file and rule, and reads the same if the rules move 
   const textOf = (trace: string): string =>
     traceBlock(JSON.parse(trace), { title: "counterexample", end: "violates" }, false).join("\n");
   expect(textOf(moved)).toBe(textOf(json));
-  expect(textOf(json)).toContain("models/commit/two-phase-commit.ts:coordinator.Begin");
+  expect(textOf(json)).toMatch(
+    /rules in models.commit.two-phase-commit\.ts\n.* coordinator\.Begin /s,
+  );
 });
