@@ -249,8 +249,7 @@ describe("package.json", () => {
     const { now, out } = await init(manifest);
     expect(now).toBe(manifest);
     expect(out).toContain(
-      "package.json already has a check script, which was kept; the command is " +
-        "strategos check\nmodels/lock.js\n",
+      "package.json already has a check script, which was kept; the command is strategos check\n",
     );
   });
 

@@ -37,7 +37,7 @@ describe("the exit status of a check", () => {
     // The search stops with 15 % of the heap left. In a tiny heap, V8 may abort before that.
     const env = { NODE_OPTIONS: "--max-old-space-size=200" };
     write(folder, "texts.mjs", longTexts);
-    const args = ["check", "texts.mjs", "--json"];
+    const args = ["check", "texts.mjs", "--method", "search", "--json"];
     const { status, out } = await strategos(args, { cwd: folder, env });
     expect(status).toBe(3);
     const { verdict, stopped, states } = JSON.parse(out);

@@ -24,7 +24,8 @@ export const synthesizeEnding = (report: SynthesizeReport): Ending => {
       details: ["Whatever the nodes send and decide, some run violates agreement or validity."],
       notCovered: ["more rounds", "randomised algorithms", "messages of more than one bit"],
       next: {
-        text: `try more --rounds, or ${problem === "generals" ? "more --nodes" : "fewer --losses"}`,
+        text:
+          problem === "generals" ? nextForGenerals(report) : "try fewer --losses, or more --rounds",
       },
     };
   return {
@@ -35,3 +36,7 @@ export const synthesizeEnding = (report: SynthesizeReport): Ending => {
     notCovered: ["other numbers of nodes and faults"],
   };
 };
+
+/** No number of rounds helps unless more than two thirds of the generals are loyal. */
+const nextForGenerals = ({ nodes, traitors }: SynthesizeReport): string =>
+  nodes > 3 * traitors ? "try more --rounds" : `try --nodes ${3 * traitors + 1}`;

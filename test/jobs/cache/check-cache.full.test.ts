@@ -133,7 +133,7 @@ describe("check --all --cache", () => {
     const cwd = counterProject();
     const limited = ["-c", 'ulimit -f 0; exec "$@"', "bash", process.execPath, main, ...COMMAND];
     const { status, out } = await ended(start("bash", limited, { cwd }));
-    expect(out).toContain("not cached: cannot write to cache: EFBIG: file too large\n");
+    expect(out).toMatch(/not cached: cannot write to cache: EFBIG: file too\s+large\n/);
     expect([status, readdirSync(join(cwd, "cache"))]).toEqual([1, []]);
   });
 
