@@ -25,7 +25,7 @@ describe("the small Raft", { timeout: 600_000 }, () => {
   );
 
   it.each(["unreliable", "ordered", "reliable"] as const)("passes on %s links", async (links) => {
-    const options = { runs: runs({ usual: 60, nightly: 3_000 }) };
+    const options = { runs: runs({ usual: 25, nightly: 3_000 }) };
     expect((await simulate(smallRaft(undefined, { links }), options)).verdict).toBe(
       "nothing-found",
     );

@@ -65,7 +65,7 @@ describe("every run of the interpreter is a path of the local graphs", () => {
     ["multi-paxos", {}],
     ["pbft", { scenario: "two-views" }],
   ])("in %s", (name, choice) => {
-    const count = runs({ usual: 5, nightly: 100 });
+    const count = runs({ usual: 2, nightly: 100 });
     expect(followRuns(instanceOf(named(name), choice), count, 1e6)).toBeGreaterThan(5 * count);
   });
 

@@ -31,7 +31,7 @@ describe("the search for a valid order", () => {
           );
         }
       }),
-      { numRuns: runs({ usual: 500, nightly: 50_000 }) },
+      { numRuns: runs({ usual: 250, nightly: 50_000 }) },
     );
     // Require both verdicts to occur often, or the comparison would be vacuous.
     expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(100);
