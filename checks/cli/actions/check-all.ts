@@ -67,7 +67,7 @@ export const runCheckAll = (
         : await loadModels(names, (error) => errors.push(error));
     // A document has no place for a model without results, and would look like a pass.
     const canGoOn = subjects.length > 0 && hasLines && flags.outputFile === undefined;
-    if (errors.length > 0 && !canGoOn) throw new UsageError(errors[0]!);
+    if (errors.length > 0 && !canGoOn) throw new UsageError(errors[0]);
     const updates = flags.update ? prepareCountUpdates(subjects) : null;
 
     const options = {

@@ -84,12 +84,12 @@ export const tryFurther = async (
 
 /** Wider bounds tell nothing about a model that has a probable error, or no property that can fail. */
 const needsRepair = ({ warnings, properties, unexercised = [] }: CheckReport): boolean => {
-  const unfailing = unexercised
-    .filter(({ kind }) => kind === "always-true")
-    .map(({ name }) => name);
+  const unfailing = new Set(
+    unexercised.filter(({ kind }) => kind === "always-true").map(({ name }) => name),
+  );
   return (
     warnings.length > 0 ||
-    properties.every(({ name, kind }) => isWitnessKind(kind) || unfailing.includes(name))
+    properties.every(({ name, kind }) => isWitnessKind(kind) || unfailing.has(name))
   );
 };
 
@@ -97,6 +97,7 @@ const needsRepair = ({ warnings, properties, unexercised = [] }: CheckReport): b
 const logs = ({ rules, properties }: Model): boolean =>
   [
     ...Object.values(rules).flatMap((ofRole) => Object.values(ofRole)),
+    // oxlint-disable-next-line unbound-method
     ...Object.values(properties).map(({ holds }) => holds),
   ].some((callee) => typeof callee === "function" && seemsToLog(callee));
 
