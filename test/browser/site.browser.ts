@@ -216,7 +216,7 @@ describe("every page", () => {
     const page = await open("", { viewport: PHONE });
     const prose = pages().filter((path) => /^(?:docs\/|[^/]*$)/.test(path));
     // One template generates all pages of protocols, so only the nightly run opens them all.
-    const stride = runs({ usual: 10, nightly: 1 });
+    const stride = runs({ usual: 30, nightly: 1 });
     const sample = prose.filter((path, at) => !path.includes("/protocols/") || at % stride === 0);
     const tooWide: string[] = [];
     for (const path of sample) {

@@ -72,7 +72,7 @@ it("a step shows only its own changes, although the excerpt omits steps before i
 
 it("a success lists the rules that were exercised, and has no trace", async () => {
   const page = await open(explained);
-  expect(await page.locator("dl").textContent()).toMatch(/exercised2 of \d+ rules.*never/);
+  expect(await page.locator("dl").textContent()).toMatch(/exercised2 of \d+ rules.*unused/);
   expect(await page.locator(".player").count()).toBe(0);
 });
 

@@ -6,14 +6,14 @@ import { type Law, runLaw } from "./law.ts";
 const SEED = 1;
 
 /** The nightly run tries all of a law's `quickModels`. So do mutants, which few models may expose. */
-const TRIES_ALL = IS_NIGHTLY || process.env["STRATEGOS_MUTANTS"] !== undefined;
+export const TRIES_ALL = IS_NIGHTLY || process.env["STRATEGOS_MUTANTS"] !== undefined;
 
 /** Otherwise a law gets this share of them, and more only until its required cases have occurred. */
 const SHARE = TRIES_ALL ? 1 : 1 / 8;
 
-/** A slow law would need minutes to meet every case that it is about, so CI requires only two. */
+/** Meeting every case of every law takes minutes, so CI requires half, and two of a slow law. */
 const requiredCases = ({ covers, cost }: Law): readonly string[] =>
-  cost === undefined || TRIES_ALL ? covers : covers.slice(0, 2);
+  TRIES_ALL ? covers : covers.slice(0, cost === undefined ? Math.ceil(covers.length / 2) : 2);
 
 /** Tests a law on this run's sample, and returns the cases that have occurred. */
 const runSample = async (law: Law): Promise<readonly string[]> => {
