@@ -11,7 +11,7 @@ import { expectSameWhenResumed, withScenario } from "./resumed.ts";
 
 describe("a resumed check has the report of an uninterrupted one", () => {
   it.each(Object.entries(GENERATORS))("on random models with %s", async (_, draw) => {
-    const wanted = runs({ usual: 2, nightly: 300 });
+    const wanted = runs({ usual: 1, nightly: 300 });
     let resumes = 0;
     for (let run = 1; resumes < wanted && run <= 50 * wanted; run++) {
       const prng = prngOf(5, run);

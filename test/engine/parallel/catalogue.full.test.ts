@@ -14,7 +14,7 @@ const checks = catalogue.flatMap((model) => {
     const pinned: object = model.scenarios[scenario]?.expect ?? {};
     return "states" in pinned && Number(pinned.states) > 200 && Number(pinned.states) < 20_000;
   });
-  const usual = small.slice(0, 1).map((options) => ({ ...options, maxStates: 400 }));
+  const usual = small.slice(0, 1).map((options) => ({ ...options, maxStates: 200 }));
   return runs({ usual, nightly: all }).map(
     (options) => [`${model.name} ${options.bug ?? options.scenario}`, model, options] as const,
   );

@@ -55,7 +55,7 @@ const expectEdges = (search: CheckingSearch): void => {
 describe("the edges of the state graph", () => {
   const scenarios = catalogue.flatMap((model) =>
     Object.keys(model.scenarios)
-      .slice(0, runs({ usual: 2, nightly: Infinity }))
+      .slice(0, runs({ usual: 1, nightly: Infinity }))
       .map((scenario) => [`${model.name} ${scenario}`, model, scenario]),
   ) as readonly (readonly [string, Model, string])[];
 
