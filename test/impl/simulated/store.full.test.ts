@@ -35,7 +35,7 @@ it.each(searches.filter((_, at) => at % parts === part - 1))(
   async (_name, _power, seed, store) => {
     const report = await simulate(storeWorld(store), {
       deviations: 0,
-      runs: runs({ usual: 4, nightly: 1_000 }),
+      runs: runs({ usual: 7, nightly: 1_000 }),
       seed,
     });
     const { verdict, property, reason, schedule, problem, vacuity } = report;
