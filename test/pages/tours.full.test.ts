@@ -14,9 +14,9 @@ const session = new Session(
 );
 const { signal } = new AbortController();
 
-it("has eight tours with distinct names", () => {
-  expect(TOURS).toHaveLength(8);
-  expect(new Set(TOURS.map(({ name }) => name)).size).toBe(8);
+it("has nine tours with distinct names", () => {
+  expect(TOURS).toHaveLength(9);
+  expect(new Set(TOURS.map(({ name }) => name)).size).toBe(9);
 });
 
 describe.each(TOURS)("the tour $name", (tour) => {

@@ -44,9 +44,20 @@ export const positionInTour = (tour: Tour, position: PositionView): PositionView
   return {
     ...position,
     view: { ...view, steps },
-    moves: moves.map((move) => rewordMove(tour, move)),
+    moves: withLiesListed(moves).map((move) => rewordMove(tour, move)),
   };
 };
+
+/**
+ * Lists a traitor's messages first, as ordinary deliveries. Free play has a form for them among the
+ * faults, since there may be thousands. A tour has few, and they are what the reader came to play.
+ */
+const withLiesListed = (moves: readonly MoveView[]): readonly MoveView[] => [
+  ...moves
+    .filter(({ kind }) => kind === "lie")
+    .map((lie) => ({ ...lie, kind: "deliver" as const })),
+  ...moves.filter(({ kind }) => kind !== "lie"),
+];
 
 const PHRASED_ACTIONS: ReadonlySet<Step["action"]> = new Set(["request", "timer", "joint"]);
 

@@ -3,6 +3,7 @@ import { cap } from "./cap.ts";
 import { commit } from "./commit.ts";
 import { generals } from "./generals.ts";
 import { paxos } from "./paxos.ts";
+import { pbft } from "./pbft.ts";
 import { raft } from "./raft.ts";
 import { signatures } from "./signatures.ts";
 import { splitBrain } from "./split-brain.ts";
@@ -15,6 +16,7 @@ export const TOURS: readonly Tour[] = [
   commit,
   paxos,
   raft,
+  pbft,
   zookeeper,
   splitBrain,
   cap,
