@@ -235,6 +235,37 @@ describe("the playground of the catalogue", () => {
     expect(await branches.count()).toBe(2);
   });
 
+  it("lets a primary of PBFT equivocate, but not hide a certificate", async () => {
+    const page = await open("#tour=pbft&stop=2");
+    for (const message of ["PrePrepare", "Prepare", "Commit"]) {
+      await press(page, `you send replica2 a ${message} for a`);
+      await press(page, `you send replica3 a ${message} for b`);
+    }
+    expect(await outlookOf(page)).toContain("have executed different requests");
+
+    await page.evaluate(() => void (location.hash = "#tour=pbft&stop=7"));
+    await page.waitForURL(/model=.*stop=7$/);
+    expect(await outlookOf(page)).toContain("cannot execute different requests");
+    const offered = await page.locator(".move-list button").allInnerTexts();
+    expect(offered).not.toEqual([]);
+    for (const label of offered) expect(label).toContain("NewView with a certificate for a");
+  });
+
+  it("opens Raft in a scenario that it decides, and a bug in the bug's own", async () => {
+    const page = await open("#model=raft");
+    await page.waitForURL(/#v=1&model=raft&scenario=two-terms$/);
+    expect(await outlookOf(page)).toContain("No violation is reachable");
+
+    const choose = (name: string, option: string) =>
+      page.getByRole("combobox", { name, exact: true }).selectOption(option);
+    await choose("bug", "forgets-its-vote");
+    expect(await outlookOf(page)).toContain("election-safety can be violated");
+    await choose("bug", "none");
+    await page.waitForURL(/model=raft&scenario=two-terms$/);
+    await choose("model", "mongodb-pv1");
+    await page.waitForURL(/model=mongodb-pv1&scenario=two-terms$/);
+  });
+
   it("composes a lie in a model without rounds", async () => {
     // The outlook takes long here, and nothing waits for it.
     const page = await openPage(html, { hash: "#model=pbft&do=start;+betray+with+replica1" });

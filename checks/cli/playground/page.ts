@@ -1,6 +1,7 @@
 /** Builds the data of the playground page (`explore`), for the catalogue or for a user's model. */
 import { Game } from "../../analyses/play/game.ts";
 import { fragmentOf } from "../../analyses/play/link.ts";
+import { quickScenario } from "../../analyses/play/quick-scenario.ts";
 import { sanitize } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
 import { allEntries, describe, modelSourceText } from "../../io/loaders/catalogue.ts";
@@ -37,12 +38,18 @@ export const explorePage = async (
   };
 };
 
-/** The URL fragment that opens the page at the scenario, bug and parameters that the flags name. */
-const initialFragment = ({ model }: Loaded, flags: Flags<"explore">): string => {
+/**
+ * The URL fragment that opens the page at the scenario, bug and parameters that the flags name.
+ * Without such flags, a model of the catalogue opens in a scenario that is quick to search.
+ */
+const initialFragment = ({ model, module }: Loaded, flags: Flags<"explore">): string => {
+  const choices = picked(flags, "scenario", "bug", "property");
+  const parameters = Object.fromEntries(inModelNames(model, assignmentsOf(flags)));
+  const hasChoice = Object.keys({ ...choices, ...parameters }).length > 0;
   const link = {
     model: model.name,
-    ...picked(flags, "scenario", "bug", "property"),
-    parameters: Object.fromEntries(inModelNames(model, assignmentsOf(flags))),
+    ...(hasChoice || module !== null ? choices : { scenario: quickScenario(model.scenarios) }),
+    parameters,
     moves: [],
   };
   // Load the model with these settings as the page will (`Game` holds the playground's state), so
@@ -56,6 +63,9 @@ const viewOf = (entry: ModelEntry, source: string): ModelView => ({
   group: entry.group ?? "",
   summary: sanitize(entry.summary ?? ""),
   scenarios: entry.scenarios.map(({ name }) => name),
+  quickScenario: quickScenario(
+    Object.fromEntries(entry.scenarios.map((scenario) => [scenario.name, scenario])),
+  ),
   bugs: entry.bugs.map(({ name }) => name),
   parameters: entry.parameters.map(({ name, range }) => ({ name, range })),
   properties: entry.properties.map(({ name, kind }) => {

@@ -3,13 +3,13 @@
  * by move. The URL fragment selects the model, the moves so far, and perhaps a guided tour.
  */
 import { useEffect } from "preact/hooks";
-import { fragmentOf, isLink } from "../../analyses/play/link.ts";
+import { fragmentOf } from "../../analyses/play/link.ts";
 import type { ExplorePage as Page } from "../../reports/explore/document.ts";
 import { useHash } from "../parts/hash.ts";
 import { SiteLink } from "../parts/site-link.tsx";
 import { ThemeChoice } from "../parts/theme-choice.tsx";
 import type { Checker } from "./checker.ts";
-import { hashOf, placeOf, stopHash, type Place } from "./place.ts";
+import { hashOf, isShortHash, placeOf, stopHash, type Place } from "./place.ts";
 import { Play } from "./play.tsx";
 import { TOURS } from "./tours/index.ts";
 import { useLiveReload } from "./live-reload.ts";
@@ -36,7 +36,7 @@ export const ExplorePage = ({ page, checker }: Props) => {
   // Expand a short URL such as `#tour=paxos&stop=2` to one with the model and all moves. Users pass
   // the address to `strategos replay`, which knows nothing of tours.
   useEffect(() => {
-    if (typeof place !== "string" && hash === location.hash && !isLink(hash))
+    if (typeof place !== "string" && hash === location.hash && isShortHash(hash))
       location.replace(hashOf(place));
   }, [hash]);
 

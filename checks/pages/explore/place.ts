@@ -26,14 +26,31 @@ export interface Visit {
   readonly stop: Stop;
 }
 
+/** The link that opens a model of the catalogue in a scenario that is quick to search. */
+export const openingLink = ({ models, module }: ExplorePage, model: string): PlayLink => {
+  const listed = module === null ? models.find(({ name }) => name === model) : undefined;
+  return { model, ...(listed && { scenario: listed.quickScenario }), moves: [] };
+};
+
+/**
+ * Whether a fragment leaves the game for the page to choose, as `#tour=paxos` and `#model=raft` do.
+ * A link that the page has written also has a version, and there no scenario means the first.
+ */
+export const isShortHash = (hash: string): boolean =>
+  !isLink(hash) || linkFieldsOf(hash).size === 1;
+
 /**
  * Parses a URL fragment. If it names neither a game nor a tour, the result is the page's `start`,
  * or else the first tour.
  *
  * @throws UsageError if the link has an unsupported format version.
  */
-export const placeOf = (hash: string, { start, module }: ExplorePage): Place => {
+export const placeOf = (hash: string, page: ExplorePage): Place => {
+  const { start, module } = page;
   const fields = linkFieldsOf(hash);
+  if (isLink(hash) && isShortHash(hash))
+    return { link: openingLink(page, fields.get("model")!), visit: null };
+
   const namedTour =
     module === null ? TOURS.find(({ name }) => name === fields.get("tour")) : undefined;
   if (namedTour === undefined && (isLink(hash) || start !== null))

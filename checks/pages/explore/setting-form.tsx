@@ -5,6 +5,7 @@ import { fragmentOf, type PlayLink } from "../../analyses/play/link.ts";
 import { groupedBy } from "../../base/collections.ts";
 import { sanitize } from "../../base/text.ts";
 import type { ExplorePage, ModelView, PositionView } from "../../reports/explore/document.ts";
+import { openingLink } from "./place.ts";
 import { Select } from "./select.tsx";
 
 interface Props {
@@ -22,6 +23,12 @@ export const SettingForm = ({ page, link, model, position }: Props) => {
    */
   const change = (field: "bug" | "property", value: string): void => {
     const { [field]: _, ...rest } = link;
+    // A bug may not show in the scenario in which the model has opened, so it brings its own.
+    const opening = openingLink(page, link.model);
+    const { scenario: named = opening.scenario, ...unplaced } = rest;
+    if (field === "bug" && link.moves.length === 0 && named === opening.scenario)
+      return open(value === "" ? { ...opening, ...unplaced } : { ...unplaced, bug: value });
+
     const scenario = field === "property" || link.moves.length > 0 ? position?.scenario : undefined;
     open({
       ...(scenario !== undefined && { scenario }),
@@ -39,7 +46,7 @@ export const SettingForm = ({ page, link, model, position }: Props) => {
           model{" "}
           <select
             value={name}
-            onChange={({ currentTarget: { value } }) => open({ model: value, moves: [] })}
+            onChange={({ currentTarget: { value } }) => open(openingLink(page, value))}
           >
             {Array.from(
               groupedBy(page.models, ({ group }) => group),

@@ -27,6 +27,8 @@ export interface ModelView {
   readonly group: string;
   readonly summary: string;
   readonly scenarios: readonly string[];
+  /** The scenario in which the model opens if the user has chosen none. */
+  readonly quickScenario: string;
   readonly bugs: readonly string[];
   readonly parameters: readonly { readonly name: string; readonly range: string }[];
   /** The model's properties. `doc` is the source comment above the property, or null. */
