@@ -46,9 +46,10 @@ export const flawsIn = (page: Page): Promise<readonly string[]> =>
           : [];
       }),
     );
-    // Source code, and the panels with exact values, need their braces.
+    // Source code, messages and exact values need their braces.
+    const exact = ".source, .player .panel, .diagram .label, .run-end code, .letter, .actor-event";
     const json = texts
-      .filter(({ node }) => !node.parentElement!.closest(".source, .player .panel"))
+      .filter(({ node }) => !node.parentElement!.closest(exact))
       .filter(({ text }) => /[{}]/.test(text))
       .map(({ text }) => `JSON: ${text}`);
     return [...overlaps, ...json];

@@ -105,7 +105,7 @@ describe("the stage shows", () => {
       "L2 lieutenant2 traitor",
     ]);
     expect(await textsOf(page, ".letter.is-lie")).toEqual([
-      "lie: Report retreat, path L2 loyal: attack lieutenant2 to lieutenant1, delivered",
+      "lie: Report {path: [L2], order: retreat} loyal: {order: attack, …} lieutenant2 to lieutenant1, delivered",
     ]);
   });
 
@@ -115,7 +115,9 @@ describe("the stage shows", () => {
       (await page.locator(".actor").all()).map((one) => one.boundingBox()),
     );
     expect(new Set(cards.map((card) => card!.x)).size).toBe(2);
-    expect(await page.locator(".letter.is-lie", { hasText: "loyal: attack" }).count()).toBe(2);
+    expect(
+      await page.locator(".letter.is-lie", { hasText: /loyal:\s*\{order: attack/ }).count(),
+    ).toBe(2);
   });
 
   it("a crashed node as down", async () => {

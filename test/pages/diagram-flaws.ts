@@ -1,7 +1,6 @@
 /** Finds collisions in a sequence diagram, from its coordinates alone. */
 import { type Box, overlap, type Point } from "../../checks/pages/stage/boxes.ts";
 import type { Diagram } from "../../checks/pages/trace/diagram/geometry.ts";
-import { LABEL_HEIGHT } from "../../checks/pages/trace/diagram/label.ts";
 import { xOf } from "../../checks/pages/trace/diagram/places.ts";
 import { symbolOf } from "../../checks/pages/trace/diagram/symbols.ts";
 
@@ -47,11 +46,11 @@ export const misplacedLabelsIn = (diagram: Diagram): readonly string[] => {
     ...symbolsIn(diagram).map(({ box }) => box),
     ...diagram.arrows.map(({ points }) => ({ ...points.at(-1)!, width: 16, height: 10 })),
   ];
-  return diagram.labels.flatMap(({ text, left, width, y }) => {
-    const box = { x: left + width / 2, y, width, height: LABEL_HEIGHT };
+  return diagram.labels.flatMap(({ lines, left, width, height, y }) => {
+    const box = { x: left + width / 2, y, width, height };
     const covers = obstacles.some((obstacle) => overlap(obstacle, box));
     obstacles.push(box);
     const isOutside = left < 0 || left + width > diagram.width || y > diagram.height;
-    return covers || isOutside ? [text] : [];
+    return covers || isOutside ? [lines.join(" ")] : [];
   });
 };

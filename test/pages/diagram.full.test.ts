@@ -4,7 +4,7 @@ import presumedAbort from "../../models/commit/presumed-abort.ts";
 import threePhaseCommit from "../../models/commit/three-phase-commit.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 import { diagramOf, type Diagram } from "../../checks/pages/trace/diagram/geometry.ts";
-import { labelOf } from "../../checks/pages/trace/diagram/label.ts";
+import { messageText } from "../../checks/reports/trace/message-text.ts";
 import { spansOf } from "../../checks/pages/trace/diagram/spans.ts";
 import type { Step } from "../../checks/results/trace.ts";
 import { blankStep } from "../support/blank-step.ts";
@@ -16,7 +16,7 @@ import { pageOf, viewOf } from "./views.ts";
 const arrowsIn = ({ arrows }: Diagram): readonly string[] =>
   arrows.map(
     ({ flight }) =>
-      `${flight.from} ${flight.sent} > ${flight.to} ${flight.ended}: ${labelOf(flight)}`,
+      `${flight.from} ${flight.sent} > ${flight.to} ${flight.ended}: ${messageText(flight)}`,
   );
 
 const ROW = { top: 0, height: 10, round: null, heading: null, isPast: true, isIdle: false };
@@ -43,14 +43,16 @@ describe("the diagram", () => {
       await viewOf(oralMessages, { scenario: "three-generals-one-traitor" }),
     );
     expect(arrowsIn(diagram)).toEqual([
-      "commander 1 > lieutenant1 4: Report attack",
-      "commander 1 > lieutenant2 3: Report attack",
-      "lieutenant1 4 > lieutenant2 5: Report attack",
-      "lieutenant2 null > lieutenant1 6: Report retreat",
+      "commander 1 > lieutenant1 4: Report {path: [], order: attack}",
+      "commander 1 > lieutenant2 3: Report {path: [], order: attack}",
+      "lieutenant1 4 > lieutenant2 5: Report {path: [lieutenant1], order: attack}",
+      "lieutenant2 null > lieutenant1 6: Report {path: [lieutenant2], order: retreat}",
     ]);
     const lie = diagram.arrows.at(-1)!;
     expect(lie.points[0]).toEqual({ x: diagram.lanes[2]?.x, y: diagram.rows[6]?.y });
-    expect(diagram.labels.at(-1)?.text).toBe("lie: Report retreat");
+    expect(diagram.labels.find(({ kind }) => kind === "lie")?.lines.join(" ")).toBe(
+      "lie: Report {path: [lieutenant2], order: retreat}",
+    );
     expect(diagram.rows.map(({ isIdle }) => isIdle)).toEqual([
       false,
       false,

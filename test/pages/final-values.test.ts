@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import { stagingOf } from "../../checks/pages/trace/moments.ts";
-import { observedChangesOf } from "../../checks/pages/trace/observed-changes.ts";
+import { stateNotesOf } from "../../checks/pages/trace/diagram/notes.ts";
 import { situationsOf } from "../../checks/pages/trace/situations.ts";
 import { traceView, violationViewOptions } from "../../checks/reports/trace/trace-view.ts";
 import { add, always, become, empty, int, vocabulary } from "../../models/language/protocol.ts";
@@ -55,6 +55,7 @@ const viewOf = async (property: string) => {
 };
 
 const CHARGED = { name: "charged", text: "{1}", since: 1 };
+const NOTE = { node: "bank1", kind: "observed", texts: ["charged: [1]"] };
 const REFUNDED = { name: "refunded", text: "{}", since: 0 };
 
 it("a field that is read is listed and staged, even if it stays empty", async () => {
@@ -63,7 +64,7 @@ it("a field that is read is listed and staged, even if it stays empty", async ()
     { node: "bank1", fields: [CHARGED, REFUNDED], observed: "1" },
     { node: "bank2", fields: [{ ...REFUNDED, name: "charged" }, REFUNDED], observed: "0" },
   ]);
-  expect(observedChangesOf(view)).toEqual([["charged: 1"]]);
+  expect(stateNotesOf(view)).toEqual([[NOTE]]);
   const { cast } = stagingOf(view, situationsOf(view));
   expect(cast.nodes[0]!.labels).toEqual(["charged", "refunded"]);
 });
@@ -74,7 +75,7 @@ it("an optional field that is read is listed, even if it is never set", async ()
     CHARGED,
     { name: "receipt", text: "undefined", since: 0 },
   ]);
-  expect(observedChangesOf(view)).toEqual([["charged: 1"]]);
+  expect(stateNotesOf(view)).toEqual([[NOTE]]);
   expect(stagingOf(view, situationsOf(view)).cast.nodes[0]!.labels).toContain("charged");
 });
 

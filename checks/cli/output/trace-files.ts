@@ -142,7 +142,7 @@ export const witnessFiles = (
 ): OutFiles["texts"] => {
   const instance = instanceOfTrace(model, subject, trace);
   const view = traceView(trace, instance, { ...captions, isBad: false });
-  const html = htmlOf(pageOfTraces(subject, instance, [view]));
+  const html = htmlOf(pageOfTraces(subject, instance, "passed", [view]));
   return { ...exportFormatsOf(instance, trace, end), html };
 };
 

@@ -4,11 +4,10 @@
  * partition line ("wall"). A label that fits nowhere is shortened, and omitted if it still does not
  * fit.
  */
-import { isRecord } from "../../base/values.ts";
-import { fieldTexts, wordsOf } from "../../reports/trace/stage/marks.ts";
-import type { Json } from "../../results/trace.ts";
+import { wrapValue } from "../parts/wrap-value.ts";
 import type { Arrangement } from "./arrange.ts";
 import { distance, overlap, widthOf, type Box, type Point, type Size } from "./boxes.ts";
+import { MAX_LETTERS, messageFormsOf } from "./message-forms.ts";
 import type { Moment, StageMessage } from "./moment.ts";
 import type { Names } from "./names.ts";
 import { pointAt, wallOf, wireOf, type Line } from "./wires.ts";
@@ -89,7 +88,7 @@ export const drawingOf = (moment: Moment, stage: Arrangement, names: Names): Mes
       .flatMap(([a, b]) => [0.1, 0.3, 0.5, 0.7, 0.9].map((t) => between(a!, b!, t)))
       .toSorted((a, b) => distance(b, centre) - distance(a, centre));
     const text = isOneWay
-      ? ["one-way cut", ...wrap([`from ${names.short(side.join(" "))}`], 1)]
+      ? ["one-way cut", ...wrapValue(`from ${names.short(side.join(" "))}`, MAX_LETTERS, 1)]
       : ["partition"];
     return { isOneWay, lines, label: placeLabel([text], anchors, FAR) };
   });
@@ -111,7 +110,7 @@ export const drawingOf = (moment: Moment, stage: Arrangement, names: Names): Mes
       (t) => pointAt(wire, t),
     );
     const reach = isMinor ? (message.status === "read" ? ON_WIRE : NEAR) : FAR;
-    const forms = formsOf(message, names);
+    const forms = messageFormsOf(message, names, isMinor);
     // Keep the label of a traitor's lie away from other nodes' arrows, or those nodes would seem to
     // have sent the lie.
     const unambiguousLabel =
@@ -199,68 +198,3 @@ const sizeOf = ([title = "", ...others]: readonly string[], stage: Size): Size =
   ),
   height: LINE_HEIGHT * (1 + others.length) + 7,
 });
-
-const ENDINGS: Partial<Record<StageMessage["status"], string>> = {
-  discarded: "ignored",
-  lost: "lost",
-  replaced: "replaced",
-};
-
-/** Returns alternative texts for a message's label, each as lines, from longest to shortest. */
-const formsOf = (message: StageMessage, names: Names): readonly (readonly string[])[] => {
-  const { tag, payload, status, lie } = message;
-  const prefix = [...(lie ? ["lie"] : []), ...(ENDINGS[status] ?? "").split(" ")].filter(Boolean);
-  const title = prefix.length === 0 ? tag : `${prefix.join(", ")}: ${tag}`;
-  const fields = payloadTexts(payload, names);
-  const truth = lie?.truth === undefined ? [] : [`loyal: ${truthText(message, lie.truth, names)}`];
-  const lineLimits = isQuiet(message) && !lie ? [1] : [3, 1];
-  return [
-    ...lineLimits.map((maxLines) => [title, ...wrap(fields, maxLines), ...wrap(truth, 1)]),
-    ...(lie ? [[title, ...wrap(fields, 1)]] : []),
-    [title],
-  ];
-};
-
-/**
- * Formats each field of a message's payload. Values of enumerations, such as `attack`, come first
- * and without their field names, since they explain themselves.
- */
-const payloadTexts = (payload: Json, { hue, short }: Names): readonly string[] => {
-  if (!isRecord(payload)) return fieldTexts(payload);
-  // Only enumeration values are given a colour, so `hue` tells whether a string contains one.
-  const hasEnumValue = ([, value]: [string, Json]) =>
-    typeof value === "string" && hue(value) !== "";
-  const fields = Object.entries(payload);
-  return [
-    ...fields.filter(hasEnumValue).map(([, value]) => wordsOf(value)),
-    ...fieldTexts(Object.fromEntries(fields.filter((field) => !hasEnumValue(field)))).map(short),
-  ];
-};
-
-/**
- * Describes what a loyal node would have sent, by the fields that differ from the traitor's lie.
- */
-const truthText = (
-  lie: StageMessage,
-  truth: Pick<StageMessage, "tag" | "payload"> | null,
-  names: Names,
-): string => {
-  if (truth === null) return "silent";
-  const lieTexts = truth.tag === lie.tag ? payloadTexts(lie.payload, names) : [];
-  const fields = payloadTexts(truth.payload, names).filter((text) => !lieTexts.includes(text));
-  return fields.join(", ") || truth.tag;
-};
-
-const MAX_LETTERS = 26;
-
-const wrap = (texts: readonly string[], maxLines: number): readonly string[] => {
-  const lines: string[] = [];
-  for (const text of texts) {
-    const joined = `${lines.at(-1)}, ${text}`;
-    if (lines.length > 0 && joined.length <= MAX_LETTERS) lines[lines.length - 1] = joined;
-    else lines.push(text.length > MAX_LETTERS ? `${text.slice(0, MAX_LETTERS - 1)}…` : text);
-  }
-  return lines.length > maxLines
-    ? lines.slice(0, maxLines).with(maxLines - 1, `${lines[maxLines - 1]} …`)
-    : lines;
-};

@@ -26,7 +26,7 @@ export const namesOf = ({ nodes, enumerations }: Cast): Names => {
       text.replace(/[\w-]+/g, (word) => (/\d$/.test(word) && shorts.get(word)) || word),
     badge: (id) => shorts.get(id) ?? id,
     hue: (text) => {
-      const word = text.split(/[ ,·→]/).find((part) => hues.has(part));
+      const word = text.split(/[ ,·→[\]{}]/).find((part) => hues.has(part));
       return word === undefined ? "" : `hue${hues.get(word)}`;
     },
   };

@@ -162,7 +162,7 @@ const Labels = ({ drawing, names }: { readonly drawing: MessageLayout; readonly 
       return (
         <li
           key={key}
-          class={`letter ${classOf(message)} ${names.hue(label.lines[1] ?? "")}`}
+          class={`letter ${classOf(message)} ${names.hue(messageText({ ...message, tag: "" }))}`}
           style={{ ...styleOf(label.box), "--origin": origin }}
           title={`${messageText(message)}: ${route}`}
           data-message={key}

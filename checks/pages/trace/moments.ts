@@ -5,19 +5,18 @@
 import { sameJson } from "../../model/schema/to-json.ts";
 import type { TraceView } from "../../reports/trace/page-data.ts";
 import {
-  fieldTexts,
   LOG_FIELD_NAME,
   stateMarksOf,
   NOTHING,
   type Mark,
+  wordsOf,
 } from "../../reports/trace/stage/marks.ts";
 import { faultStep, isFaultAction, isFaultOn } from "../../results/faults.ts";
 import type { Json, Step } from "../../results/trace.ts";
-import { isWorldStep, isWorldTrace } from "../../results/narrowing.ts";
+import { isWorldTrace } from "../../results/narrowing.ts";
 import type { Flight } from "../../semantics/explanation/in-flight.ts";
 import type { Cast, Moment, Partition, StageMessage, StageNode } from "../stage/moment.ts";
 import { stepLabelOf } from "./diagram/label.ts";
-import { observedLabelsOf } from "./observed-changes.ts";
 import type { Situation } from "./situations.ts";
 
 interface Staging {
@@ -160,8 +159,12 @@ const captionOf = (action: Step["action"]): string | undefined => {
   return isFaultAction(action) ? faultStep(action).caption : undefined;
 };
 
+/** Returns the labels of the fields that the property reads from a node's final state. */
+const observedLabelsOf = ({ finalValues = [] }: TraceView, id: string): readonly string[] =>
+  finalValues.find(({ node }) => node === id)?.fields.map(({ name }) => wordsOf(name)) ?? [];
+
 const eventOf = (step: Step): StageNode["event"] => {
-  const { action, message, unsent, notice } = step;
+  const { action, unsent, notice } = step;
   const fault = unsent === null ? captionOf(action) : "crashes mid-step";
   if (fault !== undefined) return { kind: "fault", text: fault };
   const sign = stepLabelOf(step);
@@ -169,11 +172,7 @@ const eventOf = (step: Step): StageNode["event"] => {
     return { kind: "fault", text: sign ?? action };
   const isAlone = action === "joint" && step.partners.length === 0;
   if (action !== "timer" && action !== "request" && !isAlone) return null;
-  const fields = isWorldStep(step) ? [] : fieldTexts(message?.payload ?? null);
-  return {
-    kind: action === "timer" ? "timer" : "request",
-    text: [sign || action, ...fields].join(" "),
-  };
+  return { kind: action === "timer" ? "timer" : "request", text: sign || action };
 };
 
 /** Depicts a step of several nodes, or a breaking connection, as an arrow to each other node. */
@@ -184,7 +183,7 @@ const partnerArrowsOf = (step: Step | undefined): readonly StageMessage[] => {
     key: JSON.stringify([step.message?.tag, step.node, node]),
     from: step.node!,
     to: node,
-    ...(isJoint ? step.message! : { tag: "connection breaks", payload: null }),
+    ...(isJoint ? step.message! : { tag: "connection breaks", payload: {} }),
     status: isJoint ? "joint" : "broken",
   }));
 };
@@ -232,7 +231,7 @@ const messagesAt = ({ flights, trace }: TraceView, number: number): readonly Sta
     });
 };
 
-const SILENCE: { readonly tag: string; readonly payload: Json } = { tag: "silence", payload: null };
+const SILENCE: { readonly tag: string; readonly payload: Json } = { tag: "silence", payload: {} };
 
 /**
  * Finds what a loyal node would have sent in place of a lie. Only steps of synchronous rounds

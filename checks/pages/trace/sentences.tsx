@@ -1,11 +1,10 @@
-/** The sentence beside each step of the sequence diagram, with its effect on the observed fields. */
+/** The sentence beside each step of the sequence diagram. */
 import { memo } from "preact/compat";
-import { useMemo } from "preact/hooks";
 import type { TraceStepView, TraceView } from "../../reports/trace/page-data.ts";
+import { isWorldStep } from "../../results/narrowing.ts";
 import type { Diagram } from "./diagram/geometry.ts";
 import type { Row } from "./diagram/places.ts";
 import { HEADING_HEIGHT } from "./diagram/rows.ts";
-import { observedChangesOf } from "./observed-changes.ts";
 import { inWords } from "./values.ts";
 
 interface Props {
@@ -15,37 +14,35 @@ interface Props {
   readonly go: (step: number) => void;
 }
 
-/** A sentence omits payloads of more characters than this. The step's panel has them in full. */
+/**
+ * A sentence of the simulator omits records of more characters than this. That of a model omits all,
+ * since the labels beside it have the fields of its messages.
+ */
 const MAX_PAYLOAD = 16;
 
 /** Only the sentences that become or stop being current are re-rendered. */
-export const Sentences = ({ view, diagram, step, go }: Props) => {
-  const changes = useMemo(() => observedChangesOf(view), [view]);
-  return (
-    <ol class="sentences" style={{ left: `${diagram.width}px` }}>
-      {diagram.rows.slice(1).map((row, index) => (
-        <Sentence
-          key={row.number}
-          row={row}
-          isNow={row.number === step}
-          step={view.steps[index]!}
-          changes={changes[index]!}
-          go={go}
-        />
-      ))}
-    </ol>
-  );
-};
+export const Sentences = ({ view, diagram, step, go }: Props) => (
+  <ol class="sentences" style={{ left: `${diagram.width}px` }}>
+    {diagram.rows.slice(1).map((row, index) => (
+      <Sentence
+        key={row.number}
+        row={row}
+        isNow={row.number === step}
+        step={view.steps[index]!}
+        go={go}
+      />
+    ))}
+  </ol>
+);
 
 interface SentenceProps extends Pick<Props, "go"> {
   readonly row: Row;
   readonly isNow: boolean;
   readonly step: TraceStepView;
-  readonly changes: readonly string[];
 }
 
 /** Only the current sentence is in the tab order; arrow keys reach the others. */
-const Sentence = memo(({ row, isNow, step, changes, go }: SentenceProps) => (
+const Sentence = memo(({ row, isNow, step, go }: SentenceProps) => (
   <li
     class={row.isPast ? undefined : "aside"}
     style={{
@@ -61,11 +58,10 @@ const Sentence = memo(({ row, isNow, step, changes, go }: SentenceProps) => (
       onClick={() => go(row.number)}
     >
       <b>{row.number}</b> {step.time === undefined ? null : <time>{`${step.time} `}</time>}
-      <span>{inWords(step.sentence ?? "…", MAX_PAYLOAD)}</span>
+      <span>{inWords(step.sentence ?? "…", isWorldStep(row.step!) ? MAX_PAYLOAD : 0)}</span>
       {step.time === undefined || step.details.length === 0 ? null : (
         <small>{step.details.join("; ")}</small>
       )}
-      {changes.map((change) => [" ", <mark>{change}</mark>])}
     </button>
   </li>
 ));

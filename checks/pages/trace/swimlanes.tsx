@@ -68,7 +68,14 @@ export const Swimlanes = ({ view, step, go, room }: Props) => {
           style={{ top: `${step === 0 || isLast ? height : row.top + row.height}px` }}
         />
       </div>
-      {view.end !== "" && <p class={`run-end ${tone}`}>{view.end}</p>}
+      {view.end !== "" && (
+        <p class={`run-end ${tone}`}>
+          {view.end}
+          {view.endValues?.map((text) => (
+            <code>{text}</code>
+          ))}
+        </p>
+      )}
     </div>
   );
 };
@@ -103,7 +110,10 @@ const scrollToRow = (box: HTMLElement, row: Row, diagram: Diagram): void => {
   const headerHeight = box.firstElementChild?.clientHeight ?? 0;
   const above = row.top - MARGIN;
   const below = row.top + row.height + headerHeight + MARGIN;
-  box.scrollTop = Math.max(below - box.clientHeight, Math.min(above, box.scrollTop));
+  // The outcome follows the last row, and is shown with it. The top of a tall row takes precedence.
+  const bottom = row === diagram.rows.at(-1) ? box.scrollHeight : below;
+  const least = Math.min(row.top, bottom - box.clientHeight);
+  box.scrollTop = Math.max(least, Math.min(above, box.scrollTop));
   markScrolled(box);
 
   const node = row.step?.node ?? null;

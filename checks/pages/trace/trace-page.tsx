@@ -25,7 +25,7 @@ export const TracePage = ({ page }: { readonly page: Page }) => {
         </label>
       )}
       <main>
-        <TraceSummary view={view} excerpts={excerpts} />
+        <TraceSummary status={page.status} view={view} excerpts={excerpts} />
         <Player key={shown} view={view} excerpts={excerpts} />
         {page.diagrams && <StateDiagramList view={page.diagrams} />}
       </main>

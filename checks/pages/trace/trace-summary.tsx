@@ -9,13 +9,14 @@ import { inWords, printTraceValue } from "./values.ts";
 
 interface Props {
   readonly view: TraceView;
+  readonly status?: string;
   /** The model's source, from which to quote a short property that has no comment or message. */
   readonly excerpts?: Excerpts;
 }
 
 const MAX_QUOTED_LINES = 6;
 
-export const TraceSummary = ({ view, excerpts = {} }: Props) => {
+export const TraceSummary = ({ view, status, excerpts = {} }: Props) => {
   const { propertyDoc, end, isBad, why, trace, faults, lies, heard, commands } = view;
   const isExplained = propertyDoc !== null || trace.why?.message !== undefined;
   const excerpt = isExplained ? undefined : excerpts[trace.why?.source ?? ""];
@@ -23,6 +24,7 @@ export const TraceSummary = ({ view, excerpts = {} }: Props) => {
   return (
     <section class={isBad ? "story is-bad" : "story"} aria-label="what happens, and why">
       <p class="why">
+        {status && <b class="verdict-word">{status} </b>}
         <strong class={isBad ? "badge bad" : "badge good"}>{end}</strong> {inWords(why ?? "")}
       </p>
       {view.error === undefined ? null : <p class="claim">{view.error}</p>}

@@ -20,7 +20,7 @@ export const WorldPage = ({ page }: { readonly page: Page }) => {
     <>
       <Head title={title} bounds={bounds} isFolded />
       <main class="world">
-        <TraceSummary view={view} />
+        <TraceSummary status={page.status} view={view} />
         {seen.length > 0 && (
           <p class="seen">
             <span class="faint">At the end, the property reads</span>

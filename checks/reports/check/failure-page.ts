@@ -29,5 +29,5 @@ export const pageOfFailure = (
           places: [...new Set([...step.places, ...thrown])],
         },
   );
-  return pageOfTraces(subject, instance, [{ ...view, steps, error: sanitize(message) }]);
+  return pageOfTraces(subject, instance, "invalid", [{ ...view, steps, error: sanitize(message) }]);
 };

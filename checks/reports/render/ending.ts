@@ -141,7 +141,8 @@ export const pageHeadline = (
   kind?: Ending["kind"],
 ): string => `${plainStatusOf(conclusion, kind)[0]}: ${result}`;
 
-const plainStatusOf = (conclusion: Conclusion, kind: Ending["kind"]): Status =>
+/** Returns the first word of an ending, such as `FAIL`, and its colour. */
+export const plainStatusOf = (conclusion: Conclusion, kind?: Ending["kind"]): Status =>
   (kind && QUALIFIED[kind][conclusion]) ?? [WORDS[conclusion], TONES[conclusion]];
 
 const statusOf = (conclusion: Conclusion, { kind, warnings = [] }: Ending): string => {

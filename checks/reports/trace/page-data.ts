@@ -10,6 +10,8 @@ import type { CustomView } from "./stage/own-view.ts";
 /** The page of one or more traces: counterexamples, a witness, or a replayed path. */
 export interface TracePage extends Page {
   readonly kind: "trace";
+  /** The word for the verdict, such as `FAIL`. */
+  readonly status: string;
   /** The main trace, followed by others that the reader can select. */
   readonly traces: readonly [TraceView, ...TraceView[]];
   readonly excerpts: Excerpts;
@@ -22,6 +24,8 @@ export interface TraceView {
   readonly heading: string;
   /** Outcome of the trace, such as `violates exclusive` or `meets commits`. */
   readonly end: string;
+  /** The values that cause the outcome, such as `replica1: executed = [a] (since step 5)`. */
+  readonly endValues?: readonly string[];
   /** Whether the trace ends in a violation. */
   readonly isBad: boolean;
   readonly trace: Counterexample;

@@ -1,11 +1,13 @@
 /** Builds the data of the HTML report that shows a model's counterexamples or other traces. */
 import { sanitize } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
+import type { Conclusion } from "../../results/conclusion.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { ReportedViolation } from "../../semantics/traces/recorded.ts";
 import { boundsOf, parametersText } from "../check/bounds-text.ts";
 import { assumingText, caveatNotes, type Caveats } from "../check/caveats.ts";
 import { type CheckSubject, instanceTitle } from "../check/titles.ts";
+import { plainStatusOf } from "../render/ending.ts";
 import type { TracePage, TraceView } from "./page-data.ts";
 import { excerptsIn, traceView } from "./trace-view.ts";
 
@@ -23,7 +25,7 @@ export const pageOfCheck = (
   const end = `violates ${property ?? "nothing"}${assumingText(report)}`;
   const view = (trace: Counterexample, title: string): TraceView =>
     traceView(trace, instance, { title, end, isBad: true, commands: again(trace) });
-  return pageOfTraces(report, instance, [
+  return pageOfTraces(report, instance, "failed", [
     view(counterexample, "counterexample"),
     ...others.map((trace) => view(trace, "another counterexample")),
   ]);
@@ -32,6 +34,7 @@ export const pageOfCheck = (
 export const pageOfTraces = (
   subject: TraceSubject,
   instance: Instance,
+  conclusion: Conclusion,
   traces: readonly [TraceView, ...TraceView[]],
 ): TracePage => ({
   kind: "trace",
@@ -43,6 +46,7 @@ export const pageOfTraces = (
   ].map(sanitize),
   excerpts: excerptsIn(traces),
   traces,
+  status: plainStatusOf(conclusion)[0],
 });
 
 export type TraceSubject = CheckSubject & Caveats;

@@ -27,6 +27,7 @@ import { evaluateCustomView } from "./stage/own-view.ts";
 import { describeAction } from "./steps-text.ts";
 import { timeTexts } from "./time-text.ts";
 import { turnDescriber } from "./turns-text.ts";
+import { closingValues } from "./violation-details.ts";
 import {
   causalPastTexts,
   faultTexts,
@@ -65,6 +66,7 @@ export const traceView = (
   return {
     heading: `${title}: ${headlineOf(trace, inRounds)}`,
     end: sanitize(end),
+    endValues: closingValues(trace).map(unformatted),
     isBad,
     trace,
     flights: sanitizeReport(flightsOf(rawTrace, circumstances)),

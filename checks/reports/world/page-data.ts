@@ -4,6 +4,8 @@ import type { TraceView } from "../trace/page-data.ts";
 
 export interface WorldPage extends Page {
   readonly kind: "world";
+  /** The word for the verdict, such as `FAIL`. */
+  readonly status: string;
   readonly view: TraceView;
   readonly interleaving: Interleaving;
   /** Present if the run has marks. */

@@ -4,6 +4,8 @@ import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldReport, WorldTrace } from "../../results/world-report.ts";
 import { type Flight, ORDINARY_FLIGHT } from "../../semantics/explanation/in-flight.ts";
 import { assumingText } from "../check/caveats.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
+import { plainStatusOf } from "../render/ending.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { withPlainSpaces } from "../render/terminal.ts";
 import { excerptsAround } from "../trace/excerpts.ts";
@@ -74,6 +76,7 @@ export const pageOfWorld = (
 
   return {
     kind: "world",
+    status: plainStatusOf(conclusionOf(report.verdict), "sample")[0],
     title: sanitize(world),
     bounds: worldBoundsText(report).map(sanitize),
     excerpts: excerptsAround(placesIn([view])),

@@ -1,7 +1,7 @@
 /** Draws one message as an arrow. */
 import type { Point } from "../../stage/boxes.ts";
 import type { Arrow } from "./arrows.ts";
-import { isCutShort, labelOf } from "./label.ts";
+import { arrowLabelOf, isCutShort } from "./label.ts";
 
 /** SVG markers for arrowheads, shared by all arrows. */
 export const Arrowheads = () => (
@@ -41,7 +41,7 @@ export const ArrowMark = ({ arrow: { flight, points, isPast }, isNow = false }: 
       <path d={roundedPathOf(points)} marker-end={hasHead ? `url(#head-${head})` : undefined} />
       {isCutShort(flight) || fate === "silence" ? <Cross {...tip} /> : null}
       {fate === "pending" ? <circle cx={tip.x} cy={tip.y} r={2.5} /> : null}
-      <title>{`${labelOf(flight)}: ${flight.from} to ${flight.to}`}</title>
+      <title>{`${arrowLabelOf(flight)}: ${flight.from} to ${flight.to}`}</title>
     </g>
   );
 };

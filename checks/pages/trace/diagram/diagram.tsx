@@ -6,7 +6,7 @@ import { memo } from "preact/compat";
 import { ArrowMark, Arrowheads } from "./arrow-mark.tsx";
 import { CallMarks } from "./call-marks.tsx";
 import type { Diagram } from "./geometry.ts";
-import { LABEL_HEIGHT } from "./label.ts";
+import { LabelMark } from "./label-mark.tsx";
 import { RowMarks } from "./row-marks.tsx";
 import { SpanMark, Hatch } from "./span-mark.tsx";
 
@@ -73,19 +73,8 @@ export const DiagramLabels = memo(
           </g>
         ),
       )}
-      {labels.map(({ text, kind, isPast, left, y, ...size }) => (
-        <g class={`label ${kind}${isPast ? "" : " unrelated"}`}>
-          <rect
-            x={left - 1}
-            y={y - LABEL_HEIGHT / 2}
-            width={size.width + 2}
-            height={LABEL_HEIGHT}
-            rx={3}
-          />
-          <text x={left} y={y + 4} textLength={size.width}>
-            {text}
-          </text>
-        </g>
+      {labels.map((label) => (
+        <LabelMark label={label} />
       ))}
     </svg>
   ),

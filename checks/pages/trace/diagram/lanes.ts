@@ -3,7 +3,7 @@
  * lies between two lanes, and an arrow runs down it while its message is in flight.
  */
 import type { Counterexample } from "../../../results/trace.ts";
-import { textWidth } from "./label.ts";
+import { LABEL_WIDTH, widestOf } from "./label.ts";
 import type { Places } from "./places.ts";
 import type { Route } from "./routes.ts";
 import { symbolOf } from "./symbols.ts";
@@ -41,10 +41,8 @@ export const layOutLanes = (
 ): LaneLayout => {
   const nodes = Object.keys(initial);
   const name = Math.min(MAX_NAME_WIDTH, widestOf(nodes) * NAME_SCALE + 12);
-  const label = widestOf([
-    ...routes.map(({ text }) => text),
-    ...steps.map((step) => symbolOf(step).text),
-  ]);
+  const texts = [...routes, ...steps.map(symbolOf)].map(({ text }) => text);
+  const label = Math.min(LABEL_WIDTH, widestOf(texts));
   const tracksAt = (lane: number, side: number): number =>
     routes
       .filter((route) => route.lane === lane && route.side === side)
@@ -69,11 +67,8 @@ export const layOutLanes = (
       isTraitor: traitors.includes(node),
     })),
     gap,
-    width: Math.floor(Math.max(margins + gap * gaps, GUTTER + label + 8, isAlone ? room : 0)),
+    width: Math.floor(Math.max(margins + gap * gaps, GUTTER + LABEL_WIDTH + 8, isAlone ? room : 0)),
     pitch: Math.min(PITCH.max, Math.floor((gap - 2 * CLEARANCE) / tracks)),
     nameLines: Math.ceil(Math.floor(name) / gap),
   };
 };
-
-const widestOf = (texts: readonly string[]): number =>
-  texts.reduce((widest, text) => Math.max(widest, textWidth(text)), 0);

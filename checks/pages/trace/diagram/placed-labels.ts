@@ -1,20 +1,15 @@
 /** Moves each label sideways to the place where it hides the fewest vertical lines. */
 import type { Arrow } from "./arrows.ts";
-import { LABEL_HEIGHT, textWidth } from "./label.ts";
 import { GUTTER, type LaneLayout } from "./lanes.ts";
 import { xOf } from "./places.ts";
-import { type StackedRow, SYMBOL_MARGIN } from "./rows.ts";
+import { type Band, type StackedRow, SYMBOL_MARGIN } from "./rows.ts";
 import { spansLanes, symbolOf } from "./symbols.ts";
 
-export interface PlacedLabel {
-  readonly text: string;
-  /** The CSS class: the fate of a message, `lie`, or the shape of a step's symbol. */
+export interface PlacedLabel extends Band {
+  /** The CSS classes: the fate of a message, `lie`, the shape of a symbol, or the kind of a note. */
   readonly kind: string;
   readonly isPast: boolean;
   readonly left: number;
-  readonly width: number;
-  /** The y coordinate of the label's centre. */
-  readonly y: number;
 }
 
 /** The pixels between the positions that are tried, and between a label and a line. */
@@ -29,24 +24,22 @@ export const placeLabels = (
   layout: LaneLayout,
 ): readonly PlacedLabel[] => {
   const { step, crossings, isPast } = row;
-  const place = (text: string, kind: string, y: number, lefts: readonly number[]) => {
-    const width = textWidth(text);
-    const left = clearestOf(lefts, { y, width }, arrows, layout);
-    return text === "" ? [] : [{ text, kind, isPast, left, width, y }];
-  };
+  const place = (band: Band, kind: string, lefts: readonly number[]) =>
+    band.height === 0
+      ? []
+      : [{ ...band, kind, isPast, left: clearestOf(lefts, band, arrows, layout) }];
 
-  const ofArrows = crossings.flatMap(({ routes, labelY }) => {
+  const ofArrows = crossings.flatMap(({ routes, label }) => {
     const route = routes.findLast(({ flight }) => flight.from !== flight.to) ?? routes[0]!;
-    const { flight, text, side } = route;
+    const { flight, side } = route;
     const arrow = arrows.find((other) => other.flight === flight)!;
-    const lefts = positionsAlong(arrow, side, textWidth(text));
-    return place(text, flight.lie ? "lie" : flight.fate, labelY, lefts);
+    const lefts = positionsAlong(arrow, side, label.width);
+    return place(label, flight.lie ? "lie" : flight.fate, lefts);
   });
   if (step === null) return ofArrows;
 
   const symbol = symbolOf(step);
-  const { text, shape } = symbol;
-  const width = textWidth(text);
+  const { width } = row.label;
   const ends = [step, ...(spansLanes(symbol) ? step.partners : [])];
   const x = Math.max(
     layout.lanes[0]?.x ?? 0,
@@ -56,7 +49,10 @@ export const placeLabels = (
   const lefts = offsetsUpTo(Math.min(MAX_DETOUR, layout.gap / 4)).flatMap((offset) =>
     sides.map((side) => leftOf(x, side, SYMBOL_MARGIN + offset, width)),
   );
-  return [...ofArrows, ...place(text, `of-${shape}`, row.labelY, lefts)];
+  const ofNotes = row.notes.flatMap(({ node, kind, ...band }) =>
+    place(band, `note ${kind}`, positionsAcross(xOf(node, layout), band.width)),
+  );
+  return [...ofArrows, ...place(row.label, `of-${symbol.shape}`, lefts), ...ofNotes];
 };
 
 /** Lists the left edges that an arrow's label may have, the preferred first. */
@@ -72,6 +68,12 @@ const positionsAlong = ({ flight, points }: Arrow, side: number, width: number):
   );
 };
 
+/** Lists the left edges at which a note lies on its node's lane, the most central first. */
+const positionsAcross = (x: number, width: number): number[] =>
+  offsetsUpTo(Math.max(0, width / 2 - HEAD_LENGTH)).flatMap((offset) =>
+    [offset, -offset].map((shift) => x - width / 2 + shift),
+  );
+
 const offsetsUpTo = (max: number): number[] =>
   Array.from({ length: 1 + Math.floor(max / STRIDE) }, (_, index) => index * STRIDE);
 
@@ -81,16 +83,18 @@ const leftOf = (x: number, side: number, distance: number, width: number): numbe
 
 const clearestOf = (
   lefts: readonly number[],
-  { y, width }: Pick<PlacedLabel, "y" | "width">,
+  { y, width, height }: Band,
   arrows: readonly Arrow[],
   layout: LaneLayout,
 ): number => {
   const tracks = arrows.flatMap(({ points: [, , top, bottom] }) =>
-    top && bottom && top.y < y + LABEL_HEIGHT / 2 && bottom.y > y ? [top.x] : [],
+    top && bottom && top.y < y + height / 2 && bottom.y > y ? [top.x] : [],
   );
   // An arrow's line counts twice, since it is harder to follow behind a label than a node's line.
   const lines = [...tracks, ...tracks, ...layout.lanes.map(({ x }) => x)];
-  const inside = lefts.map((left) => Math.max(GUTTER, Math.min(layout.width - width, left)));
+  const inside = lefts.map((left) =>
+    Math.max(GUTTER, Math.min(layout.width - width - STRIDE, left)),
+  );
   const costs = inside.map(
     (left) => lines.filter((x) => x > left - STRIDE && x < left + width + STRIDE).length,
   );

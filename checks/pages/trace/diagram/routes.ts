@@ -41,7 +41,7 @@ export const routesOf = ({ flights, trace }: TraceView): readonly Route[] => {
       lane,
       side: Math.sign(nodes.indexOf(to) - lane) || loopSide,
       track: 0,
-      text: ended !== null && rivals.length > MAX_LABELLED ? "" : arrowLabelOf(flight),
+      text: ended !== null && rivals.length > MAX_LABELLED ? "" : arrowLabelOf(flight, flights),
     };
   });
 

@@ -1,14 +1,15 @@
 /**
  * The vertical layout of a sequence diagram. A step's row is a stack of bands: a heading, the
- * arrows that arrive, the step's symbol, and the arrows that end without arriving. Each label has a
- * band to itself, so it covers no other label and no arrowhead, however long it is.
+ * arrows that arrive, the step's symbol, its notes, and the arrows that end without arriving. Each
+ * label has a band to itself, so it covers no other label and no arrowhead, however long it is.
  */
 import { getOrCreate } from "../../../base/collections.ts";
 import { LOOP_HEADING } from "../../../reports/trace/message-text.ts";
 import type { TraceView } from "../../../reports/trace/page-data.ts";
 import type { Step } from "../../../results/trace.ts";
-import { isCutShort, textWidth } from "./label.ts";
-import { GUTTER, type LaneLayout } from "./lanes.ts";
+import { isCutShort, LABEL_WIDTH, type TextBlock, textBlockOf, textWidth } from "./label.ts";
+import { CLEARANCE, GUTTER, type LaneLayout } from "./lanes.ts";
+import { type StateNote, stateNotesOf } from "./notes.ts";
 import { type Row, xOf } from "./places.ts";
 import type { Route } from "./routes.ts";
 import { spansLanes, symbolOf } from "./symbols.ts";
@@ -18,18 +19,24 @@ export interface StackedRow extends Row {
   readonly crossings: readonly Crossing[];
   /** The sides of the symbol (-1, 1) on which its label fits. If none, it is above or below. */
   readonly labelSides: readonly number[];
-  readonly labelY: number;
+  readonly label: Band;
+  readonly notes: readonly (Band & Pick<StateNote, "node" | "kind">)[];
+}
+
+/** A label that has its vertical place. `y` is its centre. */
+export interface Band extends TextBlock {
+  readonly y: number;
 }
 
 interface Crossing {
   /** The arrows that share a label: one message, or a broadcast that stays in flight. */
   readonly routes: readonly Route[];
   readonly y: number;
-  readonly labelY: number;
+  readonly label: Band;
 }
 
 /** Heights in pixels. `symbol` is the room above, and again below, the centre of a symbol. */
-const BAND = { labelled: 22, bare: 7, symbol: 11, label: 15, idle: 8 } as const;
+const BAND = { padding: 5, bare: 7, symbol: 11, idle: 8 } as const;
 /** A short trace gets rows of up to `row` pixels, as long as together they fit into `total`. */
 const ROOMY = { row: 50, total: 400 } as const;
 export const HEADING_HEIGHT = 22;
@@ -38,11 +45,13 @@ export const SYMBOL_MARGIN = 12;
 
 /** @param minHeights the height that the sentence of each step needs, from step 1 on. */
 export const layOutRows = (
-  { trace: { steps, why, loop }, steps: views }: TraceView,
+  view: TraceView,
   routes: readonly Route[],
   layout: LaneLayout,
   minHeights: readonly number[],
 ): readonly StackedRow[] => {
+  const { steps, why, loop } = view.trace;
+  const notes = [[], ...stateNotesOf(view)];
   const past = why && new Set([0, ...why.past]);
   const roomy = Math.min(ROOMY.row, Math.floor(ROOMY.total / steps.length));
   let bottom = 0;
@@ -50,9 +59,10 @@ export const layOutRows = (
   return [null, ...steps].map((step, number) => {
     const round = step?.round === steps[number - 2]?.round ? null : (step?.round ?? null);
     const heading = number - 1 === loop ? LOOP_HEADING : round === null ? null : `round ${round}`;
-    const isIdle = views[number - 1]?.sentence === null;
+    const isIdle = view.steps[number - 1]?.sentence === null;
     const ending = routes.filter(({ row }) => row === number);
-    const stackFrom = (y: number) => stackBands({ step, isIdle }, ending, layout, y);
+    const stackFrom = (y: number) =>
+      stackBands({ step, isIdle }, ending, notes[number]!, layout, y);
 
     const top = bottom;
     const start = top + (heading === null ? 0 : HEADING_HEIGHT);
@@ -69,6 +79,7 @@ export const layOutRows = (
 const stackBands = (
   { step, isIdle }: Pick<Row, "step" | "isIdle">,
   routes: readonly Route[],
+  stateNotes: readonly StateNote[],
   layout: LaneLayout,
   top: number,
 ) => {
@@ -78,25 +89,42 @@ const stackBands = (
   const radius = isIdle || step === null ? BAND.idle : BAND.symbol;
   const crossings: Crossing[] = [];
   let end = top;
+  const addBand = (block: TextBlock): Band => {
+    const y = end + BAND.padding + block.height / 2;
+    end += BAND.padding + block.height;
+    return { ...block, y };
+  };
   const addCrossing = (group: readonly Route[], lift = 0): void => {
-    end += lift + (group[0]!.text === "" ? BAND.bare : BAND.labelled);
-    crossings.push({ routes: group, y: end, labelY: end - lift - BAND.labelled / 2 });
+    const label = addBand(wrapAlong(group[0]!, layout));
+    end += lift + (label.height === 0 ? BAND.bare - BAND.padding : BAND.padding);
+    crossings.push({ routes: group, y: end, label });
   };
 
   // The last arrow points at the symbol. Its label is lifted above any symbol larger than a dot.
   for (const route of arriving) addCrossing([route], symbol?.shape === "dot" ? 0 : 4);
-  const isAbove = symbol !== null && spansLanes(symbol);
-  if (arriving.length === 0) end += isAbove ? BAND.labelled : radius;
+  const block = textBlockOf([symbol?.text ?? ""]);
+  const above = symbol !== null && spansLanes(symbol) ? addBand(block) : null;
+  if (arriving.length === 0) end += above === null ? radius : BAND.bare;
   const y = end;
   end += radius;
 
-  const labelSides = step === null ? [] : freeSidesOf(step, arriving, layout);
-  const isBelow = !isAbove && symbol !== null && symbol.text !== "" && labelSides.length === 0;
-  const labelY = isAbove ? y - SYMBOL_MARGIN : isBelow ? end + BAND.label / 2 : y;
-  if (isBelow) end += BAND.label;
+  const labelSides =
+    step === null || block.lines.length > 1 ? [] : freeSidesOf(step, arriving, layout);
+  const isBeside = block.height === 0 || labelSides.length > 0;
+  const label = above ?? (isBeside ? { ...block, y } : addBand(block));
+  const notes = stateNotes.map(({ texts, ...note }) => ({
+    ...note,
+    ...addBand(textBlockOf(texts)),
+  }));
+  if (notes.length > 0) end += BAND.padding;
 
   for (const group of groupBroadcasts(others)) addCrossing(group);
-  return { y, crossings, labelSides, labelY, end: end + (others.length > 0 ? BAND.bare : 0) };
+  return { y, crossings, labelSides, label, notes, end: end + (others.length > 0 ? BAND.bare : 0) };
+};
+
+const wrapAlong = ({ text, flight: { from, to } }: Route, layout: LaneLayout): TextBlock => {
+  const length = Math.abs(xOf(to, layout) - xOf(from, layout)) - 2 * CLEARANCE;
+  return textBlockOf([text], Math.max(LABEL_WIDTH, length));
 };
 
 /** Whether an arrow is what triggers a step, as opposed to a message that the step leaves behind. */
@@ -117,7 +145,7 @@ const freeSidesOf = (step: Step, arriving: readonly Route[], layout: LaneLayout)
   );
   return [1, -1].filter((side) => {
     const edge = xOf(step.node, layout) + side * (SYMBOL_MARGIN + textWidth(symbol.text));
-    return !taken.has(side) && edge >= GUTTER && edge <= layout.width;
+    return !taken.has(side) && edge >= GUTTER && edge <= layout.width - BAND.padding;
   });
 };
 

@@ -9,7 +9,7 @@ import {
 import { isWorldStep } from "../../../results/narrowing.ts";
 import { storeFaultName } from "../../../results/store-faults.ts";
 import type { Step } from "../../../results/trace.ts";
-import { shortenLabel, stepLabelOf } from "./label.ts";
+import { stepLabelOf } from "./label.ts";
 
 export type FaultGlyph = "cross" | "bolt" | "triangle" | "question" | "bars" | "hands" | "plus";
 
@@ -24,7 +24,7 @@ export const symbolOf = (step: Step): StepSymbol => {
   const symbol = actionSymbolOf(step);
   const text = [
     step.duration === undefined ? "" : `time +${step.duration}`,
-    shortenLabel(symbol.text),
+    symbol.text,
     step.unsent === null ? "" : "crashes",
   ]
     .filter((part) => part !== "")

@@ -69,13 +69,11 @@ export const wordsOf = (value: Json): string => {
 };
 
 /** Formats each non-empty field of a record as its name and value: `term 2`. */
-export const fieldTexts = (value: Json): readonly string[] =>
-  isRecord(value)
-    ? Object.entries(value).flatMap(([name, field]) => {
-        const text = wordsOf(field);
-        return text === NOTHING ? [] : [`${wordsOf(name)} ${text}`];
-      })
-    : [wordsOf(value)].filter((text) => text !== NOTHING);
+const fieldTexts = (record: Readonly<Record<string, Json>>): readonly string[] =>
+  Object.entries(record).flatMap(([name, field]) => {
+    const text = wordsOf(field);
+    return text === NOTHING ? [] : [`${wordsOf(name)} ${text}`];
+  });
 
 /**
  * Formats an item of a collection compactly. A record shows only its values, with the field `term`

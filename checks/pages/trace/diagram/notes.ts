@@ -1,0 +1,100 @@
+/**
+ * The notes below a step's symbol, which say what the step changes in its nodes. They are not limited
+ * to the fields that the property observes, since the cause often lies in another: a forgotten vote.
+ */
+import { getOrCreate } from "../../../base/collections.ts";
+import { isRecord } from "../../../base/values.ts";
+import { print } from "../../../model/schema/print.ts";
+import { isList, sameJson } from "../../../model/schema/to-json.ts";
+import { printShort } from "../../../model/schema/truncate.ts";
+import { type ValueDifference, valueDifferences } from "../../../reports/trace/differences.ts";
+import type { TraceView } from "../../../reports/trace/page-data.ts";
+import { isFaultAction } from "../../../results/faults.ts";
+import { isExcerptStep } from "../../../results/narrowing.ts";
+import type { ArrayKinds, Json } from "../../../results/trace.ts";
+import { changedBy, statesAlong } from "../../../semantics/explanation/step-effects.ts";
+
+export interface StateNote {
+  readonly node: string;
+  /** Whether the property observes the fields, a fault has changed them, or neither. */
+  readonly kind: "observed" | "faulty" | "plain";
+  /** A text for each field, such as `votedFor: server1`. */
+  readonly texts: readonly string[];
+}
+
+/** The most fields in one note. The step's panel has all changes. */
+const MAX_FIELDS = 5;
+/** Of a value with more characters than this, a note shows only the part that changes. */
+const MAX_VALUE = 60;
+
+/** Returns the notes of each step. */
+export const stateNotesOf = (view: TraceView): readonly (readonly StateNote[])[] => {
+  const { trace, finalValues = [] } = view;
+  const states = statesAlong(trace);
+
+  return trace.steps.map((step, index) =>
+    changedBy(step).flatMap(({ node, state }) => {
+      const before = isExcerptStep(step) ? step.before : states[index]![node];
+      if (!isRecord(before) || !isRecord(state)) return [];
+
+      const kinds = trace.arrays?.[node] ?? {};
+      const observed = finalValues.find((value) => value.node === node)?.fields ?? [];
+      const isFault = isFaultAction(step.action);
+      const textsByKind = new Map<StateNote["kind"], string[]>();
+      for (const change of changedFields(before, state, kinds)) {
+        const isObserved = observed.some(({ name }) => name === change.name);
+        const kind = isObserved ? "observed" : isFault ? "faulty" : "plain";
+        getOrCreate(textsByKind, kind, () => []).push(fieldText(change, kinds, isFault));
+      }
+      return [...textsByKind].map(([kind, texts]) => ({ node, kind, texts: abridge(texts) }));
+    }),
+  );
+};
+
+interface FieldChange {
+  readonly name: string;
+  readonly before: Json;
+  readonly after: Json;
+}
+
+type Fields = Readonly<Record<string, Json>>;
+
+/** Sets and maps come last, since they mostly tally the messages that the arrows show anyway. */
+const changedFields = (before: Fields, after: Fields, kinds: ArrayKinds): FieldChange[] => {
+  const rankOf = (change: FieldChange): number =>
+    Number(isList(change.after) && kinds[change.name] !== "list");
+  return Object.keys({ ...before, ...after })
+    .map((name) => ({ name, before: before[name] ?? null, after: after[name] ?? null }))
+    .filter((change) => !sameJson(change.before, change.after))
+    .toSorted((a, b) => rankOf(a) - rankOf(b));
+};
+
+/** Prints a field's new value. After a fault, the old value precedes it, to show what was lost. */
+const fieldText = (change: FieldChange, kinds: ArrayKinds, isFault: boolean): string => {
+  const { name, before, after } = change;
+  const values = (isFault ? [before, after] : [after]).map((value) =>
+    print(kinds[name] === "map" && isList(value) ? new Map(value as [Json, Json][]) : value),
+  );
+  if (values.every(({ length }) => length <= MAX_VALUE)) return `${name}: ${values.join(" → ")}`;
+
+  const differences = valueDifferences({ [name]: before }, { [name]: after }, kinds);
+  return abridge(differences.map((part) => partText(part, isFault))).join(", ");
+};
+
+const partText = (part: ValueDifference, isFault: boolean): string => {
+  const { path, before, after, added, removed } = part;
+  const members = [
+    ...added.map((member) => `+ ${valueText(member)}`),
+    ...removed.map((member) => `− ${valueText(member)}`),
+  ];
+  const values = (isFault ? [before, after] : [after]).map(valueText);
+  return `${path}: ${abridge(members).join(", ") || values.join(" → ")}`;
+};
+
+const valueText = (value: Json | undefined): string =>
+  value === undefined ? "nothing" : printShort(value, MAX_VALUE);
+
+const abridge = (texts: readonly string[]): readonly string[] =>
+  texts.length <= MAX_FIELDS + 1
+    ? texts
+    : [...texts.slice(0, MAX_FIELDS), `… ${texts.length - MAX_FIELDS} more`];
