@@ -47,7 +47,7 @@ export const flawsIn = (page: Page): Promise<readonly string[]> =>
       }),
     );
     // Source code, messages and exact values need their braces.
-    const exact = ".source, .player .panel, .diagram .label, .run-end code, .letter, .actor-event";
+    const exact = ".source, .player .panel, .diagram .label, .run-end code, .letter, .actor-tab";
     const json = texts
       .filter(({ node }) => !node.parentElement!.closest(exact))
       .filter(({ text }) => /[{}]/.test(text))
