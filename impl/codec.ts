@@ -10,10 +10,8 @@ const MESSAGE_LENGTH_MAX = 200;
 
 /** Builds a codec. Both directions drop fields that the schema lacks, such as a message's `to`. */
 export const codecOf = <Value, Json>(schema: S.Schema<Value, Json>): Codec<Value> => {
-  const [encode, decode] = [
-    ParseResult.encodeEither(schema),
-    ParseResult.decodeUnknownEither(schema),
-  ];
+  const encode = ParseResult.encodeEither(schema);
+  const decode = ParseResult.decodeUnknownEither(schema);
   return { encode: (value) => orThrow(encode(value)), decode: (json) => orThrow(decode(json)) };
 };
 

@@ -58,7 +58,8 @@ export const traced = <T extends Types, C extends Core<T>>(
   start: (boot) => {
     const { self: node, incarnation, peers } = boot;
     const { core, output: first } = protocol.start(boot);
-    let [seq, lastView] = [0, ""];
+    let seq = 0;
+    let lastView = "";
     const note = (input: TraceLine<T>["input"], output: Output<T>): Output<T> => {
       const view = JSON.stringify(core.view());
       if (view === lastView && isIdle(input, output)) return output;

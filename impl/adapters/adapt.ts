@@ -76,7 +76,9 @@ class Translator<T extends KindedTypes, C extends Core<T>, P> {
   readonly #conversions = new Map<string, Conversion<Fields, object, P>>();
 
   constructor(role: Role<T, C, P>, node: ModelNode<P>, protocol: Protocol<T, C>) {
-    [this.#role, this.#node, this.#protocol] = [role, node, protocol];
+    this.#role = role;
+    this.#node = node;
+    this.#protocol = protocol;
     const all = [...node.ids.keys()];
     this.#peers = role.peers?.(node) ?? all;
     this.#linksUp = all
@@ -92,7 +94,8 @@ class Translator<T extends KindedTypes, C extends Core<T>, P> {
 
   /** @param awaited the peers whose links come up only with the notice `Reconnected`. */
   #run(host: TurnHost<T, C>, awaited: readonly string[] = []): RunningNode {
-    const [role, node] = [this.#role, this.#node];
+    const role = this.#role;
+    const node = this.#node;
     const { unit } = role;
     for (const input of this.#linksUp)
       if (awaited.includes(node.ids[input.peer]!)) host.expect(input.peer);
@@ -119,7 +122,8 @@ class Translator<T extends KindedTypes, C extends Core<T>, P> {
   #inputsOf(event: NodeEvent): readonly HostInput<T>[] {
     const { kind, tag, from, fields } = event;
     const { names, receives, requests } = this.#role;
-    const [node, { codecs }] = [this.#node, this.#protocol];
+    const node = this.#node;
+    const { codecs } = this.#protocol;
     const name = names?.[tag] ?? tag.replaceAll(/\B[A-Z]/g, "-$&").toLowerCase();
     if (isNotice(event))
       return [{ kind: "link", peer: node.numberOf(from), up: tag === "Reconnected" }];

@@ -174,7 +174,8 @@ export const struct = <Core = Fields, P = Fields>(
 ): Conversion<Fields, Core, P> => {
   const parts = Object.entries(pattern);
   const holes = parts.flatMap(([key, part]) => holesIn(part, [key]));
-  const [inCore, inModel] = [Object.keys(pattern), holes.map(({ name }) => name)];
+  const inCore = Object.keys(pattern);
+  const inModel = holes.map(({ name }) => name);
   return {
     toCore: (model, node, event) => {
       if (model === null) return null;

@@ -66,7 +66,8 @@ export class TurnHost<T extends Types, C extends Core<T>> implements Hosted<T, C
   #requests = 0;
 
   constructor(protocol: Protocol<T, C>, boot: Boot<T>, { unit, now }: HostClock, synced = 0) {
-    [this.#unit, this.now] = [unit, now];
+    this.#unit = unit;
+    this.now = now;
     this.#protocol = protocol;
     this.#boot = boot;
     this.incarnation = boot.incarnation;
@@ -106,7 +107,8 @@ export class TurnHost<T extends Types, C extends Core<T>> implements Hosted<T, C
   endTurn(): readonly (Addressed & T["message"])[] {
     this.take(FLUSH);
     for (let mark = this.#mark; mark !== undefined; mark = this.#mark) {
-      [this.#mark, this.synced] = [undefined, this.records.length];
+      this.#mark = undefined;
+      this.synced = this.records.length;
       this.take({ kind: "synced", mark });
       this.take(FLUSH);
     }

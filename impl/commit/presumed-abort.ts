@@ -70,7 +70,8 @@ type Role = (
 ) => Site<PresumedAbortTypes, PresumedAbortView>;
 
 const coordinator: Role = ({ group, isRestart, records }, { voteTimeout, retry }) => {
-  const [count, log] = [group.size - 1, records as readonly CoordinatorRecord[]];
+  const count = group.size - 1;
+  const log = records as readonly CoordinatorRecord[];
   const site = isRestart ? Coordinator.recover(count, log) : new Coordinator(count);
   const isCollecting = () => site.phase === "collecting";
   // A coordinator that forgets the transaction after a commit must not presume abort to a client.
@@ -93,7 +94,9 @@ const coordinator: Role = ({ group, isRestart, records }, { voteTimeout, retry }
 };
 
 const participant: Role = ({ group, isRestart, records }, { prepareTimeout, decisionTimeout }) => {
-  const [{ self }, count, log] = [group, group.size - 1, records as readonly ParticipantRecord[]];
+  const { self } = group;
+  const count = group.size - 1;
+  const log = records as readonly ParticipantRecord[];
   const site = isRestart ? Participant.recover(self, count, log) : new Participant(self, count);
   return {
     requests: { "give-up": () => site.giveUp(), outcome: () => NOTHING },

@@ -46,25 +46,32 @@ export interface Founded<T extends SiteTypes> extends Types {
 
 export type Reaction<T extends Types> = Partial<Pick<Output<T>, "records" | "messages" | "events">>;
 
-/** One incarnation of a node, in its role. */
+/** One incarnation of a node, as the coordinator or as a participant. */
 export interface Site<T extends SiteTypes, View> {
-  /** The options on which the meaning of its log depends. */
+  /** The options on which the meaning of the node's log depends, as text. */
   readonly setup?: string;
   readonly started?: Reaction<T>;
-  /** By kind. A text refuses the request with that reason. A missing kind is another role's. */
+  /**
+   * The handler of each kind of request that this role takes. A handler refuses a request by
+   * returning the reason.
+   */
   readonly requests: {
     readonly [Kind in T["request"]["kind"]]?: (
       request: Extract<T["request"], { kind: Kind }>,
     ) => Reaction<T> | string;
   };
-  /** By name. Each fires every `period` milliseconds for as long as it `runs`. */
+  /**
+   * The role's timers, by name. Each fires every `period` milliseconds for as long as it `runs`.
+   */
   readonly timers: Readonly<Record<string, SiteTimer<T>>>;
   receive(from: number, message: T["message"]): Reaction<T>;
-  /** Called once the group knows of the change. */
+  /** Called when the link to a peer goes up or down, after the `Group` has recorded that. */
   link?(peer: number, up: boolean): Reaction<T>;
   /** The result of all requests; null while they must wait. */
   result(): T["result"] | null;
-  /** Records from which it recovers its present state, if its log would otherwise grow for ever. */
+  /**
+   * Returns records that can replace the log. Only a role whose log grows without bound needs it.
+   */
   checkpoint?(): readonly T["record"][];
   view(): View;
 }
@@ -100,7 +107,7 @@ export const siteCore = <T extends SiteTypes, View extends object>(
   siteOf: (boot: SiteBoot<T>) => Site<T, View>,
 ): SiteCore<T, View> => new SiteNode(boot, siteOf);
 
-/** The records between two checkpoints. */
+/** The number of records after which a checkpoint replaces the log. */
 const RECORDS_MAX = 1_024;
 
 class SiteNode<T extends SiteTypes, View extends object> implements SiteCore<T, View> {
@@ -108,21 +115,24 @@ class SiteNode<T extends SiteTypes, View extends object> implements SiteCore<T, 
   readonly #site: Site<T, View>;
   readonly #founding: Founding;
   readonly #waiting = new Waiting<T["result"]>();
-  /** The names of the timers that are set. */
-  readonly #set = new Set<string>();
+  readonly #runningTimers = new Set<string>();
   readonly #isFounded: boolean;
   #records: number;
 
   constructor(boot: Boot<Founded<T>>, siteOf: (boot: SiteBoot<T>) => Site<T, View>) {
     const group = new Group(boot);
     if (group.size < 2) throw new RangeError("a commit protocol needs at least two nodes");
+
     const [first, ...records] = boot.records as readonly [Founding?, ...T["record"][]];
     const site = siteOf({ group, isRestart: boot.incarnation > 1, records });
     const setup = `node ${group.self} of ${group.size}${site.setup ?? ""}`;
     if (first !== undefined && first.setup !== setup)
       throw new RangeError(`the log is of ${first.setup}, not of ${setup}`);
+
     this.#founding = { kind: "founded", version: 1, setup };
-    [this.#group, this.#site, this.#records] = [group, site, records.length];
+    this.#group = group;
+    this.#site = site;
+    this.#records = records.length;
     this.#isFounded = first !== undefined;
   }
 
@@ -139,7 +149,9 @@ class SiteNode<T extends SiteTypes, View extends object> implements SiteCore<T, 
 
   take(input: Input<Founded<T>>): Output<Founded<T>> {
     if (input.kind === "flush" || input.kind === "synced") return output();
-    const [site, group] = [this.#site, this.#group];
+
+    const site = this.#site;
+    const group = this.#group;
     const reaction = match(input)
       .returnType<Reaction<T> | undefined>()
       .with({ kind: "message" }, ({ from, message }) =>
@@ -147,7 +159,7 @@ class SiteNode<T extends SiteTypes, View extends object> implements SiteCore<T, 
       )
       .with({ kind: "request" }, ({ id, request }) => this.#request(id, request))
       .with({ kind: "timer" }, ({ name }) => {
-        this.#set.delete(name);
+        this.#runningTimers.delete(name);
         return site.timers[name]?.fire();
       })
       .with({ kind: "link" }, (link) => {
@@ -166,16 +178,18 @@ class SiteNode<T extends SiteTypes, View extends object> implements SiteCore<T, 
     const timers: Timer[] = [];
     for (const name in site.timers) {
       const timer = site.timers[name]!;
-      if (timer.runs() === this.#set.has(name)) continue;
-      if (this.#set.delete(name)) timers.push({ name, after: null });
+      if (timer.runs() === this.#runningTimers.has(name)) continue;
+      if (this.#runningTimers.delete(name)) timers.push({ name, after: null });
       else {
-        this.#set.add(name);
+        this.#runningTimers.add(name);
         timers.push(after(name, timer.period));
       }
     }
+
     this.#records += records.length;
     const state = this.#records < RECORDS_MAX ? undefined : site.checkpoint?.();
     if (state !== undefined) this.#records = 0;
+
     const answers = this.#waiting.answers(site.result());
     const checkpoint = state && [this.#founding, ...state];
     return output({ records, messages, timers, events: [...events, ...answers], checkpoint });
@@ -185,8 +199,10 @@ class SiteNode<T extends SiteTypes, View extends object> implements SiteCore<T, 
     const handle = this.#site.requests[request.kind as T["request"]["kind"]];
     if (handle === undefined) return { events: [refused(id, "wrong-role")] };
     if (this.#waiting.isFull) return { events: [refused(id, "busy")] };
+
     const reaction = handle(request as never);
     if (typeof reaction === "string") return { events: [refused(id, reaction)] };
+
     this.#waiting.add(id);
     return reaction;
   }

@@ -71,7 +71,8 @@ const isCall = (message: TccTypes["message"]): message is CallContent =>
   message.kind === "try" || message.kind === "confirm" || message.kind === "cancel";
 
 const manager: Role = ({ group, records }, { deposits, tryTimeout, retry }) => {
-  const [transaction, log] = [String(group.self), records.filter((record) => "phase" in record)];
+  const transaction = String(group.self);
+  const log = records.filter((record) => "phase" in record);
   let amounts = log[0]?.amounts ?? [];
   let site = Manager.recover(
     transaction,
@@ -150,7 +151,8 @@ export default define<Options, Founded<TccTypes>, SiteCore<TccTypes, TccView>>({
   defaults: DEFAULTS,
   core: (boot, options) =>
     siteCore(boot, (site: SiteBoot<TccTypes>) => {
-      const [{ self, size }, branches] = [site.group, options.deposits.length];
+      const { self, size } = site.group;
+      const branches = options.deposits.length;
       if (size <= branches)
         throw new RangeError(`${branches} deposits need at least ${branches + 1} nodes`);
       return (self >= 1 && self <= branches ? branch : manager)(site, options);

@@ -1,9 +1,19 @@
 /**
- * Two-phase commit of one transaction. Node 0 coordinates, and takes the request `begin`; all other
- * nodes are participants. Every request is answered with the outcome, once its node knows it.
+ * Two-phase commit of one transaction: Bernstein, Hadzilacos & Goodman, "Concurrency Control and
+ * Recovery in Database Systems" (1987), section 7.4. The coordinator collects a vote from every
+ * participant, logs its decision, and then announces it.
  *
- * The coordinator repeats its messages until all have responded, also after a restart. An uncertain
- * participant asks nobody, so it blocks while the coordinator is down.
+ * Invariant: no two nodes decide differently. A commit needs every participant's yes, and a
+ * participant that has voted yes is uncertain: it leaves the decision to the coordinator.
+ *
+ * Example: participant 1 votes yes, and the vote of participant 2 is lost. The coordinator times
+ * out and aborts. Participant 1 has to wait for that decision: had the vote arrived, the
+ * transaction would have committed.
+ *
+ * Node 0 coordinates, and takes the request `begin`; all other nodes are participants. The response
+ * to every request is the outcome, once its node knows it. The coordinator repeats its messages
+ * until all have responded, also after a restart. There is no cooperative termination protocol, so
+ * an uncertain participant blocks while the coordinator is down.
  */
 import { Schema as S } from "@effect/schema";
 import { Positive, variant } from "../codec.ts";
@@ -50,12 +60,15 @@ export interface TwoPhaseView {
 const Options = S.Struct({
   /** Whether a participant votes yes at once, or waits for a `vote` request after the prepare. */
   votes: S.Literal("yes", "on-request"),
-  /** False gives the plain protocol of the model, whose coordinator may then repeat for ever. */
+  /**
+   * Whether a participant acknowledges a repeated commit again. In the model it does not, so after
+   * a lost acknowledgement the coordinator repeats the commit for ever.
+   */
   acknowledgesRepeats: S.Boolean,
   /** The milliseconds that the coordinator waits for votes, and a participant for the prepare. */
   voteTimeout: Positive,
   prepareTimeout: Positive,
-  /** The milliseconds after which unanswered messages are repeated. */
+  /** The milliseconds after which the coordinator repeats a message that has had no response. */
   retry: Positive,
 });
 export type Options = typeof Options.Type;
@@ -120,6 +133,7 @@ const participant: Role = ({ records }, { votes, acknowledgesRepeats, prepareTim
     receive: (from, { kind }) => {
       const step = site.receive(from, kind);
       if (site.phase !== "asked" || votes === "on-request") return step;
+
       const { records: voted, messages } = site.castVote(true);
       return { records: [...step.records, ...voted], messages };
     },

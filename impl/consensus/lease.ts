@@ -81,7 +81,8 @@ export class LeaseClock {
     if (now === undefined || this.#duration === 0) return;
     if (term !== this.#term) this.#starts.clear();
     else if (round === this.#round) return;
-    [this.#term, this.#round] = [term, round];
+    this.#term = term;
+    this.#round = round;
     this.#starts.set(round, now);
     this.freshFrom(now);
   }

@@ -1,7 +1,18 @@
 /**
- * Single-decree Paxos: the nodes choose one value, once. Any node takes `propose`, and answers with
- * the chosen value, which may be another's. It repeats the request (timer `retry`) until then. A
- * request makes each proposer start a ballot after a random, growing delay (timer `ballot`).
+ * Single-decree Paxos: Lamport, "Paxos Made Simple" (2001). The nodes choose one value, once. In
+ * phase 1, a quorum of acceptors promise a proposer to reject lower ballots, and report what they
+ * have accepted. In phase 2, it proposes the reported value of the highest ballot, or its own if
+ * there is none. A value is chosen once a quorum has accepted it in one ballot.
+ *
+ * Invariant: if a value is chosen in a ballot, every proposal of a higher ballot has that value. It
+ * holds because each quorum of phase 1 intersects each quorum of phase 2.
+ *
+ * Example: of the acceptors A, B and C, the first two accept "x" in ballot 1. A proposer of "y"
+ * gets promises for ballot 2 from B and C. B reports "x", so ballot 2 proposes "x" too.
+ *
+ * Any node takes the request `propose`, and responds with the chosen value, which may be another's.
+ * It repeats the request (timer `retry`) until then. A request makes each proposer start a ballot
+ * after a random, growing delay (timer `ballot`).
  */
 import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
@@ -81,7 +92,7 @@ const RECORDS_MAX = 64;
 /** The delay before a ballot doubles this often, so that one proposer gets time to finish. */
 const DOUBLINGS_MAX = 5;
 
-/** A node with all four roles. Those that the cluster does not give it get no messages. */
+/** A node with all four Paxos roles. The cluster determines in which of them it takes part. */
 export class PaxosNode implements Core<PaxosTypes> {
   readonly client: Client;
   readonly proposer: Proposer;
@@ -102,11 +113,15 @@ export class PaxosNode implements Core<PaxosTypes> {
   /** @throws Error if the records are those of another node or cluster */
   constructor(boot: Boot<PaxosTypes>, cluster: Cluster, retry = DEFAULTS.retry) {
     const { self, records } = boot;
-    [this.#self, this.#cluster, this.#retry] = [self, cluster, retry];
+    this.#self = self;
+    this.#cluster = cluster;
+    this.#retry = retry;
     this.#latest = new Map(records.map((record) => [record.kind, record]));
     this.#records = records.length;
+
     const founding = foundingOf(boot, ...settingsOf(cluster));
     if (records.length === 0) this.#write(founding);
+
     const ballots = records.flatMap((record) => (record.kind === "proposer" ? record.ballot : []));
     const states = records.filter((record) => record.kind === "acceptor");
     this.client = new Client(cluster);
@@ -120,7 +135,7 @@ export class PaxosNode implements Core<PaxosTypes> {
     return this.learner.learned;
   }
 
-  /** Returns the first output. */
+  /** Returns the output of startup: on a new node, the first record of its log. */
   start(): Output<PaxosTypes> {
     return this.#output.take();
   }
@@ -133,6 +148,7 @@ export class PaxosNode implements Core<PaxosTypes> {
       .with({ kind: "timer" }, () => this.#repeat())
       .with({ kind: "link" }, { kind: "synced" }, { kind: "flush" }, () => {})
       .exhaustive();
+
     this.#output.add({ events: this.#waiting.answers(this.chosen) });
     return this.#output.take();
   }
@@ -150,18 +166,22 @@ export class PaxosNode implements Core<PaxosTypes> {
   #request(id: number, value: Value): void {
     if (value.length > VALUE_LENGTH_MAX)
       return this.#output.add({ events: [refused(id, "too-large")] });
+
     const refusals = this.#waiting.add(id);
     this.#output.add({ events: refusals });
     if (refusals.length > 0 || this.chosen !== null) return;
-    // Setting the timer again for each request could put it off for ever.
+
+    // Restarting the timer for each request could keep it from ever firing.
     if (this.#requested === null) this.#output.add({ timers: [after("retry", this.#retry)] });
-    this.#output.add(this.client.request((this.#requested ??= value)));
+    this.#requested ??= value;
+    this.#output.add(this.client.request(this.#requested));
   }
 
-  /** Asks the learners too, since they notify the others only once. */
+  /** Repeats the request, also to the learners, whose only notification may have been lost. */
   #repeat(): void {
     const value = this.#requested;
     if (value === null || this.chosen !== null) return;
+
     const to = [...new Set([...this.#cluster.proposers, ...this.#cluster.learners])];
     const timers = [after("retry", this.#retry)];
     this.#output.add({ messages: [{ to, kind: "request", value }], timers });
@@ -190,8 +210,10 @@ export class PaxosNode implements Core<PaxosTypes> {
     const value = this.chosen;
     if (value !== null)
       return this.#output.add({ messages: [{ to: [from], kind: "learned", value }] });
+
     if (!this.#cluster.proposers.includes(this.#self)) return;
     this.proposer.receive(from, request);
+
     if (this.#isBallotSet) return;
     this.#isBallotSet = true;
     const longest = (this.#retry / 2) * 2 ** Math.min(this.#ballots, DOUBLINGS_MAX);
@@ -201,6 +223,7 @@ export class PaxosNode implements Core<PaxosTypes> {
   #startBallot(): void {
     this.#isBallotSet = false;
     if (this.chosen !== null) return;
+
     this.#ballots++;
     this.#carryOut(this.proposer.propose(), (ballot) => ({ kind: "proposer", ballot }));
   }
@@ -213,13 +236,14 @@ export class PaxosNode implements Core<PaxosTypes> {
   #write(record: DiskRecord): void {
     this.#latest.set(record.kind, record);
     this.#output.add({ records: [record] });
+
     if (++this.#records < RECORDS_MAX) return;
     this.#records = this.#latest.size;
     this.#output.add({ checkpoint: [...this.#latest.values()] });
   }
 }
 
-/** With other ones, two values could be chosen. */
+/** The settings that must not change at a restart, since two values could then be chosen. */
 const settingsOf = ({ proposers, acceptors, quorums }: Cluster): readonly string[] => [
   `proposers ${proposers.join(" ")}`,
   `acceptors ${acceptors.join(" ")}`,
@@ -228,18 +252,22 @@ const settingsOf = ({ proposers, acceptors, quorums }: Cluster): readonly string
 
 const clusterOf = (peers: readonly number[], options: Options): Cluster => {
   const nodesIn = (role: "proposers" | "acceptors" | "learners") => {
-    const nodes = [...new Set(options[role] ?? peers)].toSorted((one, other) => one - other);
+    const nodes = [...new Set(options[role] ?? peers)].toSorted((left, right) => left - right);
     if (nodes.every((node) => peers.includes(node))) return nodes;
     throw new RangeError(`paxos: the ${role} must be among the nodes ${peers.join(", ")}`);
   };
-  const [acceptors, learners] = [nodesIn("acceptors"), nodesIn("learners")];
+  const acceptors = nodesIn("acceptors");
+  const learners = nodesIn("learners");
+
   const size = acceptors.length;
   const majority = Math.floor(size / 2) + 1;
-  const [prepare, accept] = [options.prepare ?? majority, options.accept ?? majority];
+  const prepare = options.prepare ?? majority;
+  const accept = options.accept ?? majority;
   if (Math.max(prepare, accept) > size || prepare + accept <= size)
     throw new RangeError(
       `paxos: quorums of ${prepare} and ${accept} must fit in ${size} acceptors, and intersect`,
     );
+
   const audience = peers.filter((node) => !learners.includes(node));
   const proposers = nodesIn("proposers");
   return { proposers, acceptors, learners, audience, quorums: { prepare, accept } };

@@ -43,7 +43,8 @@ export class SnapshotSender {
   #hasProgressed = true;
 
   constructor(index: number, chunks: readonly string[]) {
-    [this.index, this.#pieces] = [index, piecesOf(index, chunks)];
+    this.index = index;
+    this.#pieces = piecesOf(index, chunks);
   }
 
   /** Whether `take` would return a piece. */
@@ -73,7 +74,10 @@ export class SnapshotSender {
    * previous call, the transfer resumes at the first piece that the peer lacks.
    */
   retry(): void {
-    if (!this.#hasProgressed) this.#next = this.#acknowledged = this.#reported;
+    if (!this.#hasProgressed) {
+      this.#acknowledged = this.#reported;
+      this.#next = this.#reported;
+    }
     this.#hasProgressed = false;
   }
 
@@ -125,6 +129,8 @@ export class SnapshotReceiver {
 
   /** Frees an unfinished snapshot. */
   clear(): void {
-    [this.#id, this.#received, this.#chunks] = ["", 0, []];
+    this.#id = "";
+    this.#received = 0;
+    this.#chunks = [];
   }
 }

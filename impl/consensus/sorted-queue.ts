@@ -15,8 +15,10 @@ export class SortedQueue<Item> {
 
   add(key: number, item: Item): void {
     let at = this.#keys.length;
-    for (; at > this.#head && this.#keys[at - 1]! > key; at--)
-      [this.#keys[at], this.#items[at]] = [this.#keys[at - 1]!, this.#items[at - 1]!];
+    for (; at > this.#head && this.#keys[at - 1]! > key; at--) {
+      this.#keys[at] = this.#keys[at - 1]!;
+      this.#items[at] = this.#items[at - 1]!;
+    }
     this.#keys[at] = key;
     this.#items[at] = item;
   }

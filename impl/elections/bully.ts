@@ -36,7 +36,8 @@ export class BullyNode implements Core<BullyTypes> {
   readonly #waiting = new Waiting<number>();
 
   constructor(boot: Boot<BullyTypes>, { timeout }: Options) {
-    [this.#group, this.#timeout] = [new Group(boot), timeout];
+    this.#group = new Group(boot);
+    this.#timeout = timeout;
     this.contender = new Contender(boot.self, this.#group.size);
     // Its messages follow as the links come up.
     if (boot.incarnation > 1) this.contender.elect();
@@ -78,7 +79,8 @@ export class BullyNode implements Core<BullyTypes> {
   }
 
   #flush(): Output<BullyTypes> {
-    const [{ leader, pending, deputy }, timeout] = [this.contender, this.#timeout];
+    const { leader, pending, deputy } = this.contender;
+    const timeout = this.#timeout;
     const wanted = pending.map((peer): [string, number] => [`alive-timeout:${peer}`, timeout]);
     // The deputy needs up to one timeout for its own election.
     if (deputy !== null) wanted.push([`victory-timeout:${deputy}`, 2 * timeout]);

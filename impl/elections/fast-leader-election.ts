@@ -78,7 +78,8 @@ export class ElectionNode implements Core<T> {
     const shareOf = (sid: number) => ({ weight: weights[sid] ?? 1, group: groups[sid] ?? 1 });
     this.#quorums = new Quorums(new Map(peers.map((sid) => [sid, shareOf(sid)])));
     if (!this.#quorums.isQuorum(peers)) throw new RangeError("a voter must have a weight");
-    [this.#self, this.#options] = [self, options];
+    this.#self = self;
+    this.#options = options;
     this.elector = new Elector(self, this.#quorums, options);
     if (heartbeat === null) return;
     this.#output.add({ timers: [after("heartbeat", heartbeat)] });
@@ -128,7 +129,9 @@ export class ElectionNode implements Core<T> {
   }
 
   #beat(): void {
-    const [{ leader }, { heartbeat }, self] = [this.elector, this.#options, this.#self];
+    const { leader } = this.elector;
+    const { heartbeat } = this.#options;
+    const self = this.#self;
     if (heartbeat === null) return;
     this.#output.add({ timers: [after("heartbeat", heartbeat)] });
     if (leader === null) return;

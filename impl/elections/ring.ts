@@ -51,7 +51,8 @@ export class RingNode<S extends Station> implements Core<RingTypes> {
     { ids, startsAtOnce }: typeof RingOptions.Type,
     stationOf: (id: number) => S,
   ) {
-    const { size } = (this.#group = new Group(boot));
+    this.#group = new Group(boot);
+    const { size } = this.#group;
     this.#ids = ids ?? Array.from({ length: size }, (_, node) => node + 1);
     if (this.#ids.length !== size || new Set(this.#ids).size !== size)
       throw new RangeError(`option ids: expected ${size} distinct ids`);

@@ -35,7 +35,8 @@ export class TokenRingNode implements Core<TokenRingTypes> {
   readonly #waiting = new Waiting<number>();
 
   constructor(boot: Boot<TokenRingTypes>, { timeout }: Options) {
-    [this.#group, this.#timeout] = [new Group(boot), timeout];
+    this.#group = new Group(boot);
+    this.#timeout = timeout;
     this.member = new Member(boot.self, this.#group.size);
   }
 

@@ -62,7 +62,9 @@ export class ZenNode implements Core<ZenTypes> {
   constructor({ self, peers, records }: Boot<ZenTypes>, options: Options) {
     const first = { term: 0, state: { term: 0, version: 0, contents: options.initial } };
     this.coordinator = new Coordinator(self, peers, records.at(-1) ?? first);
-    [this.#self, this.#voters, this.#options] = [self, peers, options];
+    this.#self = self;
+    this.#voters = peers;
+    this.#options = options;
     this.#log = new LastRecord(records);
   }
 

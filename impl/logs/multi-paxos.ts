@@ -47,7 +47,8 @@ function* restart({ input, view }: Line, memory: Memory): Generator<LogStep> {
   yield { on: "Restart" };
   yield* memory.writing.filter((one) => accepted.get(one.slot)?.ballot === one.ballot).map(write);
   yield { on: "Reload", fields: { slot: view.snapshot, last }, state: { accepted } };
-  [memory.writing, memory.chosen] = [[], new Map()];
+  memory.writing = [];
+  memory.chosen = new Map();
   memory.snapshots = [];
 }
 
@@ -75,7 +76,8 @@ function* receive(
 }
 
 function* raiseBallot({ input, view, sends = [] }: Line): Generator<LogStep> {
-  const [ballot, received] = [view.term, input.kind === "message" ? input.message : null];
+  const ballot = view.term;
+  const received = input.kind === "message" ? input.message : null;
   for (const { to, message } of sends) {
     if (message.kind === "prepare")
       return yield { on: "Campaign", fields: { ballot: message.ballot, first: message.first } };

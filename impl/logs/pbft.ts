@@ -32,8 +32,9 @@ const orderOf = ({ view, slot, digest }: Omit<Certificate, "signatures">) => ({
 });
 
 const preparedOf = (certificates: readonly Certificate[]) =>
-  new Map(certificates.map((one) => [one.slot, orderOf(one)]));
+  new Map(certificates.map((certificate) => [certificate.slot, orderOf(certificate)]));
 
+/** Attaches the expected state to the last of the steps. */
 const leadingTo = (steps: readonly LogStep[], state: LogStep["state"]): readonly LogStep[] => [
   ...steps.slice(0, -1),
   { ...steps.at(-1), state },
@@ -41,9 +42,13 @@ const leadingTo = (steps: readonly LogStep[], state: LogStep["state"]): readonly
 
 function* restart({ input, view }: Line, memory: Memory): Generator<LogStep> {
   const stored = (input.kind === "start" && input.stored) || [];
-  const certificates = stored.flatMap((one) => (one.kind === "prepared" ? one.certificate : []));
+  const certificates = stored.flatMap((record) =>
+    record.kind === "prepared" ? record.certificate : [],
+  );
   const prepared = preparedOf(certificates.filter(({ slot }) => slot > view.snapshot));
-  const [low, executed] = [view.snapshot, view.applied];
+
+  const low = view.snapshot;
+  const executed = view.applied;
   Object.assign(memory, { view: view.term, low, executed, commits: new Map() });
   yield { on: "Restart", state: { prepared } };
 }
@@ -61,13 +66,15 @@ function* execute(last: number, memory: Memory): Generator<LogStep> {
 }
 
 /** @param isReproposal whether the record belongs to the new-view before it */
-function* stepsOf(record: PbftRecord, line: Line, memory: Memory, isReproposal: boolean) {
+function* translateRecord(record: PbftRecord, line: Line, memory: Memory, isReproposal: boolean) {
   const { node, input } = line;
   const primary = (view: number) => view % line.view.voters.length;
   const votes = (on: string, signers: readonly Signature[], fields: Record<string, unknown>) =>
     signers.flatMap(({ by }): LogStep[] => (by === node ? [] : [{ on, from: by, fields }]));
+
   if (record.kind === "accepted") {
-    const [order, from] = [orderOf({ ...record, view: memory.view }), primary(memory.view)];
+    const order = orderOf({ ...record, view: memory.view });
+    const from = primary(memory.view);
     const state = { accepted: { [order.slot]: order.request } };
     if (isReproposal) yield { state };
     else if (from === node) yield { on: "Request", fields: { request: order.request }, state };
@@ -85,6 +92,7 @@ function* stepsOf(record: PbftRecord, line: Line, memory: Memory, isReproposal: 
       if (signatures.some(({ by }) => by === node)) yield* execute(slot, memory);
       yield* votes("Checkpoint", signatures, { slot });
     }
+
     memory.low = slot;
     for (const old of memory.commits.keys()) if (old <= slot) memory.commits.delete(old);
   } else if (record.kind === "view-change") {
@@ -107,20 +115,22 @@ function* react(line: Line, memory: Memory): Generator<LogStep> {
     const { slot } = commit.fields;
     if (slot > memory.low) memory.commits.set(slot, [...(memory.commits.get(slot) ?? []), commit]);
   }
+
   let isReproposal = false;
   for (const record of records) {
     if (record.kind !== "accepted" && record.kind !== "stable")
       isReproposal = record.kind === "new-view";
-    yield* stepsOf(record, line, memory, isReproposal);
+    yield* translateRecord(record, line, memory, isReproposal);
   }
   yield* execute(view.applied, memory);
+
   if (records.length === 0 && input.kind !== "start") return;
   const phase = view.role === "view-change" ? "changing" : "normal";
   const last = view.last > view.commit ? view.last : undefined;
   yield { state: { view: view.term, phase, low: view.snapshot, last } };
 }
 
-/** Far more than any run uses. */
+/** A bound on the model's views and sequence numbers that no run reaches. */
 const UNBOUNDED = 1_000_000_000;
 
 export default (nodes = 4): LogMapping<Line, Replica, Memory> => ({
@@ -152,6 +162,7 @@ export default (nodes = 4): LogMapping<Line, Replica, Memory> => ({
   steps: (line, { before, memory: given }) => {
     if (before === undefined)
       Object.assign(given, { view: 0, low: 0, executed: 0, commits: new Map() });
+
     const memory = given as Memory;
     return [
       ...(restarts(line, before, nodes) ? restart(line, memory) : []),
@@ -168,7 +179,9 @@ export default (nodes = 4): LogMapping<Line, Replica, Memory> => ({
       last: Math.max(low, ...accepted.keys()),
       accepted: Object.fromEntries(accepted),
       committed: Object.fromEntries([...committed].map((slot) => [slot, accepted.get(slot)])),
-      executed: Object.fromEntries(executed.slice(low).map((one, at) => [low + at + 1, one])),
+      executed: Object.fromEntries(
+        executed.slice(low).map((request, at) => [low + at + 1, request]),
+      ),
     };
   },
   shown: (fields: Record<string, Record<string, unknown>>, tag) => {

@@ -7,7 +7,7 @@ import type { Server } from "../../models/consensus/raft-open.ts";
 import type { LogMapping, LogStep } from "../../models/language/protocol.ts";
 import { type Line, type Memory, stateOf, Steps } from "./raft/steps.ts";
 
-/** The most that the model has. Servers without a trace take no steps. */
+/** The most servers that the model allows. Those without a trace take no steps. */
 const SERVERS = 10;
 
 const INCOMPLETE = "a trace must begin with the node's first start";
@@ -15,8 +15,11 @@ const INCOMPLETE = "a trace must begin with the node's first start";
 /** The state that a node has read from its disk. A single voter goes on to win an election. */
 const recovered = ({ view, records = [], later = [] }: Line) => {
   if (!records.some(({ kind }) => kind === "ballot")) return { ...view, state: stateOf(view) };
-  const last = [...records, ...later].find((one) => one.kind === "entries")?.after ?? view.last;
-  const [term, commit] = [view.term - 1, view.commit > last ? view.snapshot : view.commit];
+
+  const last =
+    [...records, ...later].find((record) => record.kind === "entries")?.after ?? view.last;
+  const term = view.term - 1;
+  const commit = view.commit > last ? view.snapshot : view.commit;
   return { role: "follower", term, last, commit, state: { term } };
 };
 
@@ -49,8 +52,10 @@ const mapping: LogMapping<Line, Server, Memory> = {
       if (before === undefined) throw new Error(INCOMPLETE);
       return new Steps(line, before.view, memory).all();
     }
+
     if (input.version !== 1)
       throw new Error(`this trace has version ${String(input.version)}: run a newer Strategos`);
+
     memory.marks = [];
     const steps = new Steps(line, recovered(line), memory).all();
     if (before !== undefined) return [...restart(line), ...steps];
@@ -58,7 +63,8 @@ const mapping: LogMapping<Line, Server, Memory> = {
     return [{ initial: { configs: [{ index: 0, voters: input.peers, outgoing: [] }] } }, ...steps];
   },
   view: ({ phase, term, votedFor, snapshot, runs, last, commit, configs }) => {
-    const [lastTerm, { voters, outgoing }] = [(runs.at(-1) ?? snapshot).term, configs.at(-1)!];
+    const lastTerm = (runs.at(-1) ?? snapshot).term;
+    const { voters, outgoing } = configs.at(-1)!;
     return { phase, term, votedFor, last, lastTerm, commit, voters, outgoing };
   },
   // A snapshot does not say at which index its configuration was appended.

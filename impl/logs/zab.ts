@@ -45,7 +45,8 @@ function* receive({ input }: Line, { bases }: Memory): Generator<LogStep> {
     yield { on: "AckEpoch", from, fields: { epoch, currentEpoch, zxid: zxidOf(last) } };
   }
   if (message.kind !== "ack") return;
-  const [zxid, base] = [zxidOf(message.zxid), bases.get(from)];
+  const zxid = zxidOf(message.zxid);
+  const base = bases.get(from);
   yield { on: "Ack", from, fields: { zxid } };
   // A follower that enters the epoch again also acknowledges what it has of that epoch.
   if (zxid.counter === 0 && base?.epoch === zxid.epoch)
@@ -138,7 +139,8 @@ export default (servers = 3): LogMapping<Line, Server, Memory> => ({
   steps: (line, { before, memory: given }) => {
     if (before === undefined)
       Object.assign(given, { epoch: 0, lengths: new Map(), bases: new Map() });
-    const [memory, { term, zxid }] = [given as Memory, line.view];
+    const memory = given as Memory;
+    const { term, zxid } = line.view;
     return [
       ...(restarts(line, before, servers) ? restart(line, memory) : []),
       ...receive(line, memory),

@@ -54,7 +54,8 @@ export class GossipNode implements Core<GossipTypes> {
   readonly #interval: number;
 
   constructor(boot: Boot<GossipTypes>, options: Options) {
-    [this.#group, this.#interval] = [new Group(boot), options.interval];
+    this.#group = new Group(boot);
+    this.#interval = options.interval;
     this.gossip = new Gossip(boot.self, boot.incarnation, this.#group.size, options);
   }
 

@@ -57,12 +57,14 @@ export class RegisterNode implements Core<RegisterTypes> {
   constructor({ self, peers, incarnation, records }: Boot<RegisterTypes>, options: Options) {
     const replicas = options.replicas ?? peers;
     const majority = Math.floor(replicas.length / 2) + 1;
-    const [read, write] = [options.read ?? majority, options.write ?? majority];
+    const read = options.read ?? majority;
+    const write = options.write ?? majority;
     if (Math.max(read, write) > replicas.length)
       throw new RangeError(`quorum-register: a quorum exceeds the ${replicas.length} replicas`);
     this.coordinator = new Coordinator(self, incarnation, { ...options, replicas, read, write });
     this.replica = Replica.recover(records);
-    [this.#retry, this.#log] = [options.retry, new LastRecord(records)];
+    this.#retry = options.retry;
+    this.#log = new LastRecord(records);
   }
 
   take(input: Input<RegisterTypes>): Output<RegisterTypes> {
@@ -96,7 +98,8 @@ export class RegisterNode implements Core<RegisterTypes> {
   }
 
   #advanced({ messages }: Step<Message>): Output<RegisterTypes> {
-    const [id, { phase, copy }] = [this.#request, this.coordinator];
+    const id = this.#request;
+    const { phase, copy } = this.coordinator;
     if (id === null || phase !== "idle")
       return output({ messages, timers: messages.length > 0 ? [after("retry", this.#retry)] : [] });
     this.#request = null;

@@ -56,7 +56,8 @@ export class Host<T extends Types, C extends Core<T> = Core<T>> {
   #isScheduled = false;
 
   constructor(protocol: Pick<Protocol<T, C>, "start">, boot: Boot<T>, io: Io<T>) {
-    [this.#self, this.#io] = [boot.self, io];
+    this.#self = boot.self;
+    this.#io = io;
     const { core, output } = protocol.start(boot);
     this.core = core;
     this.#collect(output);

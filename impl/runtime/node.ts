@@ -81,7 +81,9 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
 
   constructor(options: NodeOptions<T, C>, privateKey: string) {
     const { config, self, protocol, logger = jsonLogger(), requestTimeout = 30_000 } = options;
-    [this.#options, this.config, this.self] = [options, config, self];
+    this.#options = options;
+    this.config = config;
+    this.self = self;
     this.stopped = new Promise((resolve) => (this.#resolveStopped = resolve));
     this.#logger = nodeLogger(logger, self);
     this.#requests = new Requests(requestTimeout, (error) => this.#fail(error));
@@ -137,7 +139,8 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
   }
 
   status(): NodeStatus {
-    const [{ rss, heapUsed }, { user, system }] = [process.memoryUsage(), process.cpuUsage()];
+    const { rss, heapUsed } = process.memoryUsage();
+    const { user, system } = process.cpuUsage();
     return {
       cluster: this.config.cluster,
       protocol: this.config.protocol,
@@ -186,12 +189,14 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
       onProgress: () => this.#resumeReading(),
       onFailure: (error) => this.#fail(error),
     });
-    [this.#log, this.#incarnation] = [log, incarnation];
+    this.#log = log;
+    this.#incarnation = incarnation;
     return { self: this.self, peers: this.config.founders, incarnation, records };
   }
 
   #hostOf(boot: Boot<T>): Host<T, C> {
-    const [{ protocol }, trace] = [this.#options, this.#trace];
+    const { protocol } = this.#options;
+    const trace = this.#trace;
     // A callback may stop the node in the middle of a turn, whose rest must then do nothing.
     return new Host(trace ? traced(protocol, trace.write, this.config.cluster) : protocol, boot, {
       now: () => performance.now(),

@@ -12,7 +12,8 @@ export class Requests<Result> {
 
   /** @param onError takes the exceptions of callbacks */
   constructor(timeout: number, onError: (error: unknown) => void) {
-    [this.#timeout, this.#onError] = [timeout, onError];
+    this.#timeout = timeout;
+    this.#onError = onError;
   }
 
   /** Returns the request's id. */

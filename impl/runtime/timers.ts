@@ -51,7 +51,8 @@ export class Timers<Name> {
       this.#deadlines.delete(name);
       this.#fire(name);
     }
-    let next = (this.#wakesAt = Infinity);
+    this.#wakesAt = Infinity;
+    let next = Infinity;
     for (const deadline of this.#deadlines.values()) next = Math.min(next, deadline);
     this.#wakeAt(next);
   }

@@ -65,7 +65,8 @@ class BankNode implements BankCore {
   #isTicking = false;
 
   constructor(boot: Boot<BankTypes>, options: BankOptions) {
-    const [{ self, peers, records }, { accounts, balance }] = [boot, options];
+    const { self, peers, records } = boot;
+    const { accounts, balance } = options;
     const nodes = [COORDINATOR, ...BANKS];
     if (String(peers.toSorted((a, b) => a - b)) !== String(nodes) || !nodes.includes(self))
       throw new RangeError(
@@ -79,7 +80,8 @@ class BankNode implements BankCore {
       throw new RangeError(`the log is of ${recorded}, not of ${describe(this.#opening)}`);
     const Node = self === COORDINATOR ? BankCoordinator : BankParticipant;
     this.#role = new Node(boot, options, this.#output);
-    [this.#records, this.#checkpointAfter] = [records.length, options.checkpointAfter];
+    this.#records = records.length;
+    this.#checkpointAfter = options.checkpointAfter;
   }
 
   view(): BankView {

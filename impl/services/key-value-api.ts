@@ -84,7 +84,8 @@ const onKey = (http: HttpRequest, key: string): Reply => {
 
 /** Undefined if the request is in no session; null if its headers are malformed. */
 const sessionOf = ({ headers }: HttpRequest): Session | undefined | null => {
-  const [id, sequence] = [headers["session"], headers["sequence"]];
+  const id = headers["session"];
+  const sequence = headers["sequence"];
   if (id === undefined && sequence === undefined) return undefined;
   const isValid = [id, sequence].every((text) => /^[1-9]\d{0,14}$/.test(String(text)));
   return isValid ? { id: Number(id), sequence: Number(sequence) } : null;

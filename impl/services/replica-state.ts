@@ -22,7 +22,8 @@ export class ReplicaState {
   #capture: (Snapshot & { readonly rest: Iterator<string> }) | null = null;
 
   constructor(machine: StateMachine, snapshotAfter: number) {
-    [this.machine, this.#snapshotAfter] = [machine, snapshotAfter];
+    this.machine = machine;
+    this.#snapshotAfter = snapshotAfter;
   }
 
   /** The index of the last applied entry. */
@@ -55,7 +56,9 @@ export class ReplicaState {
   install(index: number, chunks: readonly string[]): void {
     this.#batches = new AppliedBatches(chunks[0]);
     this.machine.restore(chunks.slice(1));
-    [this.#index, this.#logLength, this.#capture] = [index, 0, null];
+    this.#index = index;
+    this.#logLength = 0;
+    this.#capture = null;
     this.#snapshotLength = lengthOf(chunks);
   }
 
@@ -78,7 +81,8 @@ export class ReplicaState {
     const { index, chunks, rest } = this.#capture;
     const next = rest.next();
     if (next.done !== true) return (chunks.push(next.value), "unfinished");
-    [this.#capture, this.#snapshotLength] = [null, lengthOf(chunks)];
+    this.#capture = null;
+    this.#snapshotLength = lengthOf(chunks);
     return { index, chunks };
   }
 }

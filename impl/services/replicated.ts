@@ -157,7 +157,10 @@ class Replica<L extends LogTypes> implements ReplicatedCore<L> {
     machine: StateMachine,
     options: ReplicatedOptions,
   ) {
-    [this.#self, this.#incarnation, this.#log, this.#options] = [self, incarnation, log, options];
+    this.#self = self;
+    this.#incarnation = incarnation;
+    this.#log = log;
+    this.#options = options;
     this.#state = new ReplicaState(machine, options.snapshotAfter);
   }
 
@@ -245,7 +248,8 @@ class Replica<L extends LogTypes> implements ReplicatedCore<L> {
   }
 
   #attempt(number: number, pending: Pending, now?: number): void {
-    const [{ batch }, leader] = [pending, this.#leader];
+    const { batch } = pending;
+    const leader = this.#leader;
     pending.reason = leader === null ? "no-leader" : "timeout";
     pending.retryAt = Infinity;
     if (leader === null) return;
@@ -259,7 +263,8 @@ class Replica<L extends LogTypes> implements ReplicatedCore<L> {
     this.#ask(request, now, (answer) => {
       if (answer.outcome !== "done") {
         if (batch !== null && answer.outcome === "refused") pending.attempts--;
-        [pending.reason, pending.retryAt] = [answer.reason, this.#tick + 1];
+        pending.reason = answer.reason;
+        pending.retryAt = this.#tick + 1;
       } else if (batch === null)
         this.#close(number, (id, at) => done(id, this.#state.machine.query(pending.texts[at]!)));
     });

@@ -39,7 +39,8 @@ type Latest = readonly [sequence: number, digest: string, result: string];
  * @param capacity above this number of sessions, the least recently used one expires
  */
 export const withSessions = (machine: StateMachine, capacity = 10_000): StateMachine => {
-  let [opened, sessions] = [0, new Map<number, Latest>()];
+  let opened = 0;
+  let sessions = new Map<number, Latest>();
 
   const open = (): string => {
     sessions.set(++opened, [0, "", ""]);
@@ -70,7 +71,8 @@ export const withSessions = (machine: StateMachine, capacity = 10_000): StateMac
     snapshot: () => concat(JSON.stringify([opened, [...sessions]]), machine.snapshot()),
     restore: ([table, ...chunks]) => {
       const [count, rows] = JSON.parse(table!) as [number, [number, Latest][]];
-      [opened, sessions] = [count, new Map(rows)];
+      opened = count;
+      sessions = new Map(rows);
       machine.restore(chunks);
     },
   };

@@ -1,6 +1,17 @@
 /**
  * Oral Messages, OM(m): Lamport, Shostak & Pease, "The Byzantine Generals Problem" (1982), section
  * 3. It tolerates m traitors among more than 3m generals, in synchronous rounds (`rounds.ts`).
+ *
+ * The commander sends its order to every lieutenant. If m > 0, each lieutenant relays what it has
+ * received, as the commander of OM(m - 1) among the others, and then obeys the majority of its own
+ * value and those relayed to it.
+ *
+ * Invariant: all loyal lieutenants decide on the same order, which is the commander's if the
+ * commander is loyal.
+ *
+ * Example: in OM(1), a loyal commander orders three lieutenants to attack. Lieutenant 3 is a
+ * traitor, and relays "retreat". The other two each hold attack, attack and retreat, so both
+ * attack.
  */
 import { Schema as S } from "@effect/schema";
 import { codecOf, Natural, NO_VALUES, variant } from "../codec.ts";

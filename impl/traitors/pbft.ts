@@ -1,7 +1,18 @@
 /**
- * PBFT as a replicated service: 3f + 1 nodes tolerate f that lie, and any number that crash and
- * restart. Every node takes reads and writes, which are linearizable for the callers of correct
- * nodes.
+ * PBFT as a replicated service: Castro & Liskov, "Practical Byzantine Fault Tolerance" (1999). 3f +
+ * 1 nodes tolerate f that lie, and any number that crash and restart. Every node takes reads and
+ * writes, which are linearizable for the callers of correct nodes.
+ *
+ * The primary of a view assigns a sequence number to a batch of requests (pre-prepare). A quorum of
+ * prepares excludes any other batch for that number in the view. A quorum of commits ensures that
+ * every later view learns of the batch, so it can be executed. A view change replaces the primary.
+ *
+ * Invariant: no two correct replicas execute different batches at one sequence number. It rests on
+ * any two quorums sharing a correct replica.
+ *
+ * Example: among four replicas, a faulty primary sends batch x to replicas 1 and 2, and y to
+ * replica 3. Even with the primary's vote, y gets two prepares of the three it needs, so only x can
+ * be prepared in this view.
  */
 import { Schema as S } from "@effect/schema";
 import { codecOf, optionsOf, Positive } from "../codec.ts";
@@ -65,7 +76,10 @@ export interface PbftOptions extends Partial<Tuning> {
   readonly publicKeys: readonly string[];
 }
 
-/** A new-view has a quorum of certificates for each sequence number, and must fit in a frame. */
+/**
+ * Bounds the signatures in a new-view, which must fit in a frame although it has a quorum of
+ * certificates for each sequence number.
+ */
 const SIGNATURES_MAX = 2 ** 16;
 
 const CODECS = {
@@ -80,11 +94,13 @@ export default function pbft(options: PbftOptions): Protocol<PbftTypes, PbftNode
   const tuning = optionsOf("pbft", Tuning, DEFAULTS, given);
   if (tuning.electionTimeout < 2 * tuning.heartbeat)
     throw new RangeError("electionTimeout must be at least two heartbeats");
+
   const own = checkedKey("privateKey", "private", privateKey);
   const publicKeys = pems.map((key, at) => checkedKey(`publicKeys[${at}]`, "public", key));
   const group = groupOf(publicKeys, tuning);
   // A node signs with one key as a replica and as a client.
   const keys = keysOf(`pbft 1 ${cluster}`, privateKey, [...publicKeys, ...publicKeys]);
+
   return {
     name: "pbft",
     links: "lossy",
@@ -94,6 +110,7 @@ export default function pbft(options: PbftOptions): Protocol<PbftTypes, PbftNode
         throw new RangeError(`the nodes must be 0 to ${group.replicas - 1}, one for each key`);
       if (publicKeys[boot.self] !== own)
         throw new RangeError(`privateKey does not belong to publicKeys[${boot.self}]`);
+
       const { interval, window, snapshotAfter } = group;
       const fixed = { cluster, publicKeys: digestOf(publicKeys), interval, window, snapshotAfter };
       const founded = foundingOf(boot, ...Object.entries(fixed).map((pair) => pair.join(" ")));
@@ -107,11 +124,13 @@ const groupOf = (keys: readonly string[], { interval, window, snapshotAfter }: T
   const replicas = keys.length;
   if (replicas < 4) throw new RangeError(`PBFT needs at least 4 nodes: ${replicas}`);
   if (new Set(keys).size < replicas) throw new RangeError("two nodes have the same public key");
+
   const windowMax = Math.floor(SIGNATURES_MAX / replicas ** 2);
   if (window < interval || window > windowMax)
     throw new RangeError(
       `window must be from the interval, ${interval}, to ${windowMax}: ${window}`,
     );
+
   const faulty = Math.floor((replicas - 1) / 3);
   const limits = { window, interval, snapshotAfter, batchLengthMax: OPERATION_LENGTH_MAX };
   return { replicas, faulty, ...limits };

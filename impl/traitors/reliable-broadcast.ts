@@ -44,7 +44,8 @@ export class BroadcastNode implements Core<BroadcastTypes> {
   readonly #waiting = new Waiting<Value>();
 
   constructor(boot: Boot<BroadcastTypes>, { source, faulty }: Options) {
-    [this.#group, this.#source] = [new Group(boot), source];
+    this.#group = new Group(boot);
+    this.#source = source;
     const sites = this.#group.size;
     if (source >= sites) throw new RangeError(`reliable-broadcast: there is no node ${source}`);
     const group = { sites, source, faulty: faulty ?? Math.floor((sites - 1) / 3) };

@@ -26,7 +26,7 @@ export const RoundOptions = S.Struct({
   m: S.Int.pipe(S.between(0, 255)),
   /** The commander's order. */
   order: Order,
-  /** The milliseconds of a round. */
+  /** The length of a round in milliseconds. */
   round: Positive,
 });
 export type RoundOptions = typeof RoundOptions.Type;
@@ -94,7 +94,7 @@ export class Rounds<Message extends InRound, G extends General<Message>> impleme
     return { round: this.#round, decision: this.general.decision };
   }
 
-  /** An early message is read at once, since its sender's clock may be ahead. */
+  /** Drops a late message. An early one is read at once, since its sender's clock may be ahead. */
   #receive(from: number, message: Message) {
     if (message.round < this.#round || !this.#group.has(from)) return {};
     return { messages: stamped(this.general.receive(from, message), message.round + 1) };

@@ -19,6 +19,7 @@ const protocolOf = ({ parameters, numbersIn }: Node): ReturnType<typeof paxos> =
     audience: [...numbersIn("learner").slice(distinguished), ...numbersIn("client")],
     quorums: { prepare, accept },
   };
+
   return {
     ...paxos(),
     start: (boot) => {
@@ -51,7 +52,7 @@ export default adapt(protocolOf, {
         ballot,
         value: Number(value),
         promises: new Set(
-          node.votesIn(promises, (one) => ({ accepted: proposal.toModel(one, node) })),
+          node.votesIn(promises, (accepted) => ({ accepted: proposal.toModel(accepted, node) })),
         ),
       }),
     },

@@ -4,8 +4,8 @@ import raft, { type RaftCore, type RaftTypes } from "../../consensus/raft.ts";
 import type { Entry } from "../../consensus/raft/values.ts";
 
 /**
- * Raft as in its paper, without extensions. It lingers, so that the model's timers decide when
- * entries are sent.
+ * Raft as in its paper, without extensions. With `linger`, a leader sends entries only when a timer
+ * fires, so that the model's timers decide when.
  */
 const plain = raft({
   preVote: false,
@@ -20,7 +20,7 @@ const plain = raft({
 const entries: Conversion<readonly number[], readonly Entry[]> = {
   toCore: (terms, _, { prevIndex }) =>
     terms.map((term, at) => ({ kind: "command", index: prevIndex + at + 1, term, command: "" })),
-  toModel: (all) => all.map(({ term }) => term),
+  toModel: (logEntries) => logEntries.map(({ term }) => term),
 };
 
 export default adapt<RaftTypes, RaftCore, { readonly told: boolean }>(() => plain, {

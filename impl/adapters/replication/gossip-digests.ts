@@ -15,7 +15,8 @@ import gossipDigests, {
   HEARTBEAT,
 } from "../../replication/gossip-digests.ts";
 
-const [generation, VALUE] = [1, "value"];
+const generation = 1;
+const VALUE = "value";
 
 const key = field("of", words({ beat: HEARTBEAT, value: VALUE }));
 const change = struct<Change>({ site: field("by", nodeId), key, value: "", generation });

@@ -33,6 +33,7 @@ class ModelCore implements Core<Types> {
     const limits = { window, interval, batchLengthMax: 1, snapshotAfter: Infinity };
     const group = { replicas: nodes, faulty: traitors, ...limits };
     const keys = values.keysIn(node)[node.self]!;
+
     this.replica = new Replica(node.self, group, keys, values.letterService(this.letters));
     this.clients = Array.from({ length: node.self >= nodes ? slots : 0 }, () => {
       const client = new Client(node.self, group, keys, 1);
@@ -52,13 +53,17 @@ class ModelCore implements Core<Types> {
 
   /** Ignores requests and timeouts that are beyond the model's bounds. */
   #handle(input: Input<Types>): readonly Message[] {
-    const [{ replica }, { requests, slots, views }] = [this, this.#node.parameters];
+    const { replica } = this;
+    const { requests, slots, views } = this.#node.parameters;
     if (input.kind === "timer") return replica.view + 1 < views ? replica.timeout().messages : [];
+
     if (input.kind === "request") {
-      const [{ request }, slot] = [input.request, replica.nextSlot];
+      const { request } = input.request;
+      const slot = replica.nextSlot;
       if ((request !== "a" && requests < 2) || slot === null || slot > slots) return [];
       return replica.propose(batchOf(request, this.#node, { slot })).messages;
     }
+
     if (input.kind !== "message") return [];
     const { from, message } = input;
     if (message.kind !== "reply") return replica.receive(from, message as Content).messages;
@@ -66,15 +71,20 @@ class ModelCore implements Core<Types> {
     return [];
   }
 
+  /**
+   * Gives the replica the batches and the state that a `Server` would fetch from other replicas.
+   */
   #supply(): readonly Message[] {
-    const [{ replica }, node] = [this, this.#node];
+    const { replica } = this;
+    const node = this.#node;
     for (const { slot, digest } of replica.wanted) {
       const batch = batchOf(letterIn(digest, node), node, { slot });
       replica.receive(node.self === 0 ? 1 : 0, { kind: "batch", slot, batch });
     }
+
     if (replica.missing === null) return [];
-    const all = values.batchesOf(listIn(replica.missing.digest, node), node);
-    return replica.install({ chunks: null, batches: all.slice(replica.state.slot) }).messages;
+    const batches = values.batchesOf(listIn(replica.missing.digest, node), node);
+    return replica.install({ chunks: null, batches: batches.slice(replica.state.slot) }).messages;
   }
 }
 
@@ -101,19 +111,20 @@ const replicaState = ({ replica, letters }: ModelCore, node: Node) => {
   const checkpointVotes = [...checkpoints.polls].flatMap(([slot, { votes }]) =>
     node.votesIn(votes, ({ digest }) => ({ slot, state: listIn(digest, node) })),
   );
+
   return {
     view,
     phase: replica.isChanging ? "changing" : "normal",
     executed: [...letters],
     stable: values.checkpoint.certificate.toModel(checkpoints.stable, node),
-    accepted: new Map(replica.accepted.map((one) => [one.slot, requestOf(one)])),
+    accepted: new Map(replica.accepted.map((order) => [order.slot, requestOf(order)])),
     committed: new Set([...agreements.keys()].filter((slot) => agreements.get(slot)!.isPrepared)),
     prepared: values.prepared.toModel([...replica.certificates.values()], node),
     prepares: new Set(votesIn("prepares")),
     commits: new Set(votesIn("commits")),
     checkpoints: new Set(checkpointVotes),
     changes: new Set(
-      node.votesIn(replica.changes, (one) => values.unsignedChange.toModel(one, node)),
+      node.votesIn(replica.changes, (change) => values.unsignedChange.toModel(change, node)),
     ),
   };
 };
@@ -129,7 +140,7 @@ const clientState = ({ clients }: ModelCore, { votesIn }: Node) => ({
 
 /** The model's traitors can file a certificate under another slot, which no message can express. */
 const isExpressible = ({ prepared }: { prepared: ReadonlyMap<number, { slot: number }> }) =>
-  [...prepared].every(([slot, one]) => one.slot === slot);
+  [...prepared].every(([slot, certificate]) => certificate.slot === slot);
 
 export default adapt(protocolOf, {
   inputs: {
@@ -138,7 +149,7 @@ export default adapt(protocolOf, {
   },
   messages: {
     "pre-prepare": {
-      batch: field("request", { toCore: batchOf, toModel: ([one]) => one!.operation }),
+      batch: field("request", { toCore: batchOf, toModel: ([request]) => request!.operation }),
     },
     prepare: field("vote", values.prepare.vote),
     commit: { digest: values.request },

@@ -63,7 +63,7 @@ export type CoordinatorRecord = Exclude<LogRecord, "asked" | "yes" | "no">;
 
 type CoordinatorPhase = "idle" | "collecting" | "committed" | "aborted";
 
-const AFTER: Readonly<Record<CoordinatorRecord, CoordinatorPhase>> = {
+const COORDINATOR_PHASE_AFTER: Readonly<Record<CoordinatorRecord, CoordinatorPhase>> = {
   begin: "collecting",
   commit: "committed",
   abort: "aborted",
@@ -89,7 +89,7 @@ export class Coordinator {
    */
   static recover(participants: number, log: Iterable<CoordinatorRecord>): Coordinator {
     const coordinator = new Coordinator(participants);
-    for (const record of log) coordinator.#phase = AFTER[record];
+    for (const record of log) coordinator.#phase = COORDINATOR_PHASE_AFTER[record];
     return coordinator;
   }
 
@@ -123,6 +123,7 @@ export class Coordinator {
   /** Repeats the vote request or the decision to those that have not responded. */
   retry(): Step<Message> {
     if (this.#phase === "idle") return NOTHING;
+
     const responded = this.#phase === "collecting" ? this.#yes : this.#acks;
     const to = this.#participants.filter((site) => !responded.has(site));
     return send({ to, kind: REPEATED[this.#phase] });
@@ -138,12 +139,15 @@ export class Coordinator {
   #count(from: number, kind: Kind): Step<Message, CoordinatorRecord> {
     if (kind === "no") return this.#enter("abort", "abort");
     if (kind !== "yes") return NOTHING;
+
     this.#yes.add(from);
+    // A majority is not enough: a participant that has not voted yes may have aborted already.
     return this.#yes.isComplete ? this.#enter("commit", "commit") : NOTHING;
   }
 
   #enter(record: CoordinatorRecord, kind: Kind): Step<Message, CoordinatorRecord> {
-    this.#phase = AFTER[record];
+    this.#phase = COORDINATOR_PHASE_AFTER[record];
+    // The host syncs the record before it sends, so a restart cannot undo an announced decision.
     return { records: [record], messages: [{ to: this.#participants, kind }] };
   }
 }
@@ -195,12 +199,15 @@ export class Participant {
   receive(from: number, kind: Kind): Step<Message, ParticipantRecord> {
     if (from !== COORDINATOR[0]) return NOTHING;
     if (kind === "prepare" && this.#phase === "working") return this.#enter("asked", null);
-    // Two-phase commit, step 4: an abort can precede this node's vote if another node voted no.
+
+    // Two-phase commit, step 4: the participant adopts the coordinator's decision.
     if (kind === "commit" && this.#phase === "uncertain") return this.#enter("commit", "ack");
     if (kind === "commit" && this.#phase === "committed" && this.#acknowledgesRepeats)
       return ACKNOWLEDGED;
+
+    // An abort can precede this node's vote if another node voted no.
     if (kind !== "abort" || this.#phase === "committed") return NOTHING;
-    // The abort is logged already, but the coordinator still waits for the acknowledgement.
+    // Even if the abort is logged already, the coordinator still waits for the acknowledgement.
     return this.#phase === "aborted" ? ACKNOWLEDGED : this.#enter("abort", "ack");
   }
 
@@ -214,11 +221,11 @@ export class Participant {
 
   #apply(record: ParticipantRecord): void {
     if (record === "yes" || record === "no") this.#vote = record === "yes";
-    this.#phase = REACHED[record];
+    this.#phase = PARTICIPANT_PHASE_AFTER[record];
   }
 }
 
-const REACHED: Readonly<Record<ParticipantRecord, ParticipantPhase>> = {
+const PARTICIPANT_PHASE_AFTER: Readonly<Record<ParticipantRecord, ParticipantPhase>> = {
   asked: "asked",
   yes: "uncertain",
   no: "aborted",

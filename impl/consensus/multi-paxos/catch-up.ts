@@ -33,7 +33,9 @@ export class CatchUp {
   #retryAt = 0;
 
   constructor(storage: Storage, outbox: Outbox, options: Options) {
-    [this.#storage, this.#outbox, this.#options] = [storage, outbox, options];
+    this.#storage = storage;
+    this.#outbox = outbox;
+    this.#options = options;
   }
 
   tick(): void {

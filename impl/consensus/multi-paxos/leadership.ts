@@ -26,7 +26,9 @@ export class Leadership {
   readonly rounds: Rounds;
 
   constructor(inherited: number, rounds: Rounds, options: Options) {
-    [this.#inherited, this.rounds, this.#options] = [inherited, rounds, options];
+    this.#inherited = inherited;
+    this.rounds = rounds;
+    this.#options = options;
     this.#next = inherited + 1;
   }
 

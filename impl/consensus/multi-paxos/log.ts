@@ -89,7 +89,8 @@ export class Log {
    * @param isKept whether the tail may reach back to a slot, and so have a length
    */
   trim(isKept: (slot: number, length: number) => boolean): void {
-    let [slot, length] = [this.#snapshot.slot, 0];
+    let slot = this.#snapshot.slot;
+    let length = 0;
     for (; slot >= this.#first; slot--) {
       length += lengthOfBatch(this.#chosen.get(slot)!);
       if (!isKept(slot, length)) break;
@@ -102,8 +103,11 @@ export class Log {
     const clients = clientsIn(snapshot.chunks[0]);
     if (!("value" in clients)) return false;
     for (const slot of this.#chosen.keys()) if (slot <= snapshot.slot) this.#chosen.delete(slot);
-    [this.#snapshot, this.#installed, this.#unapplied] = [snapshot, snapshot, []];
-    this.#first = this.#firstUnknown = snapshot.slot + 1;
+    this.#snapshot = snapshot;
+    this.#installed = snapshot;
+    this.#unapplied = [];
+    this.#first = snapshot.slot + 1;
+    this.#firstUnknown = this.#first;
     this.#last = Math.max(this.#last, snapshot.slot);
     this.#clients = new ClientTable(clients.value);
     this.#compactedClients = new ClientTable(clients.value);

@@ -41,7 +41,8 @@ export class MultiPaxos implements LogCore<MultiPaxosTypes> {
     const { self, peers, incarnation } = boot;
     if (!peers.includes(self))
       throw new RangeError(`node ${self} cannot join Multi-Paxos, whose members are fixed`);
-    [this.#boot, this.#options] = [{ self, peers, incarnation }, options];
+    this.#boot = { self, peers, incarnation };
+    this.#options = options;
     this.#outbox = new Outbox(peers.filter((site) => site !== self));
     this.server = new Server(boot, options, this.#outbox);
     this.#requests = new Requests(options, this.#outbox);
@@ -127,7 +128,8 @@ export class MultiPaxos implements LogCore<MultiPaxosTypes> {
   }
 
   #read(id: number, now?: number): string | null {
-    const [{ self, incarnation }, { leader }] = [this.#boot, this];
+    const { self, incarnation } = this.#boot;
+    const { leader } = this;
     if (leader === null) return "no-leader";
     this.#requests.read(id);
     if (leader === self) this.#readFor({ site: self, incarnation, id }, now);

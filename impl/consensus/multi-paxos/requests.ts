@@ -29,7 +29,8 @@ export class Requests {
   #tick = 0;
 
   constructor(options: Options, outbox: Outbox) {
-    [this.#options, this.#outbox] = [options, outbox];
+    this.#options = options;
+    this.#outbox = outbox;
   }
 
   get hasQueued(): boolean {
@@ -49,7 +50,8 @@ export class Requests {
   /** Removes the next commands from the queue, to be proposed in a slot. */
   takeBatch(slot: number): Batch {
     const { commandsPerSlot, batchLengthMax } = this.#options;
-    const [batch, ids]: [Command[], number[]] = [[], []];
+    const batch: Command[] = [];
+    const ids: number[] = [];
     let length = 0;
     for (const [id, command] of this.#queue) {
       length += lengthOfCommand(command);

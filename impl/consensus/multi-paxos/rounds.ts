@@ -17,7 +17,8 @@ export class Rounds {
   #checked = 0;
 
   constructor(self: number, servers: readonly number[]) {
-    [this.#self, this.#servers] = [self, servers];
+    this.#self = self;
+    this.#servers = servers;
   }
 
   /** The latest heartbeat round sent; 0 before the first. */

@@ -45,8 +45,10 @@ export class Server {
   #restartsTimer = true;
 
   constructor(boot: Boot<MultiPaxosTypes>, options: Options, outbox: Outbox) {
-    [this.#self, this.#servers] = [boot.self, boot.peers];
-    [this.#options, this.#outbox] = [options, outbox];
+    this.#self = boot.self;
+    this.#servers = boot.peers;
+    this.#options = options;
+    this.#outbox = outbox;
     this.#storage = new Storage(boot, options, outbox);
     ({ acceptor: this.acceptor, log: this.log } = this.#storage);
     this.#catchUp = new CatchUp(this.#storage, outbox, options);
@@ -236,7 +238,8 @@ export class Server {
   #report(to: number, first: number): void {
     if (first <= this.log.snapshot.slot) return;
     this.#restartsTimer = true;
-    const [all, ballot] = [this.acceptor.acceptedFrom(first), this.acceptor.promised];
+    const all = this.acceptor.acceptedFrom(first);
+    const ballot = this.acceptor.promised;
     const accepted = pageOf(all, this.#options.batchLengthMax);
     const hasMore = accepted.length < all.length;
     this.#outbox.send(to, { kind: "promise", ballot, accepted, hasMore });
@@ -334,7 +337,9 @@ export class Server {
   #follow(leader: number | null): void {
     if (leader !== this.#leader) this.#catchUp.reset();
     this.#leader = leader;
-    this.#endorsements = this.#campaign = this.#leadership = null;
+    this.#endorsements = null;
+    this.#campaign = null;
+    this.#leadership = null;
     if (leader === null) return;
     this.#restartsTimer = true;
     // Only a timeout ends a leader's lease, since that leader may be unaware of higher ballots.

@@ -24,7 +24,8 @@ export class Storage {
   constructor(boot: Boot<MultiPaxosTypes>, options: Options, outbox: Outbox) {
     const { records } = boot;
     this.#founding = foundingOf(boot);
-    [this.acceptor, this.log] = [new Acceptor(outbox), new Log(options.identify)];
+    this.acceptor = new Acceptor(outbox);
+    this.log = new Log(options.identify);
     this.#outbox = outbox;
     if (records.length === 0) outbox.add({ records: [this.#founding] });
     const pieces = new SnapshotReceiver();

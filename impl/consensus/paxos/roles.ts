@@ -77,13 +77,15 @@ export class Proposer {
   readonly #promises = new Map<number, Proposal | null>();
 
   constructor(self: number, cluster: Cluster) {
-    [this.#self, this.#cluster] = [self, cluster];
+    this.#self = self;
+    this.#cluster = cluster;
   }
 
   /** @param records the ballots that the proposer used before the crash */
   static recover(self: number, cluster: Cluster, records: readonly number[]): Proposer {
     const proposer = new Proposer(self, cluster);
-    proposer.#highest = proposer.#ballot = records.at(-1) ?? 0;
+    proposer.#ballot = records.at(-1) ?? 0;
+    proposer.#highest = proposer.#ballot;
     return proposer;
   }
 
@@ -122,33 +124,40 @@ export class Proposer {
    */
   propose(value = this.#value): Step<Message, number> {
     if (value === null) return NOTHING;
-    this.#highest = this.#ballot = this.nextBallot;
-    [this.#phase, this.#value] = ["preparing", value];
+
+    this.#ballot = this.nextBallot;
+    this.#highest = this.#ballot;
+    this.#phase = "preparing";
+    this.#value = value;
     this.#promises.clear();
+
     const { acceptors } = this.#cluster;
     const prepare: Message = { to: acceptors, kind: "prepare", ballot: this.#ballot };
+    // The ballot is logged, so that a restarted proposer cannot reuse it for another value.
     return { records: [this.#ballot], messages: [prepare] };
   }
 
   receive(from: number, message: Content): Step<Message> {
     if (message.kind === "request") this.#value ??= message.value;
     if (message.kind === "refused") this.#highest = Math.max(this.#highest, message.promised);
+
     if (message.kind !== "promise" || message.ballot !== this.#ballot) return NOTHING;
     if (this.#phase !== "preparing" || !this.#cluster.acceptors.includes(from)) return NOTHING;
+
     this.#promises.set(from, message.accepted);
     return this.#promises.size < this.#cluster.quorums.prepare ? NOTHING : this.#sendAccept();
   }
 
-  /**
-   * Paxos phase 2a: proposes the highest-ballot value among the promises, which may already be
-   * chosen, or else the proposer's own value (section 2.2).
-   */
+  /** Paxos phase 2a: proposes a value, once a quorum has promised (section 2.2). */
   #sendAccept(): Step<Message> {
     const [latest] = [...this.#promises.values()]
       .filter((accepted) => accepted !== null)
-      .toSorted((one, other) => other.ballot - one.ballot);
+      .toSorted((left, right) => right.ballot - left.ballot);
+
     this.#phase = "proposing";
     this.#promises.clear();
+    // If a lower ballot has chosen a value, an acceptor of this quorum has accepted it, and all
+    // later proposals repeat it. So the proposer is free to use its own only if none is reported.
     const proposal = { ballot: this.#ballot, value: latest?.value ?? this.#value! };
     return send({ to: this.#cluster.acceptors, kind: "accept", ...proposal });
   }
@@ -181,10 +190,13 @@ export class Acceptor {
 
   receive(from: number, message: Content): Step<Message, AcceptorRecord> {
     if (message.kind !== "prepare" && message.kind !== "accept") return NOTHING;
+
     const { promised, accepted } = this.#state;
     const { ballot } = message;
+    // The promised ballot's proposer relies on this acceptor to accept nothing lower from now on.
     if (ballot < promised) return send({ to: [from], kind: "refused", promised });
     if (message.kind === "accept") return this.#accept({ ballot, value: message.value });
+
     if (ballot === promised) return NOTHING;
     return this.#write({ promised: ballot, accepted }, [
       { to: [from], kind: "promise", ballot, accepted },
@@ -194,6 +206,7 @@ export class Acceptor {
   #accept(proposal: Proposal): Step<Message, AcceptorRecord> {
     const { ballot } = proposal;
     if (this.#state.accepted?.ballot === ballot) return NOTHING;
+
     return this.#write({ promised: ballot, accepted: proposal }, [
       { to: this.#learners, kind: "accepted", ...proposal },
     ]);
@@ -205,7 +218,9 @@ export class Acceptor {
   }
 }
 
-/** A learner forgets the votes of earlier ballots, as if they were lost. */
+/**
+ * The most ballots whose votes a learner keeps. It forgets the lowest, as if its votes were lost.
+ */
 const BALLOTS_MAX = 64;
 
 /** A Paxos learner. It has no durable state: after a crash it relearns from the next ballot. */
@@ -232,10 +247,13 @@ export class Learner {
     if (this.#learned !== null) return NOTHING;
     if (message.kind === "learned") this.#learn(message.value);
     if (message.kind !== "accepted" || !this.#cluster.acceptors.includes(from)) return NOTHING;
+
     const { ballot, value } = message;
+    // Votes count per ballot: a value that a quorum accepted in different ballots can still lose.
     const { sites } = this.#votes.get(ballot) ?? { sites: new Set() };
     this.#votes.set(ballot, { value, sites: sites.add(from) });
     if (this.#votes.size > BALLOTS_MAX) this.#votes.delete(Math.min(...this.#votes.keys()));
+
     if (sites.size < this.#cluster.quorums.accept) return NOTHING;
     this.#learn(value);
     return send({ to: this.#cluster.audience, kind: "learned", value });

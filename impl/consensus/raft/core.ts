@@ -1,4 +1,4 @@
-/** A Raft server as a core: dispatches inputs to it, sets its timers and answers its requests. */
+/** A Raft server as a `Core`: dispatches inputs to it, sets its timers and responds to requests. */
 import { match } from "ts-pattern";
 import { after, type Boot, type Input, NONE, type Output, type Timer } from "../../core.ts";
 import { OutputBuilder } from "../../output-builder.ts";
@@ -25,11 +25,10 @@ export interface RaftTypes extends LogTypes {
 
 export interface RaftView extends LogView {
   readonly votedFor: number | null;
-  /** The term of the last entry. */
   readonly lastTerm: number;
   readonly outgoing: readonly number[];
   readonly learners: readonly number[];
-  /** On the leader: the index up to which each peer has its log. */
+  /** On the leader: each peer's matchIndex, the last index known to be replicated on it. */
   readonly match: Readonly<Record<number, number>>;
 }
 
@@ -43,13 +42,13 @@ export class RaftCore implements LogCore<RaftTypes> {
   readonly #requests = new Requests();
   readonly #timers: ElectionTimers;
   readonly #clock: LeaseClock;
-  /** The timers `heartbeat` and `requests`, if they are set. */
+  /** Whether the timers `heartbeat` and `requests`, respectively, are set. */
   #isBeating = false;
   #isTicking = false;
   /** The peers whose timer `replicate:PEER` is set. */
   readonly #lingering = new Set<number>();
   readonly #links = new Set<number>();
-  /** The end of the log at each mark that is not fsynced yet. */
+  /** The end of the log at each asynchronous write that is not fsynced yet, by the write's mark. */
   readonly #unsynced = new SortedQueue<Position>();
   #marks = 0;
   /** The term of the last known leader. */
@@ -59,7 +58,9 @@ export class RaftCore implements LogCore<RaftTypes> {
 
   constructor(boot: Boot<RaftTypes>, options: Options) {
     const { electionTimeout } = options;
-    [this.raft, this.#self, this.#options] = [new Raft(boot, options), boot.self, options];
+    this.raft = new Raft(boot, options);
+    this.#self = boot.self;
+    this.#options = options;
     this.#timers = new ElectionTimers(electionTimeout);
     this.#clock = new LeaseClock(electionTimeout, options);
   }
@@ -90,7 +91,7 @@ export class RaftCore implements LogCore<RaftTypes> {
   }
 
   start(): Output<RaftTypes> {
-    return this.#outputOf(this.raft.start());
+    return this.#finish(this.raft.start());
   }
 
   take(input: Input<RaftTypes>, now?: number): Output<RaftTypes> {
@@ -98,13 +99,14 @@ export class RaftCore implements LogCore<RaftTypes> {
     const output = match(input)
       .with({ kind: "flush" }, () => this.#flush())
       .with({ kind: "message" }, ({ from, message }) =>
-        this.#outputOf(this.raft.receive(from, message, this.#freshFrom)),
+        this.#finish(this.raft.receive(from, message, this.#freshFrom)),
       )
-      .with({ kind: "request" }, ({ id, request }) => this.#outputOf(this.#request(id, request)))
-      .with({ kind: "synced" }, ({ mark }) => this.#outputOf(this.#synced(mark)))
+      .with({ kind: "request" }, ({ id, request }) => this.#finish(this.#request(id, request)))
+      .with({ kind: "synced" }, ({ mark }) => this.#finish(this.#handleSynced(mark)))
       .with({ kind: "timer" }, ({ name }) => this.#fire(name))
-      .with({ kind: "link" }, ({ peer, up }) => this.#outputOf(this.#relink(peer, up)))
+      .with({ kind: "link" }, ({ peer, up }) => this.#finish(this.#relink(peer, up)))
       .exhaustive();
+
     const { leader, term } = this.raft;
     if (leader === null || term === this.#ledTerm) return output;
     this.#ledTerm = term;
@@ -119,39 +121,42 @@ export class RaftCore implements LogCore<RaftTypes> {
     return votersOf(log.membership).includes(this.#self) ? "follower" : "learner";
   }
 
+  /** The oldest heartbeat round recent enough for its acknowledgements to grant a lease. */
   get #freshFrom(): number {
     return this.#clock.freshFrom(this.#now);
   }
 
   #flush(): Output<RaftTypes> {
     const { linger } = this.#options;
-    if (linger === 0) return this.#outputOf(this.raft.flush());
+    if (linger === 0) return this.#finish(this.raft.flush());
+
     const due = this.raft.leadership?.peersToReplicate.filter((peer) => !this.#lingering.has(peer));
     const timers = (due ?? NONE).map((peer) => after(`replicate:${peer}`, linger));
     for (const peer of due ?? NONE) this.#lingering.add(peer);
-    return this.#outputOf(IDLE, timers);
+    return this.#finish(IDLE, timers);
   }
 
   /** Besides the timers that the core sets, a host may fire `heartbeat:PEER` for a single peer. */
   #fire(name: string): Output<RaftTypes> {
-    if (name === "lease") return this.#outputOf(this.raft.leaseTimeout(), this.#timers.expire());
-    if (name === "election") return this.#outputOf(this.raft.electionTimeout());
+    if (name === "lease") return this.#finish(this.raft.leaseTimeout(), this.#timers.expire());
+    if (name === "election") return this.#finish(this.raft.electionTimeout());
     if (name === "heartbeat") {
       this.#isBeating = false;
-      return this.#outputOf(this.raft.heartbeat());
+      return this.#finish(this.raft.heartbeat());
     }
     if (name === "requests") {
       this.#isTicking = false;
       this.#requests.tick();
       return this.#retryReads({});
     }
+
     const peer = Number(name.split(":")[1]);
-    if (name.startsWith("heartbeat:")) return this.#outputOf(this.raft.heartbeat([peer]));
+    if (name.startsWith("heartbeat:")) return this.#finish(this.raft.heartbeat([peer]));
     this.#lingering.delete(peer);
-    return this.#outputOf(this.raft.replicate(peer));
+    return this.#finish(this.raft.replicate(peer));
   }
 
-  #synced(mark: number): Effects {
+  #handleSynced(mark: number): Effects {
     const last = this.#unsynced.takeUpTo(mark).at(-1);
     return last === undefined ? IDLE : this.raft.synced(last);
   }
@@ -177,6 +182,7 @@ export class RaftCore implements LogCore<RaftTypes> {
     if (command.length > COMMAND_LENGTH_MAX) return this.#refuse(id, "too-large");
     if (leadership === null) return this.#refuse(id, "not-leader");
     if (leadership.isBusy) return this.#refuse(id, "busy");
+
     this.#requests.awaitEntry(id, { index: log.lastIndex + 1, term });
     return this.raft.propose(command, origin);
   }
@@ -198,10 +204,12 @@ export class RaftCore implements LogCore<RaftTypes> {
     if (!areValid(members)) return this.#refuse(id, "invalid-members");
     if (leadership === null) return this.#refuse(id, "not-leader");
     if (!leadership.mayChangeMembers) return this.#refuse(id, "busy");
+
     // Without a quorum of the new voters, nothing could be committed again, not even an undo.
     const isLinked = (site: number) => site === this.#self || this.#links.has(site);
     if (!isQuorum({ voters: members.voters, outgoing: NONE }, isLinked))
       return this.#refuse(id, "unreachable");
+
     this.#requests.awaitEntry(id, { index: log.lastIndex + 1, term });
     return this.raft.changeMembers(members);
   }
@@ -211,6 +219,7 @@ export class RaftCore implements LogCore<RaftTypes> {
     if (leadership === null) return this.#refuse(id, "not-leader");
     if (!log.membership.voters.includes(to)) return this.#refuse(id, "not-a-voter");
     if (leadership.isTransferring) return this.#refuse(id, "busy");
+
     if (to === this.#self) this.#requests.complete(id);
     else this.#requests.awaitLeader(id, to);
     return this.raft.transferLeadership(to);
@@ -221,22 +230,25 @@ export class RaftCore implements LogCore<RaftTypes> {
     return IDLE;
   }
 
-  /** Asks again for the pending reads, which a lost message or a new leader may have dropped. */
+  /** Restarts the pending reads, which a lost message or a new leader may have dropped. */
   #retryReads(first: Partial<Output<RaftTypes>>): Output<RaftTypes> {
-    const all = new OutputBuilder<RaftTypes>();
-    all.add(first);
-    all.add(this.#outputOf(IDLE));
-    for (const id of this.#requests.reads) all.add(this.#outputOf(this.raft.read(id)));
-    return all.take();
+    const builder = new OutputBuilder<RaftTypes>();
+    builder.add(first);
+    builder.add(this.#finish(IDLE));
+    for (const id of this.#requests.reads) builder.add(this.#finish(this.raft.read(id)));
+    return builder.take();
   }
 
-  #outputOf(effects: Effects, set: readonly Timer[] = NONE): Output<RaftTypes> {
+  /** Turns the server's effects into an output, and sets the timers that its new state needs. */
+  #finish(effects: Effects, set: readonly Timer[] = NONE): Output<RaftTypes> {
     const { records, later, messages, checkpoint } = effects;
     const { leadership, term, log } = this.raft;
+
     const mark = later.length > 0 ? ++this.#marks : undefined;
     if (mark !== undefined) this.#unsynced.add(mark, log.last);
     if (leadership !== null) this.#clock.noteRound(term, leadership.round, this.#now);
     const events = this.#requests.takeEvents(effects);
+
     let timers = effects.restartsTimer ? this.#timers.restart() : set;
     if (leadership !== null && !this.#isBeating) {
       this.#isBeating = true;
@@ -246,6 +258,7 @@ export class RaftCore implements LogCore<RaftTypes> {
       this.#isTicking = true;
       timers = [...timers, after("requests", this.#options.electionTimeout)];
     }
+
     return { records, later, mark, messages, timers, events, checkpoint };
   }
 }

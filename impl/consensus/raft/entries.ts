@@ -2,7 +2,9 @@
 import { NONE } from "../../core.ts";
 import { type Entry, type Position, START } from "./values.ts";
 
-/** What an entry costs besides its command, so that limits also bound many short ones. */
+/**
+ * The length that an entry counts besides its command, so that limits also bound many short ones.
+ */
 const ENTRY_LENGTH = 64;
 
 export class Entries {
@@ -60,6 +62,7 @@ export class Entries {
       this.#entries.length = after - this.#base.index;
       this.#sums.length = this.#entries.length + 1;
     }
+
     for (const entry of entries) {
       const length = ENTRY_LENGTH + (entry.kind === "command" ? entry.command.length : 0);
       this.#entries.push(entry);
@@ -67,7 +70,7 @@ export class Entries {
     }
   }
 
-  /** Drops the entries up to and including this one. */
+  /** Drops the entries up to and including `index`. */
   dropUpTo(index: number): void {
     const count = index - this.#base.index;
     this.#base = { index, term: this.termAt(index)! };
@@ -77,7 +80,9 @@ export class Entries {
 
   /** Drops all entries, and continues after this position. */
   reset({ index, term }: Position): void {
-    [this.#base, this.#entries, this.#sums] = [{ index, term }, [], [0]];
+    this.#base = { index, term };
+    this.#entries = [];
+    this.#sums = [0];
   }
 
   #sumAt(index: number): number {

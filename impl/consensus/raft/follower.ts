@@ -8,8 +8,11 @@ export const handleAppend = (
   to: readonly number[],
   { term, after, entries, commit, round }: Of<"append">,
 ): Message => {
+  // Log Matching: logs with the same term at an index are equal up to it, so one comparison is
+  // enough.
   if (!log.agreesAt(after))
     return { to, term, kind: "refused", index: after.index, hint: log.lastCommon(after), round };
+
   log.merge(entries);
   const index = after.index + entries.length;
   // Commit only up to the entries just received: later ones may differ from the leader's log.
@@ -28,6 +31,7 @@ export const handleSnapshot = (
   const { index } = piece;
   const received = index > log.commit ? log.receive(term, install) : 0;
   if (index > log.commit) return { to, term, kind: "installing", index, received, round };
+
   log.write();
   return { to, term, kind: "appended", index: log.commit, round };
 };

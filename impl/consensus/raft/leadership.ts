@@ -36,10 +36,14 @@ export class Leadership {
   #hasLease: boolean;
 
   constructor(self: number, term: number, log: Log, options: Options) {
-    [this.#self, this.#term, this.#log, this.#options] = [self, term, log, options];
+    this.#self = self;
+    this.#term = term;
+    this.#log = log;
+    this.#options = options;
     this.#start = log.lastIndex + 1;
     this.#hasLease = options.checkQuorum;
     this.#replication = new Replication(term, log, this.#reads, options);
+
     for (const site of [...membersOf(log.membership), ...log.membership.removed]) this.#add(site);
   }
 
@@ -103,6 +107,7 @@ export class Leadership {
 
   propose(command: Command, origin: number): void {
     if (this.isBusy) return;
+
     const index = this.#log.lastIndex + 1;
     this.#await(origin, index);
     this.#append({ kind: "command", index, term: this.#term, command });
@@ -133,6 +138,7 @@ export class Leadership {
   replicate(peer: number): readonly Message[] {
     const progress = this.#progress.get(peer);
     if (progress === undefined) return NONE;
+
     const messages = [...this.#replication.next(peer, progress)];
     this.#replication.flush(peer, progress, messages);
     return messages;
@@ -153,20 +159,23 @@ export class Leadership {
     const { index, round } = response;
     // A response to something that was never sent must not count towards a quorum.
     if (progress === undefined || index > this.#log.lastIndex || round > this.round) return NONE;
+
     progress.recordResponse(round);
     if (response.kind === "refused")
       progress.refused(index, this.#log.lastCommon(response.hint).index);
     else if (response.kind === "appended") this.#accept(from, progress, response);
     else if (progress.transfer?.snapshot.index === index)
       progress.transfer.sender.acknowledge(response.received);
+
     return this.#maybeSendTimeoutNow();
   }
 
-  /** Checks on the peers. Returns whether a quorum has responded since the previous check. */
+  /** CheckQuorum: returns whether a quorum has responded in this interval, and begins the next. */
   takeActivity(): boolean {
     const { membership } = this.#log;
     const isActive = (site: number) => site === this.#self || this.#progress.get(site)!.isActive;
     const hasQuorum = isQuorum(membership, isActive);
+
     for (const [peer, progress] of this.#progress) {
       progress.tick();
       if (!progress.isReachable && membership.removed.includes(peer)) this.#progress.delete(peer);
@@ -177,8 +186,10 @@ export class Leadership {
   /** @param freshFrom the oldest heartbeat round recent enough for its acks to grant a lease */
   read({ site, incarnation, id }: Omit<Read, "index">, freshFrom: number): void {
     if (this.#reads.isFull) return;
+
     const ackedRound = this.#ackedRound;
     const isLeased = this.#hasLease && ackedRound > 0 && ackedRound >= freshFrom;
+
     const index = Math.max(this.#log.commit, this.#start);
     const read = { site, incarnation, id, index };
     this.#await(site, index);
@@ -192,6 +203,7 @@ export class Leadership {
   transferLeadership(transferee: number): readonly Message[] {
     if (transferee === this.#self || !votersOf(this.#log.membership).includes(transferee))
       return NONE;
+
     this.#transferee = { site: transferee, isNotified: false };
     return this.#maybeSendTimeoutNow();
   }
@@ -204,17 +216,22 @@ export class Leadership {
   /** Returns a removed leader's last messages, which spare its successor the election timeout. */
   resign(): readonly Message[] {
     const matchOf = (site: number) => this.#progress.get(site)!.match;
-    const successor = this.#log.membership.voters.toSorted((a, b) => matchOf(b) - matchOf(a))[0]!;
-    return [...this.flush(), this.#timeoutNow(successor)];
+    const successor = this.#log.membership.voters.toSorted(
+      (left, right) => matchOf(right) - matchOf(left),
+    )[0]!;
+    return [...this.flush(), this.#sendTimeoutNow(successor)];
   }
 
   /**
-   * Advances the commit index to the last entry that is durable on a quorum, if that entry is of
-   * the current term. Older entries are never committed by counting replicas (Raft thesis, 3.6.2).
+   * Advances the commit index to the last entry of the current term that is durable on a quorum.
    */
   commit(): void {
     const index = this.#reachedBy("match", this.#log.synced);
+    // An entry of an earlier term can be overwritten even if a quorum has it, by a leader whose
+    // last term is higher. So counting replicas commits only entries of this term (Raft thesis,
+    // 3.6.2).
     if (this.#log.termAt(index) !== this.#term || !this.#log.commitTo(index)) return;
+
     const { membership, isMembershipCommitted } = this.#log;
     if (isMembershipCommitted && isJoint(membership)) this.#change(leaveJoint(membership));
   }
@@ -222,6 +239,7 @@ export class Leadership {
   #accept(peer: number, progress: Progress, { index, round }: Of<"appended">): void {
     progress.accepted(index);
     if (index > this.#log.commit) this.commit();
+
     const { membership, membershipIndex, isMembershipCommitted } = this.#log;
     if (!isMembershipCommitted || !membership.removed.includes(peer)) return;
     progress.removalRound = Math.min(progress.removalRound, this.round);
@@ -233,11 +251,12 @@ export class Leadership {
     if (this.#transferee === null || this.#transferee.isNotified) return NONE;
     const { site } = this.#transferee;
     if (this.#progress.get(site)?.match !== this.#log.lastIndex) return NONE;
+
     this.#transferee = { site, isNotified: true };
-    return [this.#timeoutNow(site)];
+    return [this.#sendTimeoutNow(site)];
   }
 
-  #timeoutNow(site: number): Message {
+  #sendTimeoutNow(site: number): Message {
     this.#hasLease = false;
     return { to: [site], term: this.#term, kind: "timeout-now" };
   }
@@ -258,7 +277,7 @@ export class Leadership {
       this.#progress.set(site, new Progress(this.#start, this.#options.window));
   }
 
-  /** Notes that a peer waits for an entry, so that it is told at once when that is committed. */
+  /** Notes that a peer waits for an entry, so that it is notified as soon as that is committed. */
   #await(site: number, index: number): void {
     const progress = this.#progress.get(site);
     if (progress !== undefined) progress.awaited = Math.max(progress.awaited, index);
@@ -267,8 +286,11 @@ export class Leadership {
   #change(membership: Membership): void {
     const index = this.#log.lastIndex + 1;
     for (const site of membersOf(membership)) this.#add(site);
-    for (const progress of this.#progress.values())
-      [progress.awaited, progress.removalRound] = [index, Infinity];
+    for (const progress of this.#progress.values()) {
+      progress.awaited = index;
+      progress.removalRound = Infinity;
+    }
+
     this.#append({ kind: "membership", index, term: this.#term, membership });
   }
 

@@ -122,8 +122,10 @@ export class Log {
    */
   write(): void {
     if (this.#synced === this.lastIndex) return;
+
     this.#unwritten = [...this.#unwritten, ...this.#recordsAfter(this.#emitted)];
-    this.#synced = this.#emitted = this.lastIndex;
+    this.#emitted = this.lastIndex;
+    this.#synced = this.lastIndex;
   }
 
   /**
@@ -135,9 +137,11 @@ export class Log {
   merge(entries: readonly Entry[]): void {
     const first = entries.findIndex((entry) => !this.agreesAt(entry));
     if (first === -1) return;
+
     const { index, term } = entries[first]!;
     if (index <= this.#commit)
       throw new Error(`entry ${index} of term ${term} conflicts with a committed entry`);
+
     this.#replaceAfter(index - 1, first === 0 ? entries : entries.slice(first));
     // The log grows without the snapshot, so its transfer was abandoned.
     this.#receiver.clear();
@@ -157,9 +161,11 @@ export class Log {
    * @param needed a follower still needs the entries after this index
    */
   compact(index: number, chunks: readonly string[], needed: number): void {
-    const [term, membership] = [this.termAt(index)!, this.#membershipAt(index)];
+    const term = this.termAt(index)!;
+    const membership = this.#membershipAt(index);
     const held = Math.max(needed, this.#entries.tailOf(index, heldLengthOf(chunks, this.#options)));
     const base = Math.min(held, this.#entries.tailOf(index, this.#options.tailLength));
+
     this.#begin({ index, term, membership, chunks }, base);
     this.#isCompacted = true;
   }
@@ -172,6 +178,7 @@ export class Log {
   receive(leaderTerm: number, { lastTerm, membership, piece }: SnapshotPiece): number {
     const { received, chunks } = this.#receiver.receive(leaderTerm, piece);
     if (chunks === null) return received;
+
     this.#install({ index: piece.index, term: lastTerm, membership, chunks });
     this.#unwritten = [...this.#unwritten, ...this.#snapshotRecords()];
     this.#isCompacted = true;
@@ -192,7 +199,9 @@ export class Log {
       const chunks = receiver.restore(piece);
       if (chunks !== null) this.#install({ index: piece.index, term, membership, chunks });
     }
-    this.#synced = this.#emitted = this.lastIndex;
+
+    this.#emitted = this.lastIndex;
+    this.#synced = this.lastIndex;
   }
 
   takeUnwritten(): readonly DiskRecord[] {
@@ -231,6 +240,7 @@ export class Log {
   #restoreEntries({ after, entries, commit }: Extract<DiskRecord, { kind: "entries" }>): void {
     if (after > this.lastIndex)
       throw new Error(`gap in the log records: entry ${after} is missing`);
+
     // A record may begin before the snapshot, if older records were deleted.
     const { index, term } = this.#snapshot;
     const covered = Math.max(0, index - after);
@@ -239,7 +249,7 @@ export class Log {
     this.commitTo(Math.min(commit, this.lastIndex));
   }
 
-  /** Returns at least one record, and all entries after an index. */
+  /** Returns the records of all entries after `start`; one empty record if there are none. */
   #recordsAfter(start: number): readonly DiskRecord[] {
     const { batchLengthMax, recordsCommit } = this.#options;
     const records: DiskRecord[] = [];
@@ -258,17 +268,20 @@ export class Log {
     return pieces.map((piece) => ({ kind: "snapshot", lastTerm, membership, piece }));
   }
 
-  /** Keeps later entries if the log has the snapshot's last entry. */
+  /** Installs a snapshot. Later entries are kept only if the log has the snapshot's last entry. */
   #install(snapshot: Snapshot): void {
     const isContinued = this.termAt(snapshot.index) === snapshot.term;
     if (!isContinued) {
       this.#entries.reset(snapshot);
       this.#changes = [];
     }
+
     this.#begin(snapshot, snapshot.index);
     this.#installed = snapshot;
-    this.#commit = this.#applied = snapshot.index;
-    this.#synced = this.#emitted = this.lastIndex;
+    this.#applied = snapshot.index;
+    this.#commit = snapshot.index;
+    this.#emitted = this.lastIndex;
+    this.#synced = this.lastIndex;
   }
 
   /** Starts the log at a snapshot, and drops the entries up to `base`. */

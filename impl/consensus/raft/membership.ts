@@ -7,10 +7,10 @@ export type Members = Pick<Membership, "voters" | "learners">;
 /** The most members of a cluster, and the most removed ones that it remembers. */
 const MEMBERS_MAX = 64;
 
-/** Whether there is a voter, no server is named twice, and the list is of a sensible length. */
+/** Whether there is a voter, no server is named twice, and there are at most `MEMBERS_MAX`. */
 export const areValid = ({ voters, learners }: Members): boolean => {
-  const all = [...voters, ...learners];
-  return voters.length > 0 && all.length <= MEMBERS_MAX && new Set(all).size === all.length;
+  const sites = [...voters, ...learners];
+  return voters.length > 0 && sites.length <= MEMBERS_MAX && new Set(sites).size === sites.length;
 };
 
 export const votersOf = ({ voters, outgoing }: Membership): readonly number[] => [
@@ -30,15 +30,15 @@ export const nextMembership = (from: Membership, to: Members): Membership => {
   const isNew = (site: number): boolean => !voters.includes(site);
   const isGone = (site: number): boolean => !to.voters.includes(site);
   const differences = to.voters.filter(isNew).length + voters.filter(isGone).length;
-  return succeed(from, to, differences > 1 ? voters : []);
+  return successorOf(from, to, differences > 1 ? voters : []);
 };
 
 export const isJoint = ({ outgoing }: Membership): boolean => outgoing.length > 0;
 
 /** Leaves joint consensus: returns the membership without the outgoing voters. */
-export const leaveJoint = (joint: Membership): Membership => succeed(joint, joint, []);
+export const leaveJoint = (joint: Membership): Membership => successorOf(joint, joint, []);
 
-const succeed = (
+const successorOf = (
   from: Membership,
   { voters, learners }: Members,
   outgoing: readonly number[],

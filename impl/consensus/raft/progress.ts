@@ -27,16 +27,17 @@ export class Progress {
   sentRound = -1;
   /** The peer waits for the entries up to this index to be committed. */
   awaited: number;
-  /** Of a removed peer: the messages of later heartbeat rounds say that its removal is committed. */
+  /** For a removed peer: the heartbeat round after which messages show its removal as committed. */
   removalRound = Infinity;
-  /** The leader's CheckQuorums since the peer's last response. */
+  /** The number of CheckQuorum intervals since the peer's last response. */
   #silence = 0;
   #isReachable = true;
   #ackedRound = 0;
 
   /** @param window the maximum number of messages in flight; 0 disables pipelining */
   constructor(next: number, window: number) {
-    this.#next = this.awaited = next;
+    this.#next = next;
+    this.awaited = next;
     this.#window = window;
   }
 
@@ -68,7 +69,9 @@ export class Progress {
     return this.#silence === 0;
   }
 
-  /** Whether the peer is worth sending a snapshot, and keeping entries for. */
+  /**
+   * Whether the peer seems to be up. Only then does the leader keep entries or send it a snapshot.
+   */
   get isReachable(): boolean {
     return this.#isReachable;
   }
@@ -89,7 +92,7 @@ export class Progress {
     if (++this.#silence === SILENCE_MAX) this.relink(false);
   }
 
-  /** Messages in flight are lost with a connection: probes the peer, and ends a transfer. */
+  /** Returns to probing when a connection opens or closes, since messages in flight are lost. */
   relink(up: boolean): void {
     this.#probe();
     this.#isReachable = up;
@@ -104,7 +107,11 @@ export class Progress {
     if (this.#phase === "probing") this.#inFlight = [];
   }
 
-  /** @param last the index of the message's last entry, or its prevLogIndex if it has no entries */
+  /**
+   * Records that an AppendEntries was sent.
+   *
+   * @param last the index of the message's last entry, or its prevLogIndex if it has no entries
+   */
   sent(last: number): void {
     if (this.#phase === "probing") this.#inFlight = [last];
     if (this.#phase !== "replicating" || last < this.#next) return;
@@ -119,6 +126,7 @@ export class Progress {
     return this.#transfer;
   }
 
+  /** Handles a successful AppendEntries: the peer's log matches the leader's up to `index`. */
   accepted(index: number): void {
     this.#match = Math.max(this.#match, index);
     if (this.#phase === "replicating") {
@@ -126,6 +134,7 @@ export class Progress {
       this.#next = Math.max(this.#next, this.#match + 1);
       return;
     }
+
     // Ignore a stale response to an AppendEntries older than the pending log probe or snapshot.
     if (index < this.#next - 1) return;
     this.#probe();
@@ -142,6 +151,7 @@ export class Progress {
   refused(index: number, common: number): void {
     const isExpected = this.#phase === "probing" ? index === this.#next - 1 : index > this.#match;
     if (!isExpected || this.#phase === "installing") return;
+
     this.#probe();
     this.#next = Math.max(this.#match, Math.min(index - 1, common)) + 1;
   }

@@ -38,10 +38,14 @@ export class Raft {
    */
   constructor(boot: Boot<Types & { readonly record: DiskRecord }>, options: Options) {
     const { self, peers, incarnation, records } = boot;
-    [this.#self, this.#founding, this.#isNew] = [self, foundingOf(boot), records.length === 0];
+    this.#self = self;
+    this.#founding = foundingOf(boot);
+    this.#isNew = records.length === 0;
+
     const voters = foundersOf(peers);
     this.#log = new Log({ voters, outgoing: [], learners: [], removed: [] }, options);
     this.#log.restore(records);
+
     this.#server = new Server(self, incarnation, this.#log, options);
     const { voter } = this.#server;
     for (const record of records) voter.restore(record);
@@ -102,7 +106,8 @@ export class Raft {
   start(): Effects {
     const voters = this.#log.openMemberships.flatMap(votersOf);
     const isAlone = voters.every((site) => site === this.#self);
-    const effects = this.#effects(isAlone ? this.#server.electionTimeout() : NONE);
+    const effects = this.#takeEffects(isAlone ? this.#server.electionTimeout() : NONE);
+
     const records = this.#isNew ? [this.#founding, ...effects.records] : effects.records;
     return { ...effects, records, restartsTimer: true };
   }
@@ -113,7 +118,7 @@ export class Raft {
    */
   leaseTimeout(): Effects {
     if (this.#server.leadership === null) this.#server.voter.inLease = false;
-    return this.#effects();
+    return this.#takeEffects();
   }
 
   /**
@@ -121,12 +126,12 @@ export class Raft {
    * `restartsTimer`. A follower starts an election; a leader checks that it still has a quorum.
    */
   electionTimeout(): Effects {
-    return this.#effects(this.#server.electionTimeout());
+    return this.#takeEffects(this.#server.electionTimeout());
   }
 
   /** @param freshFrom as for `read`, since the message may be a follower's read */
   receive(from: number, message: Content, freshFrom = Infinity): Effects {
-    return this.#effects(this.#server.receive(from, message, freshFrom));
+    return this.#takeEffects(this.#server.receive(from, message, freshFrom));
   }
 
   /**
@@ -136,7 +141,7 @@ export class Raft {
    */
   propose(command: Command, origin = this.#self): Effects {
     this.#server.leadership?.propose(command, origin);
-    return this.#effects();
+    return this.#takeEffects();
   }
 
   /**
@@ -145,28 +150,28 @@ export class Raft {
    */
   changeMembers(members: Members): Effects {
     this.#server.leadership?.changeMembers(members);
-    return this.#effects();
+    return this.#takeEffects();
   }
 
   /** Sends all peers what they lack. Delaying this call batches more. */
   flush(): Effects {
-    return this.#effects(this.#server.leadership?.flush());
+    return this.#takeEffects(this.#server.leadership?.flush());
   }
 
   /** Sends a peer its pending entries, or an empty AppendEntries if there are none. */
   replicate(peer: number): Effects {
-    return this.#effects(this.#server.leadership?.replicate(peer));
+    return this.#takeEffects(this.#server.leadership?.replicate(peer));
   }
 
   /** Sends heartbeats (empty AppendEntries). The responses reveal lost messages. */
   heartbeat(peers = this.leadership?.peers ?? NONE): Effects {
-    return this.#effects(this.#server.leadership?.heartbeat(peers));
+    return this.#takeEffects(this.#server.leadership?.heartbeat(peers));
   }
 
   /** Reports that a connection was opened or closed. The next `flush` probes the peer's log. */
   relink(peer: number, up: boolean): Effects {
     this.#server.leadership?.relink(peer, up);
-    return this.#effects();
+    return this.#takeEffects();
   }
 
   /**
@@ -178,14 +183,14 @@ export class Raft {
    * less than the `leaseTimeout` duration ago, allowing for the worst clock drift in the cluster
    */
   read(id: number, freshFrom = Infinity): Effects {
-    return this.#effects(this.#server.read(id, freshFrom));
+    return this.#takeEffects(this.#server.read(id, freshFrom));
   }
 
   /** Reports that the log entries written asynchronously (`later`) are fsynced up to this one. */
   synced(last: Position): Effects {
     this.#log.sync(last);
     this.#server.leadership?.commit();
-    return this.#effects();
+    return this.#takeEffects();
   }
 
   /**
@@ -193,27 +198,28 @@ export class Raft {
    * transferee is not elected by the next election timeout.
    */
   transferLeadership(transferee: number): Effects {
-    return this.#effects(this.#server.transferLeadership(transferee));
+    return this.#takeEffects(this.#server.transferLeadership(transferee));
   }
 
   /**
    * Replaces all entries up to and including a committed `index` with a snapshot (Raft thesis,
-   * chapter 5). A peer that lacks more of them than the tail that stays is sent the snapshot.
+   * chapter 5). A tail of them stays in memory; a peer that lacks older ones is sent the snapshot.
    *
    * @param chunks the state machine's state after applying that entry
    */
   compact(index: number, chunks: readonly string[]): Effects {
     if (index > this.#log.snapshot.index && index <= this.#log.commit)
       this.#log.compact(index, chunks, this.#server.leadership?.needed ?? Infinity);
-    return this.#effects();
+    return this.#takeEffects();
   }
 
   /** Drains pending messages and disk writes together, so no message is sent without its writes. */
-  #effects(messages: readonly Message[] = NONE): Effects {
+  #takeEffects(messages: readonly Message[] = NONE): Effects {
     const server = this.#server;
     const log = this.#log;
     const responses = join(server.confirmReads(), server.resignIfRemoved());
     const checkpoint = log.takeCheckpoint();
+
     return {
       records: join(server.voter.takeUnwritten(), log.takeUnwritten()),
       messages: join(messages, responses),

@@ -13,12 +13,16 @@ export class Replication {
   readonly #options: Options;
 
   constructor(term: number, log: Log, reads: Reads, options: Options) {
-    [this.#term, this.#log, this.#reads, this.#options] = [term, log, reads, options];
+    this.#term = term;
+    this.#log = log;
+    this.#reads = reads;
+    this.#options = options;
   }
 
   /** Adds the messages that a peer needs, as far as flow control allows. */
   flush(peer: number, progress: Progress, messages: Message[]): void {
     while (this.#needsAppend(progress)) messages.push(...this.next(peer, progress));
+
     const upTo = this.#awaitedCommit(progress);
     if (upTo === undefined) return;
     progress.sentCommit = upTo.index;
@@ -32,7 +36,8 @@ export class Replication {
   /** Returns a peer's next entries, or pieces of the snapshot if those have been compacted. */
   next(peer: number, progress: Progress): readonly Message[] {
     const after = this.#positionAt(progress.next - 1);
-    if (after === undefined || progress.transfer !== null) return this.#pieces(peer, progress);
+    if (after === undefined || progress.transfer !== null) return this.#takePieces(peer, progress);
+
     const entries = this.#isFull(progress)
       ? NONE
       : this.#log.entries.batchAfter(after.index, this.#options.batchLengthMax);
@@ -84,7 +89,7 @@ export class Replication {
     return { to: [peer], term: this.#term, kind: "append", after, entries, commit, round };
   }
 
-  #pieces(peer: number, progress: Progress): readonly Message[] {
+  #takePieces(peer: number, progress: Progress): readonly Message[] {
     const { snapshot, sender } = progress.transfer ?? progress.install(this.#log.snapshot);
     const { term: lastTerm, membership } = snapshot;
     const header = { to: [peer], term: this.#term, round: this.#reads.round };

@@ -1,10 +1,10 @@
-/** The requests that a Raft server has taken, until the log or a timeout decides their answers. */
+/** The pending requests of a Raft server. The log or a timeout determines the response to each. */
 import { done, type Event, NONE, refused, unknown } from "../../core.ts";
 import { SortedQueue } from "../sorted-queue.ts";
 import { isJoint } from "./membership.ts";
 import { type Effects, type Entry, type Position } from "./values.ts";
 
-/** The election timeouts after which a request is given up: enough for a few elections. */
+/** The number of election timeouts after which a request expires: enough for a few elections. */
 const TICKS_MAX = 6;
 
 type Awaited =
@@ -47,11 +47,11 @@ export class Requests {
   }
 
   complete(id: number): void {
-    this.#answer(id, done(id, this.#applied));
+    this.#respond(id, done(id, this.#applied));
   }
 
   refuse(id: number, reason: string): void {
-    this.#answer(id, refused(id, reason));
+    this.#respond(id, refused(id, reason));
   }
 
   noteLeader(leader: number): void {
@@ -59,31 +59,35 @@ export class Requests {
       if (pending.kind === "transfer" && pending.to === leader) this.complete(id);
   }
 
-  /** Call it once every election timeout. */
+  /** Expires the requests that have waited too long. Call it once every election timeout. */
   tick(): void {
     for (const [id, pending] of this.#pending)
       if (++pending.ticks >= TICKS_MAX)
-        this.#answer(id, (pending.kind === "read" ? refused : unknown)(id, "timeout"));
+        this.#respond(id, (pending.kind === "read" ? refused : unknown)(id, "timeout"));
   }
 
-  /** Returns the answers so far, and the events of these effects with the answers they decide. */
+  /**
+   * Turns effects into events, and returns those together with all responses since the last call.
+   */
   takeEvents({ installed, committed, reads }: Effects): readonly Event<number>[] {
     if (installed !== null) this.#install(installed.index, installed.chunks);
     for (const entry of committed) this.#apply(entry);
     for (const id of reads) if (this.#pending.get(id)?.kind === "read") this.complete(id);
+
     const events = this.#events;
     if (events.length === 0) return NONE;
     this.#events = [];
     return events;
   }
 
-  /** A snapshot does not say which entries it covers. */
+  /** Installs a snapshot. It does not list its entries, so their requests' outcomes are unknown. */
   #install(index: number, chunks: readonly string[]): void {
     this.#applied = index;
     this.#events.push({ kind: "install", index, chunks });
+
     const covered = new Set(this.#entries.takeUpTo(index));
     for (const [id, { kind }] of this.#pending)
-      if (covered.has(id) || kind === "joint") this.#answer(id, unknown(id, "snapshot"));
+      if (covered.has(id) || kind === "joint") this.#respond(id, unknown(id, "snapshot"));
   }
 
   #apply(entry: Entry): void {
@@ -91,6 +95,7 @@ export class Requests {
     const commands = entry.kind === "command" ? [entry.command] : NONE;
     this.#applied = index;
     this.#events.push({ kind: "apply", index, commands });
+
     if (entry.kind === "membership" || term !== this.#appliedTerm) this.#review(entry);
     for (const id of this.#entries.takeUpTo(index)) {
       const pending = this.#pending.get(id);
@@ -101,7 +106,10 @@ export class Requests {
     }
   }
 
-  /** Terms never decrease along a log, so no entry of an earlier term can follow a committed one. */
+  /**
+   * Settles the requests that a committed entry of a new term or membership decides. Terms never
+   * decrease along a log, so no pending entry of an earlier term can follow it.
+   */
   #review({ kind, term }: Entry): void {
     this.#appliedTerm = term;
     for (const [id, pending] of this.#pending)
@@ -109,8 +117,8 @@ export class Requests {
       else if (pending.kind === "joint" && kind === "membership") this.complete(id);
   }
 
-  #answer(id: number, answer: Event<number>): void {
+  #respond(id: number, response: Event<number>): void {
     this.#pending.delete(id);
-    this.#events.push(answer);
+    this.#events.push(response);
   }
 }

@@ -21,7 +21,9 @@ export class Server {
   #restartsTimer = false;
 
   constructor(self: number, incarnation: number, log: Log, options: Options) {
-    [this.#self, this.#log, this.#options] = [self, log, options];
+    this.#self = self;
+    this.#log = log;
+    this.#options = options;
     this.#incarnation = incarnation;
     this.voter = new Voter(self, log, options);
   }
@@ -42,6 +44,7 @@ export class Server {
       this.#follow(null);
       return this.#campaign(this.#options.preVote ? "pre-vote" : "vote");
     }
+
     this.#leadership.abortTransfer();
     if (!this.#leadership.takeActivity() && this.#options.checkQuorum) this.#follow(null);
     return [];
@@ -51,10 +54,12 @@ export class Server {
   receive(from: number, message: Content, freshFrom: number): readonly Message[] {
     if (message.kind === "vote-request" && isPreVote(message)) this.#leadership?.inform(from);
     if (message.kind === "vote-request" && this.voter.isBlockedByLease(message)) return [];
+
     if (message.term > this.voter.term && !isPreVote(message)) {
       this.voter.enter(message.term);
       this.#follow(null);
     }
+
     if (message.kind === "vote-request") return this.#vote(from, message);
     if (message.kind === "append" || message.kind === "install")
       return this.#handleLeaderMessage(from, message);
@@ -70,9 +75,10 @@ export class Server {
     return NONE;
   }
 
-  /** Gives a new transfer a whole election timeout. */
+  /** Starts a leadership transfer, and restarts the election timer, whose expiry aborts it. */
   transferLeadership(transferee: number): readonly Message[] {
     if (this.#leadership?.isTransferring !== false) return NONE;
+
     const messages = this.#leadership.transferLeadership(transferee);
     this.#restartsTimer ||= this.#leadership.isTransferring;
     return messages;
@@ -84,6 +90,7 @@ export class Server {
   confirmReads(): readonly Message[] {
     const confirmed = this.#leadership?.takeReads() ?? NONE;
     if (confirmed.length === 0) return NONE;
+
     const messages: Message[] = [];
     for (const { site, ...read } of confirmed)
       if (site === this.#self) this.#reads.add(read);
@@ -107,6 +114,7 @@ export class Server {
    */
   resignIfRemoved(): readonly Message[] {
     if (this.#leadership?.isRemoved !== true) return NONE;
+
     const messages = this.#leadership.resign();
     this.#follow(null);
     return messages;
@@ -128,6 +136,7 @@ export class Server {
     // that leader, and the leader's followers ignore its vote requests.
     if (message.term < this.voter.term) return [this.#newerTerm(from)];
     if (this.#leadership !== null) return [];
+
     this.#follow(from);
     this.#restartsTimer = true;
     return [
@@ -169,16 +178,19 @@ export class Server {
 
   #campaign(campaignType: Of<"vote">["campaignType"]): readonly Message[] {
     if (!this.voter.mayCampaign) return [];
+
     this.#follow(null);
     this.#restartsTimer = true;
     const request = this.voter.campaign(campaignType);
     if (this.voter.hasWon) return this.#win();
+
     const to = votersOf(this.#log.membership).filter((site) => site !== this.#self);
     return [{ to, ...request }];
   }
 
   #win(): readonly Message[] {
     if (this.voter.phase === "pre-candidate") return this.#campaign("vote");
+
     this.#follow(this.#self);
     this.#restartsTimer = true;
     this.#leadership = new Leadership(this.#self, this.voter.term, this.#log, this.#options);

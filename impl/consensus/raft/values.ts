@@ -33,8 +33,11 @@ const Entry = S.Union(
 );
 export type Entry = typeof Entry.Type;
 
-/** Returns a schema's complaint unless the entries are numbered consecutively after an index. */
-const follow = (after: number, entries: readonly Entry[]): true | string =>
+/**
+ * A schema filter: true if the entries are numbered consecutively from `after + 1`, or else an
+ * error.
+ */
+const checkIndexes = (after: number, entries: readonly Entry[]): true | string =>
   entries.every(({ index }, at) => index === after + at + 1) ||
   `the entries do not follow index ${after}`;
 
@@ -54,7 +57,7 @@ export const DiskRecord = S.Union(
   variant("ballot", { term: Natural, votedFor: S.NullOr(Natural) }),
   /** Replaces all log entries after the index `after`. Those up to `commit` are committed. */
   variant("entries", { after: Natural, entries: S.Array(Entry), commit: Natural }).pipe(
-    S.filter(({ after, entries }) => follow(after, entries)),
+    S.filter(({ after, entries }) => checkIndexes(after, entries)),
   ),
   /**
    * With its last piece, a snapshot replaces the log entries it covers, or the whole log if that
@@ -88,13 +91,13 @@ export const Content = S.Union(
   termed("newer-term", {}),
   /** Raft's AppendEntries. Without entries it is a heartbeat. */
   termed("append", { after: Position, entries: S.Array(Entry), commit: Natural, round }).pipe(
-    S.filter(({ after, entries }) => follow(after.index, entries)),
+    S.filter(({ after, entries }) => checkIndexes(after.index, entries)),
   ),
   /** The follower's log matches the leader's up to `index`. */
   termed("appended", { index: Natural, round }),
   /** The follower has no matching entry at `index`. The logs may match up to `hint`. */
   termed("refused", { index: Natural, hint: Position, round }),
-  /** Tells a waiting follower that an entry is committed. It has no response. */
+  /** Notifies a waiting follower that an entry is committed. It has no response. */
   termed("commit", { upTo: Position }),
   /** Raft's InstallSnapshot. The response to the last piece is `appended`. */
   termed("install", { ...SnapshotPiece.fields, round }),

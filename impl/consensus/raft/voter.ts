@@ -28,7 +28,9 @@ export class Voter {
   inLease = false;
 
   constructor(self: number, log: Log, options: Options) {
-    [this.#self, this.#log, this.#options] = [self, log, options];
+    this.#self = self;
+    this.#log = log;
+    this.#options = options;
   }
 
   get term(): number {
@@ -59,7 +61,9 @@ export class Voter {
    * (Raft thesis, 4.2.2).
    */
   get mayCampaign(): boolean {
-    return this.#log.openMemberships.some((one) => votersOf(one).includes(this.#self));
+    return this.#log.openMemberships.some((membership) =>
+      votersOf(membership).includes(this.#self),
+    );
   }
 
   get hasWon(): boolean {
@@ -110,17 +114,24 @@ export class Voter {
 
   /** Decides whether to grant a vote, and records it. A pre-vote is granted without a record. */
   grants(from: number, { campaignType, last, term }: VoteRequest): boolean {
-    const mine = this.#log.last;
+    const ownLast = this.#log.last;
+    // The election restriction: every quorum has a server with each committed entry, and that
+    // server denies its vote to a candidate that lacks the entry (Raft thesis, 3.6.1).
     const isUpToDate =
-      last.term > mine.term || (last.term === mine.term && last.index >= mine.index);
+      last.term > ownLast.term || (last.term === ownLast.term && last.index >= ownLast.index);
     if (campaignType === "pre-vote") return isUpToDate && term > this.#term;
+
+    // One vote per term means at most one leader per term, since any two quorums intersect.
     const isGranted = isUpToDate && term === this.#term && (this.#votedFor ?? from) === from;
     if (isGranted && this.#votedFor === null) this.#write(term, from);
     return isGranted;
   }
 
   restore(record: DiskRecord): void {
-    if (record.kind === "ballot") [this.#term, this.#votedFor] = [record.term, record.votedFor];
+    if (record.kind === "ballot") {
+      this.#term = record.term;
+      this.#votedFor = record.votedFor;
+    }
   }
 
   takeUnwritten(): readonly DiskRecord[] {
@@ -130,6 +141,8 @@ export class Voter {
   }
 
   #write(term: number, votedFor: number | null): void {
-    [this.#term, this.#votedFor, this.#isWritten] = [term, votedFor, false];
+    this.#term = term;
+    this.#votedFor = votedFor;
+    this.#isWritten = false;
   }
 }

@@ -22,7 +22,9 @@ export class Feed {
 
   /** @param last the zxid at which the follower's log ends */
   constructor(epoch: number, last: Zxid, ledger: Ledger, options: ZabOptions) {
-    [this.#epoch, this.#ledger, this.#options] = [epoch, ledger, options];
+    this.#epoch = epoch;
+    this.#ledger = ledger;
+    this.#options = options;
     const { history, snapshot } = ledger;
     const common = history.countTo(last);
     const after = history.zxidAt(common);
@@ -87,12 +89,15 @@ export class Feed {
   }
 
   #batch(change: Pick<Difference, "by" | "after">): readonly LeaderMessage[] {
-    const [{ history }, epoch, from] = [this.#ledger, this.#epoch, this.#sent];
+    const { history } = this.#ledger;
+    const epoch = this.#epoch;
+    const from = this.#sent;
     const end = Math.max(from, history.countTo(zxidOf(epoch, 0)));
     this.#sent = history.endOfBatch(from, end, this.#options.batchLengthMax);
     const isLast = this.#sent === end;
     this.#next = isLast ? null : { by: "diff", after: history.zxidAt(this.#sent) };
-    const [previous, missing] = [history.zxidAt(from), history.slice(from, this.#sent)];
+    const previous = history.zxidAt(from);
+    const missing = history.slice(from, this.#sent);
     const batch = { kind: "difference", epoch, ...change, previous, missing, isLast } as const;
     return isLast ? [batch, { kind: "new-leader", epoch }] : [batch];
   }

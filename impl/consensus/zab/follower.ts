@@ -24,7 +24,9 @@ export class Follower {
   #stage: Stage = "discovery";
 
   constructor(leader: number, attempt: number, ledger: Ledger) {
-    [this.leader, this.attempt, this.#ledger] = [leader, attempt, ledger];
+    this.leader = leader;
+    this.attempt = attempt;
+    this.#ledger = ledger;
   }
 
   get stage(): Stage {
@@ -117,7 +119,8 @@ export class Follower {
   }
 
   #log(transaction: Transaction): LearnerMessage | null {
-    const [{ zxid }, { last }] = [transaction, this.#ledger.history];
+    const { zxid } = transaction;
+    const { last } = this.#ledger.history;
     if (zxid <= last) return null;
     if (zxid !== last + 1n && counterOf(zxid) !== 1)
       throw new Error(`transaction ${formatZxid(zxid)} is proposed after ${formatZxid(last)}`);

@@ -87,7 +87,10 @@ export class History {
 
   /** Drops all transactions, and continues after a snapshot. */
   reset(base: number, zxid: Zxid): void {
-    [this.#base, this.#baseZxid, this.#transactions, this.#sizes] = [base, zxid, [], [0]];
+    this.#base = base;
+    this.#baseZxid = zxid;
+    this.#transactions = [];
+    this.#sizes = [0];
   }
 
   /** Binary search for the last index up to `high` that matches. `low` is not tested. */

@@ -50,7 +50,10 @@ export class Leadership {
   #durable = 0;
 
   constructor(self: number, servers: readonly number[], ledger: Ledger, options: ZabOptions) {
-    [this.#self, this.#servers, this.#ledger, this.#options] = [self, servers, ledger, options];
+    this.#self = self;
+    this.#servers = servers;
+    this.#ledger = ledger;
+    this.#options = options;
     this.#advance();
   }
 
@@ -198,7 +201,8 @@ export class Leadership {
   }
 
   #acknowledge(from: number, learner: Learner, zxid: Zxid): void {
-    const [{ feed, last }, epoch] = [learner, epochOf(zxid)];
+    const { feed, last } = learner;
+    const epoch = epochOf(zxid);
     if (feed?.hasSentHistory !== true || epoch !== this.#epoch) return;
     const hasHistory = zxid === zxidOf(epoch, 0);
     feed.acknowledge(zxid);

@@ -101,7 +101,8 @@ export class Ledger {
     const records = recordsOf(this.#snapshot);
     for (let from = this.#snapshot.index; from < history.length;) {
       const to = history.endOfBatch(from, history.length, batchLengthMax);
-      const [after, written] = [history.zxidAt(from), history.slice(from, to)];
+      const after = history.zxidAt(from);
+      const written = history.slice(from, to);
       records.push({ kind: "transactions", after, written });
       from = to;
     }
@@ -144,7 +145,8 @@ export class Ledger {
 
   #load(snapshot: Snapshot): void {
     const { index, zxid, chunks } = snapshot;
-    [this.#snapshot, this.#delivered] = [snapshot, index];
+    this.#snapshot = snapshot;
+    this.#delivered = index;
     this.history.reset(index, zxid);
     this.#events.push({ kind: "install", index, chunks });
   }

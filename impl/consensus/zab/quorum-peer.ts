@@ -35,7 +35,9 @@ export class QuorumPeer {
     const quorums = new Quorums(new Map(servers.map((site) => [site, { weight: 1, group: 0 }])));
     const waits = { finalizeWait: 2 * heartbeat, retryMax: electionTimeout };
     this.#elector = new Elector(self, quorums, waits);
-    [this.#zab, this.#heartbeat, this.#emit] = [zab, heartbeat, emit];
+    this.#zab = zab;
+    this.#heartbeat = heartbeat;
+    this.#emit = emit;
     this.#limit = Math.ceil(electionTimeout / heartbeat);
     emit({ timers: [after("tick", heartbeat)] });
   }

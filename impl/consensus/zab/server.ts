@@ -53,8 +53,10 @@ export class ZabServer implements LogCore<ZabTypes> {
     const servers = foundersOf(peers);
     if (!servers.includes(self))
       throw new Error(`ZAB has fixed members: there is no server ${self} of ${servers.join(", ")}`);
-    [this.#self, this.#servers] = [self, servers];
-    [this.#incarnation, this.#options] = [incarnation, options];
+    this.#self = self;
+    this.#servers = servers;
+    this.#incarnation = incarnation;
+    this.#options = options;
     this.#founding = foundingOf(boot);
     if (records.length === 0) this.#output.add({ records: [this.#founding] });
     this.zab = new Zab(self, servers, records, options);

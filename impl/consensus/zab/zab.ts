@@ -31,7 +31,9 @@ export class Zab {
     records: Iterable<DiskRecord>,
     options: ZabOptions,
   ) {
-    [this.#self, this.#servers, this.#options] = [self, servers, options];
+    this.#self = self;
+    this.#servers = servers;
+    this.#options = options;
     this.ledger = new Ledger(records);
   }
 
@@ -62,7 +64,8 @@ export class Zab {
 
   /** Connects to a leader, in place of any role so far. */
   follow(leader: number): void {
-    const [attempt, { acceptedEpoch }] = [++this.#attempts, this.ledger];
+    const attempt = ++this.#attempts;
+    const { acceptedEpoch } = this.ledger;
     this.#role = new Follower(leader, attempt, this.ledger);
     this.#outbox.push({ to: [leader], kind: "follower-info", acceptedEpoch, attempt });
   }
@@ -101,7 +104,8 @@ export class Zab {
 
   /** Replaces the delivered transactions up to `index` with a snapshot, but for a tail. */
   compact(index: number, chunks: readonly string[]): void {
-    const [{ history }, { tailLength }] = [this.ledger, this.#options];
+    const { history } = this.ledger;
+    const { tailLength } = this.#options;
     const held = Math.max(heldLengthOf(chunks, this.#options), tailLength);
     const needed = this.leadership?.retain(history.startOfTail(index, held));
     const base = Math.min(history.startOfTail(index, tailLength), needed ?? index);

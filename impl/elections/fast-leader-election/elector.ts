@@ -47,7 +47,9 @@ export class Elector {
   #backoff = 0;
 
   constructor(sid: number, quorums: Quorums, waits = DEFAULT_WAITS) {
-    [this.#sid, this.#quorums, this.#waits] = [sid, quorums, waits];
+    this.#sid = sid;
+    this.#quorums = quorums;
+    this.#waits = waits;
   }
 
   get state(): Notification["state"] | "stopped" {
@@ -126,7 +128,9 @@ export class Elector {
   /** Sends this server's state and vote, for example over a connection that has just opened. */
   notify(to: readonly number[]): Reaction {
     if (this.#state === "stopped") return NOTHING;
-    const [state, round, vote] = [this.#state, this.#round, this.#vote];
+    const state = this.#state;
+    const round = this.#round;
+    const vote = this.#vote;
     return { messages: [{ to, kind: "notification", state, round, vote }], timers: [] };
   }
 

@@ -48,7 +48,9 @@ export class Coordinator {
    * @param saved the node's last durable record, or the cluster's agreed initial state of term 0
    */
   constructor(site: number, voters: readonly number[], saved: Saved) {
-    [this.#site, this.#voters, this.#saved] = [site, voters, saved];
+    this.#site = site;
+    this.#voters = voters;
+    this.#saved = saved;
   }
 
   get saved(): Saved {
@@ -118,7 +120,8 @@ export class Coordinator {
     const { state } = this.#saved;
     if (this.#joins === null || isAfter(last, state)) return;
     if (!this.#isMajority(this.#joins.add(from))) return;
-    [this.#joins, this.#published] = [null, state];
+    this.#joins = null;
+    this.#published = state;
   }
 
   #accept(from: number, state: ClusterState): Effects {

@@ -23,7 +23,9 @@ export class Starts {
   steps(event: Event): readonly LogStep[] | null {
     const init = this.#init;
     if (event.name === "InitState") {
-      [this.#init, this.#founding, this.repeats] = [event, null, 0];
+      this.#init = event;
+      this.#founding = null;
+      this.repeats = 0;
       return [];
     }
     if (init === null) {
@@ -54,7 +56,8 @@ export class Starts {
 
   /** `Bootstrap` commits an entry of term 1 for each founder, and applies them at once. */
   #bootstrap(event: Event): readonly LogStep[] | null {
-    const [known, last] = [this.#founding, event.log];
+    const known = this.#founding;
+    const last = event.log;
     this.#founding = null;
     if (known === null || event.state.term !== 1) return null;
     const state = stateOf(event);

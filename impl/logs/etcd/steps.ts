@@ -22,7 +22,11 @@ export class Steps {
 
   of(event: Event): readonly LogStep[] {
     const steps = this.#starts.steps(event) ?? [...this.#untraced(event), ...this.#traced(event)];
-    if (event.name === "InitState") [this.#request, this.#proposed, this.#own] = [null, [], []];
+    if (event.name === "InitState") {
+      this.#request = null;
+      this.#proposed = [];
+      this.#own = [];
+    }
     this.#before = event;
     return steps;
   }
@@ -34,7 +38,9 @@ export class Steps {
   }
 
   #traced(event: Event): readonly LogStep[] {
-    const [{ name, msg, nid }, state, request] = [event, stateOf(event), this.#request];
+    const { name, msg, nid } = event;
+    const state = stateOf(event);
+    const request = this.#request;
     if (name !== "BecomeFollower" && name !== "ApplyConfChange") this.#request = null;
     if (msg !== undefined && messageOf(msg) !== null) {
       const isReceive = name.startsWith("Receive");

@@ -7,7 +7,10 @@ export type Message = Content | { readonly kind: "forward" };
 
 type Translation = Required<Pick<LogSend, "tag">> & { readonly fields: Record<string, unknown> };
 
-/** Only the last piece of a snapshot stands for it. Of the others, as of refusals, the term counts. */
+/**
+ * Returns the model's message for one of ours. The last piece of a snapshot stands for all of it.
+ * Earlier pieces, refusals and other messages that the model lacks become a `Notice` of their term.
+ */
 export const translated = (message: Content): Translation => {
   const { term } = message;
   switch (message.kind) {
@@ -49,12 +52,14 @@ const appendEntries = (
   entries: readonly Entry[],
   commit: number,
 ): Translation => {
-  const [runs, configs]: [Position[], object[]] = [[], []];
+  const runs: Position[] = [];
+  const configs: object[] = [];
   for (const entry of entries) {
     const { index } = entry;
     if (entry.term !== (runs.at(-1) ?? after).term) runs.push({ index, term: entry.term });
     if (entry.kind === "membership") configs.push({ index, ...votersIn(entry.membership) });
   }
+
   const { index: prevIndex, term: prevTerm } = after;
   const fields = { term, prevIndex, prevTerm, count: entries.length, commit, runs, configs };
   return { tag: "AppendEntries", fields };

@@ -12,9 +12,9 @@ export type Line = TraceLine<
 >;
 
 export interface Memory {
-  /** For each mark that is not fsynced yet, the last entry and the term before it. */
+  /** The last index and the term at each asynchronous write that is not fsynced yet. */
   marks: { readonly mark: number; readonly index: number; readonly term: number }[];
-  /** On a leader: what must be committed before it changes the membership. */
+  /** On a leader: the index that must be committed before it changes the membership. */
   settled: number;
 }
 
@@ -34,22 +34,32 @@ export class Steps {
   #term: number;
 
   constructor(line: Line, before: Before, memory: Partial<Memory>) {
-    [this.#line, this.#before, this.#memory] = [line, before, memory];
-    [this.#phase, this.#term] = [phaseOf(before), before.term];
+    this.#line = line;
+    this.#before = before;
+    this.#memory = memory;
+    this.#phase = phaseOf(before);
+    this.#term = before.term;
   }
 
-  /** The state is compared at the last step that changes it, so that a rejection names that rule. */
+  /**
+   * Returns the line's steps. The state is compared at the last step that changes it, so that a
+   * rejection names that rule.
+   */
   all(): LogStep[] {
-    const [{ input, view, sends = NONE }, steps] = [this.#line, this.#steps];
+    const { input, view, sends = NONE } = this.#line;
+    const steps = this.#steps;
     for (const { to, message } of sends) this.#send(to, message);
+
     if (input.kind === "message" && input.message.kind !== "forward")
       this.#receive(input.from, input.message);
-    if (input.kind === "synced") this.#synced(input.mark);
+    if (input.kind === "synced") this.#handleSynced(input.mark);
     this.#elect();
     if (this.#phase === "leader") this.#lead();
+
     const state = stateOf(view);
     const stepsDown = this.#phase !== "follower" && state.phase === "follower";
     if (!stepsDown) steps.push({ ...steps.pop(), state });
+
     this.#write();
     steps.push(...this.#sending);
     this.#execute();
@@ -74,10 +84,13 @@ export class Steps {
     // The term has a record of its own, so that a crash may keep it and lose what follows.
     if (isNewer) {
       this.#steps.push({ on: "StepDown", fields: { term } });
-      [this.#phase, this.#term] = ["follower", term];
+      this.#phase = "follower";
+      this.#term = term;
     }
-    if (!this.#takes(tag, message, isNewer))
+
+    if (!this.#isHandled(tag, message, isNewer))
       return void this.#steps.push({ on: tag, from, fields, discarded: true });
+
     if (term === this.#term && (tag === "AppendEntries" || tag === "InstallSnapshot"))
       this.#phase = "follower";
     const response = tag === "RequestVote" ? "Vote" : tag === "RequestPreVote" ? "PreVote" : null;
@@ -88,31 +101,36 @@ export class Steps {
    * Whether the core acts on a message. It may disregard one on which the model would act, which
    * safety allows. It must have been sent all the same.
    */
-  #takes(tag: string, { kind }: Content, isNewer: boolean): boolean {
+  #isHandled(tag: string, { kind }: Content, isNewer: boolean): boolean {
     const { view, sends = NONE } = this.#line;
     // A live leader's followers refuse their votes.
     if (tag === "RequestVote") return isNewer || this.#ballots.length > 0;
-    // A piece is missing.
+    // The follower installs no snapshot while a piece of it is missing.
     if (tag === "InstallSnapshot") return sends[0]?.message.kind !== "installing";
-    // The follower has given up on its leader.
+    // A follower that has timed out on its leader ignores that leader's `commit`.
     return kind !== "commit" || view.commit !== this.#before.commit;
   }
 
-  /** A single voter campaigns and wins without a message. */
+  /** Adds the steps of an election. A cluster's only voter campaigns and wins without a message. */
   #elect(): void {
     const { node, view } = this.#line;
     const preVotes = this.#take("RequestPreVote");
     if (preVotes.length > 0) this.#steps.push({ on: "PreCampaign", sends: preVotes });
+
     const sends = this.#take("RequestVote");
     if (sends.length > 0 || (view.term > this.#term && view.votedFor === node)) {
       this.#steps.push({ on: "Campaign", sends });
-      [this.#phase, this.#term] = ["candidate", this.#term + 1];
+      this.#phase = "candidate";
+      this.#term++;
     }
+
     // Only a request leads to a vote, so that the model rejects any that is left.
     if (this.#ballots.length > 0) this.#steps.push({ sends: this.#ballots });
+
     if (view.role !== "leader" || this.#phase === "leader") return;
     this.#steps.push({ on: "Lead" });
-    [this.#phase, this.#memory.settled] = ["leader", this.#before.last + 1];
+    this.#phase = "leader";
+    this.#memory.settled = this.#before.last + 1;
   }
 
   #take(tag: string): readonly LogSend[] {
@@ -123,18 +141,24 @@ export class Steps {
   }
 
   #lead(): void {
-    const [{ records = NONE, later = NONE, view }, steps] = [this.#line, this.#steps];
+    const { records = NONE, later = NONE, view } = this.#line;
+    const steps = this.#steps;
     let { commit } = this.#before;
+
     const append = (entry: Entry): void => {
       if (entry.kind !== "membership") return void steps.push({ on: "Append" });
       // A leader commits a joint configuration with its quorums, and leaves it in the same input.
       const { settled = 0 } = this.#memory;
-      if (commit < settled && settled <= view.commit)
-        steps.push({ on: "Commit", fields: { index: (commit = settled) } });
+      if (commit < settled && settled <= view.commit) {
+        commit = settled;
+        steps.push({ on: "Commit", fields: { index: commit } });
+      }
+
       const { voters, outgoing } = entry.membership;
       steps.push({ on: "Reconfigure", fields: { voters, joint: outgoing.length > 0 } });
       this.#memory.settled = entry.index;
     };
+
     for (const entry of entriesIn(records)) {
       append(entry);
       steps.push({ on: "Sync", fields: { index: entry.index } });
@@ -152,7 +176,10 @@ export class Steps {
     }
   }
 
-  /** The host holds back all messages until the `records` are fsynced, but not for `later` ones. */
+  /**
+   * Adds a `Sync` for the line's `records`, which the host fsyncs before it sends. The `later` ones
+   * get theirs when the host reports their fsync.
+   */
   #write(): void {
     const { records, later, mark, view } = this.#line;
     const index = records && lastIn(records, view);
@@ -160,13 +187,17 @@ export class Steps {
       this.#steps.push({ on: "Sync", fields: { index } });
       this.#memory.marks = [];
     }
+
     const pending = later && lastIn(later, view);
     if (pending !== undefined && mark !== undefined)
       (this.#memory.marks ??= []).push({ mark, index: pending, term: view.term });
   }
 
-  /** No restart may undo what is reported as fsynced. A later term may not be durable yet. */
-  #synced(upTo: number): void {
+  /**
+   * Adds the `Sync` for a reported fsync, which no restart may undo. A term that began after the
+   * write may not be durable yet.
+   */
+  #handleSynced(upTo: number): void {
     const { marks = [] } = this.#memory;
     const last = marks.splice(0, marks.findLastIndex(({ mark }) => mark <= upTo) + 1).at(-1);
     if (last === undefined) return;
@@ -186,7 +217,7 @@ export const stateOf = (view: RaftView) => {
 const entriesIn = (records: readonly DiskRecord[]): readonly Entry[] =>
   records.length === 0
     ? NONE
-    : records.flatMap((one) => (one.kind === "entries" ? one.entries : NONE));
+    : records.flatMap((record) => (record.kind === "entries" ? record.entries : NONE));
 
 /** The index up to which the log is written after these records; undefined if none is of the log. */
 const lastIn = (records: readonly DiskRecord[], view: RaftView): number | undefined => {

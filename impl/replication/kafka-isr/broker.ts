@@ -39,7 +39,9 @@ export class Broker implements Core<KafkaTypes> {
   #ticks = 0;
 
   constructor({ self, records }: Boot<KafkaTypes>, roles: Roles, options: Options) {
-    [this.#self, this.#roles, this.#options] = [self, roles, options];
+    this.#self = self;
+    this.#roles = roles;
+    this.#options = options;
     this.replica = Replica.recover(self, roles.controller, records, options);
   }
 

@@ -16,7 +16,9 @@ export class Controller implements Core<KafkaTypes> {
   #partition: Partition;
 
   constructor(boot: Boot<KafkaTypes>, { replicas }: Roles, { leader, timeout }: Options) {
-    [this.#replicas, this.#group, this.#timeout] = [replicas, new Group(boot), timeout];
+    this.#replicas = replicas;
+    this.#group = new Group(boot);
+    this.#timeout = timeout;
     this.#log = new LastRecord(boot.records);
     const first = { leader: leader ?? Math.min(...replicas), epoch: 1, isr: replicas, version: 1 };
     const last = boot.records.at(-1);

@@ -15,8 +15,12 @@ export class Leadership {
   #proposed: ReadonlySet<number> | null = null;
 
   constructor(self: number, { isr, version }: Partition, log: Log, minInSync: number) {
-    [this.#self, this.#log, this.#minInSync, this.#start] = [self, log, minInSync, log.end];
-    [this.#isr, this.#version] = [new Set(isr), version];
+    this.#self = self;
+    this.#log = log;
+    this.#minInSync = minInSync;
+    this.#start = log.end;
+    this.#isr = new Set(isr);
+    this.#version = version;
     this.acknowledge();
   }
 
@@ -47,7 +51,9 @@ export class Leadership {
    */
   learn({ isr, version }: Partition): void {
     if (version <= this.#version) return;
-    [this.#isr, this.#version, this.#proposed] = [new Set(isr), version, null];
+    this.#isr = new Set(isr);
+    this.#version = version;
+    this.#proposed = null;
     this.acknowledge();
   }
 

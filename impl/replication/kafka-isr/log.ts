@@ -35,7 +35,8 @@ export class Log {
 
   /** Reads records from an offset, up to a size limit. The first record may exceed the limit. */
   read(offset: number, lengthMax: number): readonly Entry[] {
-    let [end, length] = [offset, 0];
+    let end = offset;
+    let length = 0;
     while (end < Math.min(this.end, offset + READ_COUNT_MAX)) {
       length += this.#entries[end]!.data.length;
       if (length > lengthMax && end > offset) break;

@@ -34,7 +34,8 @@ export class Replica {
   #unwritten: DiskRecord[] = [];
 
   constructor(self: number, controller: number, options: Options) {
-    [this.#self, this.#controller] = [self, controller];
+    this.#self = self;
+    this.#controller = controller;
     this.#options = options;
   }
 
@@ -48,8 +49,10 @@ export class Replica {
     const replica = new Replica(self, controller, options);
     for (const record of records) {
       replica.#log.restore(record);
-      if (record.kind === "leader")
-        [replica.#leader, replica.#epoch] = [record.leader, record.epoch];
+      if (record.kind === "leader") {
+        replica.#leader = record.leader;
+        replica.#epoch = record.epoch;
+      }
     }
     // A restarted leader has lost its in-sync replica set, so it may lead only in a new epoch.
     if (replica.#leader === self) replica.#leader = null;
@@ -114,7 +117,8 @@ export class Replica {
     const { leader, epoch } = partition;
     if (epoch === this.#epoch) this.#leadership?.learn(partition);
     if (epoch <= this.#epoch) return [];
-    [this.#leader, this.#epoch] = [leader, epoch];
+    this.#leader = leader;
+    this.#epoch = epoch;
     this.#unwritten.push({ kind: "leader", leader, epoch });
     const leads = leader === this.#self;
     this.#leadership = leads

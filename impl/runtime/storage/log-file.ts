@@ -46,8 +46,11 @@ export class LogFile {
 
   /** @param size the length of the frames that the file has, which must be fsynced */
   constructor(file: DiskFile, seed: number, size = 0) {
-    [this.#file, this.#seed] = [file, seed];
-    this.size = this.#synced = this.#allocated = size;
+    this.#file = file;
+    this.#seed = seed;
+    this.size = size;
+    this.#synced = size;
+    this.#allocated = size;
   }
 
   get syncedBytes(): number {
@@ -131,12 +134,16 @@ export const readLogFile = (
   name: string,
   take: (json: unknown) => void,
 ): Contents => {
-  const [path, seed] = [join(place.folder, name), seedOf(place, name)];
+  const path = join(place.folder, name);
+  const seed = seedOf(place, name);
   const bytes = place.disk.read(path);
-  let [end, mark] = [0, 0];
+  let end = 0;
+  let mark = 0;
   for (let body; (body = frameAt(bytes, end, seed)) !== null;) {
-    const [start, text] = [end, textOf(body.subarray(WORDS_BYTES))];
-    [end, mark] = [end + HEADER_BYTES + body.length, wordAt(body, 4)];
+    const start = end;
+    const text = textOf(body.subarray(WORDS_BYTES));
+    end += HEADER_BYTES + body.length;
+    mark = wordAt(body, 4);
     if (text === SEAL) return { path, bytes, end, mark, isSealed: true };
     try {
       for (const json of JSON.parse(text) as unknown[]) take(json);

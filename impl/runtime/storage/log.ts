@@ -86,7 +86,8 @@ export class Log<Record> {
     this.#options = options;
     this.#baseBytes = baseBytes;
     this.#sealed = new Map(sizes.slice(0, -1).map((size, at) => [first + at, size]));
-    [this.#incarnation, this.#number] = [progress.incarnation, progress.segment];
+    this.#incarnation = progress.incarnation;
+    this.#number = progress.segment;
     this.#progress = this.#openFile(PROGRESS, progressBytes);
     this.#segment = this.#openFile(nameOf("segment", this.#number), progress.offset);
     this.#spare = this.#prepareSpare();
@@ -172,7 +173,8 @@ export class Log<Record> {
 
   /** Takes the appends up to the first checkpoint, with which their segment must end. */
   #takeBatch() {
-    const [records, callbacks]: [Record[], (() => void)[]] = [[], []];
+    const records: Record[] = [];
+    const callbacks: (() => void)[] = [];
     const length = this.#queue.findIndex((task) => "checkpoint" in task) + 1 || this.#queue.length;
     for (const task of this.#queue.splice(0, length)) {
       if ("checkpoint" in task) return { records, callbacks, checkpoint: task.checkpoint };
@@ -204,7 +206,8 @@ export class Log<Record> {
 
   #noteProgress(): void {
     if (this.#hasFailed) return;
-    const [segment, offset] = [this.#number, this.#segment.syncedBytes];
+    const segment = this.#number;
+    const offset = this.#segment.syncedBytes;
     const progress: Progress = { incarnation: this.#incarnation, segment, offset };
     this.#progress.writeInPlace(JSON.stringify([progress]));
   }

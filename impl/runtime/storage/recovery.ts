@@ -52,7 +52,8 @@ export const recover = async (
   take: (json: unknown) => void,
 ): Promise<Recovered> => {
   const { disk, folder } = place;
-  const [names, known] = [disk.list(folder), readProgress(place)];
+  const names = disk.list(folder);
+  const known = readProgress(place);
   const first = Math.max(FIRST_SEGMENT, ...numbersOf("base", names));
   const baseBytes = first === FIRST_SEGMENT ? 0 : readBase(place, first, take);
   const { sizes, previous, current, number } = readSegments(place, names, first, take);

@@ -38,7 +38,9 @@ export class Connection {
   #unreported = 0;
 
   constructor(socket: Socket, handshake: Handshake, listener: ConnectionListener) {
-    [this.#socket, this.#handshake, this.#listener] = [socket, handshake, listener];
+    this.#socket = socket;
+    this.#handshake = handshake;
+    this.#listener = listener;
     socket.setNoDelay(true);
     socket.on("data", (chunk) => this.#read(chunk));
     socket.on("error", (error) => this.close(error.message));
@@ -108,7 +110,8 @@ export class Connection {
     if (this.#peer === null) return this.#authenticate(json);
     if (!Array.isArray(json)) throw new Error("a frame is not a list of messages");
     if (!this.#isOpen) {
-      [this.#isOpen, this.#silentTicks] = [true, 0];
+      this.#isOpen = true;
+      this.#silentTicks = 0;
       this.#listener.opened(this.#peer);
     }
     const bytes = this.#unreported;
@@ -119,7 +122,8 @@ export class Connection {
   #authenticate(json: unknown): void {
     const result = this.#handshake.take(json);
     if (typeof result === "object") return void this.send([JSON.stringify(result)]);
-    [this.#peer, this.#reader.limit] = [result, FRAME_BYTES_MAX];
+    this.#peer = result;
+    this.#reader.limit = FRAME_BYTES_MAX;
     // The first frame after the handshake tells the other side that it was accepted.
     this.send([KEEP_ALIVE]);
   }

@@ -29,7 +29,8 @@ export class Handshake {
 
   /** @param dialed the node that should answer; null if the other side has dialed */
   constructor(credentials: Credentials, dialed: number | null) {
-    [this.#credentials, this.#dialed] = [credentials, dialed];
+    this.#credentials = credentials;
+    this.#dialed = dialed;
     this.#own = { node: credentials.self, nonce: randomBytes(16).toString("hex") };
   }
 

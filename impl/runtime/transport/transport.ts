@@ -189,7 +189,9 @@ export class Transport<Message> {
       link.connection.close(reason);
       this.#down(peer, reason);
     }
-    [link.connection, link.serial, link.openedAt] = [connection, serial, performance.now()];
+    link.connection = connection;
+    link.serial = serial;
+    link.openedAt = performance.now();
     link.counts.connections++;
     if (!this.#isReading) connection.setReading(false);
     this.#options.logger.info({ event: "link-up", peer }, `the link to node ${peer} is up`);

@@ -45,7 +45,8 @@ export class Accounts {
   }
 
   #change({ from, to }: Transfer, held: number, paid: number): void {
-    const [payer, payee] = [this.#accounts.get(from), this.#accounts.get(to)];
+    const payer = this.#accounts.get(from);
+    const payee = this.#accounts.get(to);
     if (payer !== undefined) {
       payer.reserved += held;
       payer.balance -= paid;

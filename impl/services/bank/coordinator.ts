@@ -81,7 +81,9 @@ export class BankCoordinator implements Role {
   #tick = 0;
 
   constructor(boot: Boot<BankTypes>, options: BankOptions, output: OutputBuilder<BankTypes>) {
-    [this.#incarnation, this.#options, this.#output] = [boot.incarnation, options, output];
+    this.#incarnation = boot.incarnation;
+    this.#options = options;
+    this.#output = output;
     this.#forwarded = new ForwardedRequests(boot.incarnation, output);
     const commits = new Map<string, Id>();
     for (const record of boot.records)
@@ -198,7 +200,8 @@ export class BankCoordinator implements Role {
       if (job.attempts > 0 && this.#isInUse(job.transfer.from)) break;
       job.attempts++;
       begun++;
-      const [id, site] = [this.#newId(), new Coordinator(BANKS.length)];
+      const id = this.#newId();
+      const site = new Coordinator(BANKS.length);
       const transaction = { id, site, job, since: this.#tick };
       this.#transactions.set(keyOf(id), transaction);
       this.#carryOut(transaction, site.begin());

@@ -40,7 +40,9 @@ export class Forwarder {
   #addressee = NOBODY;
 
   constructor(incarnation: number, options: BankOptions, output: OutputBuilder<BankTypes>) {
-    [this.#incarnation, this.#options, this.#output] = [incarnation, options, output];
+    this.#incarnation = incarnation;
+    this.#options = options;
+    this.#output = output;
   }
 
   get pending(): number {
@@ -113,12 +115,15 @@ export class ForwardedRequests {
   readonly #senders = new Map<number, Sender>();
 
   constructor(incarnation: number, output: OutputBuilder<BankTypes>) {
-    [this.#incarnation, this.#output] = [incarnation, output];
+    this.#incarnation = incarnation;
+    this.#output = output;
   }
 
   /** Returns the function that answers the request, or null if it must not be executed. */
   admit(from: number, { id, oldest, addressee }: Forward): Respond | null {
-    const [to, incarnation, number] = [[from], this.#incarnation, id[1]];
+    const to = [from];
+    const incarnation = this.#incarnation;
+    const number = id[1];
     if (addressee !== incarnation) {
       this.#output.add({ messages: [{ to, kind: "incarnation", incarnation }] });
       return null;

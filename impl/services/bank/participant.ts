@@ -45,15 +45,17 @@ export class BankParticipant implements Role {
   #floor: Id = [0, 0];
 
   constructor(boot: Boot<BankTypes>, options: BankOptions, output: OutputBuilder<BankTypes>) {
-    [this.#self, this.#output] = [boot.self, output];
+    this.#self = boot.self;
+    this.#output = output;
     this.#forwarder = new Forwarder(boot.incarnation, options, output);
     this.#total = options.accounts * options.balance;
     const own = [...Array(options.accounts).keys()].filter((one) => bankOf(one) === boot.self);
     this.#accounts = new Accounts(own.map((account) => [account, options.balance]));
     for (const record of boot.records)
-      if (record.kind === "state")
-        [this.#accounts, this.#floor] = [new Accounts(record.balances), record.floor];
-      else if (record.kind !== "open") this.#apply(record);
+      if (record.kind === "state") {
+        this.#accounts = new Accounts(record.balances);
+        this.#floor = record.floor;
+      } else if (record.kind !== "open") this.#apply(record);
   }
 
   get isWaiting(): boolean {
@@ -177,7 +179,8 @@ export class BankParticipant implements Role {
   }
 
   #send(id: Id, messages: readonly Message[], why: Objection | null = null): void {
-    const [floor, objection] = [this.#floor, why ?? "conflict"];
+    const floor = this.#floor;
+    const objection = why ?? "conflict";
     for (const { to, kind } of messages)
       if (kind === "no") this.#output.add({ messages: [{ to, kind, id, floor, objection }] });
       else if (kind !== "prepare") this.#output.add({ messages: [{ to, kind, id, floor }] });

@@ -42,7 +42,7 @@ export class Commander {
 export class Lieutenant {
   readonly #self: number;
   readonly #relays: number;
-  /** The other lieutenants (Byzantine Generals Problem), sorted by number. */
+  /** The other lieutenants, sorted by number. */
   readonly #peers: readonly number[];
   readonly #levels: readonly Uint8Array[];
   #decision: Order | null = null;
@@ -65,7 +65,10 @@ export class Lieutenant {
    */
   receive(round: number, from: number, path: readonly number[], order: Order): void {
     if (this.#decision !== null || round !== path.length + 1) return;
+    // A traitor can lie about an order, but must not be able to report it in another general's
+    // name.
     if (from !== (path.at(-1) ?? COMMANDER)) return;
+
     const level = this.#levels[path.length];
     const rank = this.#rankOf(path);
     if (level !== undefined && level[rank] === SILENCE) level[rank] = order;
@@ -78,8 +81,11 @@ export class Lieutenant {
   endRound(round: number): readonly Report[] {
     const level = this.#levels[round - 1];
     if (level === undefined) return [];
+
+    // A traitor may stay silent. All lieutenants use one default, so silence is just another order.
     for (let rank = 0; rank < level.length; rank++) level[rank] ||= RETREAT;
-    if (round <= this.#relays) return this.#passOn(level, round - 1);
+    if (round <= this.#relays) return this.#relayLevel(level, round - 1);
+
     this.#decision = this.#decide();
     return [];
   }
@@ -91,7 +97,7 @@ export class Lieutenant {
         if (isOrder(order)) yield { path: this.#pathAt(depth, rank).path, order };
   }
 
-  #passOn(level: Uint8Array, depth: number): readonly Report[] {
+  #relayLevel(level: Uint8Array, depth: number): readonly Report[] {
     const reports: Report[] = [];
     for (const [rank, order] of level.entries()) {
       const { path, others } = this.#pathAt(depth, rank);
@@ -118,6 +124,7 @@ export class Lieutenant {
       }
       below = level;
     }
+
     return below[0] === ATTACK ? ATTACK : RETREAT;
   }
 
@@ -149,6 +156,7 @@ export class Lieutenant {
       indexes.push(remainder % width);
       remainder = Math.floor(remainder / width);
     }
+
     const others = [...this.#peers];
     const path = indexes.toReversed().flatMap((index) => others.splice(index, 1));
     return { path, others };

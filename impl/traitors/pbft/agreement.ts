@@ -31,6 +31,8 @@ export class Agreement {
   /** PBFT's committed-local: the requests may be executed once all earlier ones have been. */
   get isCommitted(): boolean {
     if (this.#digest === null || !this.#isPrepared) return false;
+    // Being prepared is not enough, since a view change may leave this replica out. After a quorum
+    // of commits, every view change includes a correct replica that has prepared the batch.
     return isQuorum(this.commits.for(this.#digest).length, this.#group);
   }
 

@@ -8,7 +8,7 @@ import type { Client } from "./client.ts";
 import type { Message, Reply } from "./messages.ts";
 import { ECHO, pack, unpack } from "./operations.ts";
 
-/** The longest command or query, and about the longest operation. */
+/** The maximum length of a command or query, and roughly that of the operation that packs them. */
 const LENGTH_MAX = 1_000_000;
 /** What a pending call costs besides its text, in characters. */
 const CALL_COST = 200;
@@ -34,11 +34,11 @@ export class Callers {
   readonly #client: Client;
   readonly #setup: CallersSetup;
   /**
-   * Every request has this echoed. A node that has lost its disk repeats its timestamps, and would
-   * otherwise take the reply to an old request for that to a new one.
+   * A value that the replicas echo in every reply. A node that has lost its disk repeats its
+   * timestamps, and would otherwise take the reply to an old request for that to a new one.
    */
   readonly #nonce = randomUUID();
-  /** The calls without an answer, oldest first. */
+  /** The pending calls, oldest first. */
   readonly #calls = new Set<Call>();
   /** The calls in the client's request, and the tick at which it was last sent. */
   #sent: readonly Call[] = [];
@@ -47,7 +47,8 @@ export class Callers {
   #tick = 0;
 
   constructor(client: Client, setup: CallersSetup) {
-    [this.#client, this.#setup] = [client, setup];
+    this.#client = client;
+    this.#setup = setup;
   }
 
   get pending(): number {
@@ -59,18 +60,20 @@ export class Callers {
     const { timeout, pendingMax, answer } = this.#setup;
     if (text.length > LENGTH_MAX) return answer(refused(id, "too-large"));
     if (this.#cost >= pendingMax) return answer(refused(id, "busy"));
+
     const call = { id, item: kind + text, deadline: this.#tick + timeout };
     this.#calls.add(call);
     this.#cost += costOf(call);
   }
 
   /**
-   * Calls that the replicas have not executed stay for the next request: the reply was full, or
-   * another request has had the timestamp.
+   * Counts a reply, and completes the executed calls once the client has a result. The others stay
+   * for the next request: the reply was full, or another request has had the timestamp.
    */
   receive(from: number, reply: Reply): void {
     this.#client.receive(from, reply);
     if (this.#client.result === null || this.#sent.length === 0) return;
+
     const [nonce, ...rest] = unpack(this.#client.result);
     const results = nonce === this.#nonce ? rest : [];
     for (const [at, call] of this.#sent.slice(0, results.length).entries())
@@ -86,6 +89,7 @@ export class Callers {
       const isSent = lastSent !== undefined && this.#calls.has(lastSent);
       this.#close(call, isSent ? unknown(call.id, "timeout") : refused(call.id, "busy"));
     }
+
     if (lastSent !== undefined && !this.#calls.has(lastSent)) this.#sent = [];
   }
 
@@ -98,8 +102,10 @@ export class Callers {
     const isRepeated = this.#sent.length > 0;
     if (isRepeated ? this.#tick < this.#sentAt + this.#setup.resendAfter : this.pending === 0)
       return [];
+
     this.#sentAt = this.#tick;
     if (isRepeated) return this.#client.resend().messages;
+
     this.#sent = this.#oldest();
     const items = [ECHO + this.#nonce, ...this.#sent.map(({ item }) => item)];
     return this.#client.invoke(pack(items), last).messages;

@@ -32,8 +32,11 @@ export class Checkpoints {
     const poll = this.#polls.get(slot) ?? new Poll<SignedVote>();
     this.#polls.set(slot, poll);
     poll.cast(by, vote);
+
     const { digest } = vote;
-    const signatures = poll.for(digest).map((one) => ({ by: one.by, signature: one.signature }));
+    const signatures = poll
+      .for(digest)
+      .map((match) => ({ by: match.by, signature: match.signature }));
     return isQuorum(signatures.length, this.#group) ? { slot, digest, signatures } : null;
   }
 

@@ -19,7 +19,10 @@ export class Client {
 
   /** @param incarnation must increase with each restart, since the request counter is lost */
   constructor(self: number, group: Group, keys: Keys, incarnation: number) {
-    [this.#self, this.#group, this.#keys, this.#incarnation] = [self, group, keys, incarnation];
+    this.#self = self;
+    this.#group = group;
+    this.#keys = keys;
+    this.#incarnation = incarnation;
   }
 
   /** The result of the client's last request; null while it is pending. */
@@ -42,6 +45,7 @@ export class Client {
     const { incarnation, number } = isAfter(own, last) ? own : last!;
     const unsigned = { client: this.#self, incarnation, number: number + 1, operation };
     this.#request = { ...unsigned, signature: this.#keys.sign(requestStatement(unsigned)) };
+
     this.#result = null;
     this.#results.clear();
     return this.resend();
@@ -59,9 +63,12 @@ export class Client {
     const isAwaited =
       this.#request !== null && isSame(timestamp, this.#request) && this.#result === null;
     if (!isAwaited || from >= this.#group.replicas || this.#results.has(from)) return;
+
     this.#results.set(from, result);
-    const equal = [...this.#results.values()].filter((one) => one === result).length;
-    if (equal <= this.#group.faulty) return;
+    const matching = [...this.#results.values()].filter((candidate) => candidate === result).length;
+    // Up to f matching replies may all be lies. Among f + 1, one is from a correct replica.
+    if (matching <= this.#group.faulty) return;
+
     this.#result = result;
     this.#results.clear();
   }

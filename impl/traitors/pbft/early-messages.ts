@@ -23,11 +23,12 @@ export class EarlyMessages {
   readonly #group: Group;
   readonly #verification: Verification;
   readonly #kept = new Map<string, Early>();
-  /** Where the replica was when the buffer was last searched. */
+  /** The replica's view, phase and low water mark when the buffer was last searched. */
   #searchedAt = "";
 
   constructor(group: Group, verification: Verification) {
-    [this.#group, this.#verification] = [group, verification];
+    this.#group = group;
+    this.#verification = verification;
   }
 
   get size(): number {
@@ -37,6 +38,7 @@ export class EarlyMessages {
   /** Buffers a PBFT message if it is valid and for a future view or beyond the high water mark. */
   keep(from: number, content: Content, now: Now): void {
     if (!isOrdering(content) || !this.#isEarly(content, now)) return;
+
     const name = [from, content.kind, content.view, content.slot].join(" ");
     if (!this.#kept.has(name) && this.#isValid(from, content))
       this.#kept.set(name, { from, content });
@@ -49,16 +51,21 @@ export class EarlyMessages {
     const position = `${now.view} ${now.isChanging} ${now.checkpoints.low}`;
     if (position === this.#searchedAt) return [];
     this.#searchedAt = position;
+
     const ready = [...this.#kept].filter(([, { content }]) => !this.#isEarly(content, now));
     for (const [name] of ready) this.#kept.delete(name);
     return ready.map(([, early]) => early);
   }
 
-  /** A pre-prepare is large, and follows its new-view on one link: it is kept only in its view. */
+  /**
+   * Whether a message is ahead of the replica, but near enough to buffer. A pre-prepare is large,
+   * and follows its new-view on one link, so it is buffered only in its own view.
+   */
   #isEarly({ kind, view, slot }: Ordering, now: Now): boolean {
     const { low } = now.checkpoints;
     const { window } = this.#group;
     if (slot <= low || slot > low + 2 * window || view > now.view + VIEWS_AHEAD) return false;
+
     const isCurrent = view === now.view && !now.isChanging;
     return kind === "pre-prepare"
       ? isCurrent && slot > low + window

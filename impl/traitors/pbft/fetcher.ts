@@ -2,47 +2,59 @@
 import type { AtSlot, Fetched, Message } from "./messages.ts";
 import { StateTransfer, type Transferred } from "./state-transfer.ts";
 
-/** The ticks after which another replica is asked. */
-const PATIENCE = 4;
+/** The ticks without progress after which the fetch goes to another replica. */
+const TICKS_PER_SOURCE = 4;
 
 export class Fetcher {
   readonly #sources: readonly number[];
   #transfer: StateTransfer | null = null;
   #source = 0;
   #isDue = false;
-  /** The ticks since the transfer's last progress, and after how many it is given up. */
+  /** The ticks since the transfer's last progress, and after how many it is abandoned. */
   #idle = 0;
   #idleMax: number;
 
   constructor(sources: readonly number[]) {
     this.#sources = sources;
-    this.#idleMax = PATIENCE * sources.length;
+    this.#idleMax = TICKS_PER_SOURCE * sources.length;
   }
 
   tick(): void {
-    if (this.#transfer === null || ++this.#idle % PATIENCE !== 0) return;
+    if (this.#transfer === null || ++this.#idle % TICKS_PER_SOURCE !== 0) return;
     this.#source = (this.#source + 1) % this.#sources.length;
     this.#isDue = true;
   }
 
-  /** Returns the state once it is complete. */
+  /** Takes the response to a fetch. Returns the transferred state once it is complete. */
   receive(fetched: Fetched): Transferred | null {
     if (this.#transfer?.receive(fetched) !== true) return null;
-    [this.#idle, this.#isDue] = [0, true];
+
+    this.#idle = 0;
+    this.#isDue = true;
     const { result } = this.#transfer;
-    if (result !== null) [this.#transfer, this.#idleMax] = [null, PATIENCE * this.#sources.length];
+    if (result !== null) {
+      this.#transfer = null;
+      this.#idleMax = TICKS_PER_SOURCE * this.#sources.length;
+    }
     return result;
   }
 
   /**
    * Returns the fetch that is due, if any. A transfer keeps its checkpoint while later ones become
-   * stable, or it might never end; unless nobody answers, since all may have discarded that one.
+   * stable, or it might never end. It moves on only if no replica responds, since all may have
+   * discarded that checkpoint.
    */
   next(missing: AtSlot, executed: number): readonly Message[] {
-    if (this.#idle >= this.#idleMax && this.#transfer?.target.slot !== missing.slot)
-      [this.#transfer, this.#idleMax] = [null, 2 * this.#idleMax];
-    if (this.#transfer === null)
-      [this.#transfer, this.#idle, this.#isDue] = [new StateTransfer(missing, executed), 0, true];
+    if (this.#idle >= this.#idleMax && this.#transfer?.target.slot !== missing.slot) {
+      this.#transfer = null;
+      this.#idleMax *= 2;
+    }
+    if (this.#transfer === null) {
+      this.#transfer = new StateTransfer(missing, executed);
+      this.#idle = 0;
+      this.#isDue = true;
+    }
+
     if (!this.#isDue) return [];
     this.#isDue = false;
     return [{ to: [this.#sources[this.#source]!], ...this.#transfer.next }];

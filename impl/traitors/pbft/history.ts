@@ -28,7 +28,7 @@ export const digestOfEntry = ({ previous, snapshot, batch }: Entry): string =>
 
 /** What an entry or a chunk costs besides its text, in characters. */
 const LINK_COST = 1_000;
-/** An answer to a fetch ends with the link that exceeds this cost. */
+/** A response to a fetch ends with the link that exceeds this cost. */
 const FETCH_COST = 2 ** 19;
 
 export const costOf = ({ batch }: Entry): number => LINK_COST + lengthOf(batch);
@@ -49,18 +49,21 @@ export class History {
    * before it stays, with its entries, so that a transfer of it can end and be followed by entries.
    */
   rebase(slot: number): boolean {
-    const [base, kept] = [this.entries.get(slot)?.snapshot ?? null, this.#base?.slot ?? 0];
+    const base = this.entries.get(slot)?.snapshot ?? null;
+    const kept = this.#base?.slot ?? 0;
     if (base === null || base.slot <= kept || !this.snapshots.has(base.slot)) return false;
+
     this.#base = base;
     for (const old of this.entries.keys()) if (old <= kept) this.entries.delete(old);
     for (const old of this.snapshots.keys()) if (old < kept) this.snapshots.delete(old);
     return true;
   }
 
-  /** Answers a fetch; null if this replica has nothing of what it asks for. */
+  /** Returns the response to a fetch; null if this replica has none of the requested links. */
   serve({ last, after, snapshot }: Fetch): Fetched | null {
     const entries = backwards(last, after, (slot) => this.entries.get(slot), costOf);
     if (entries.length > 0) return { kind: "entries", entries };
+
     if (snapshot === null) return null;
     const chunks = backwards(
       snapshot.count,
@@ -72,6 +75,7 @@ export class History {
   }
 }
 
+/** Returns the links of a hash chain from `last` down to just above `after`, as many as fit. */
 const backwards = <Link>(
   last: number,
   after: number,
@@ -79,7 +83,8 @@ const backwards = <Link>(
   cost: (link: Link) => number,
 ): readonly Link[] => {
   const links: Link[] = [];
-  for (let [at, total] = [last, 0]; at > after && total < FETCH_COST; at--) {
+  let total = 0;
+  for (let at = last; at > after && total < FETCH_COST; at--) {
     const link = linkAt(at);
     if (link === undefined) break;
     links.push(link);

@@ -12,11 +12,12 @@ const Timestamp = S.Struct({ incarnation: Natural, number: Natural });
 type Timestamp = typeof Timestamp.Type;
 
 /** Whether a timestamp is later than another one, if there is one. */
-export const isAfter = (one: Timestamp, other: Timestamp | undefined): boolean =>
-  other === undefined || (one.incarnation - other.incarnation || one.number - other.number) > 0;
+export const isAfter = (timestamp: Timestamp, other: Timestamp | undefined): boolean =>
+  other === undefined ||
+  (timestamp.incarnation - other.incarnation || timestamp.number - other.number) > 0;
 
-export const isSame = (one: Timestamp, other: Timestamp): boolean =>
-  one.incarnation === other.incarnation && one.number === other.number;
+export const isSame = (timestamp: Timestamp, other: Timestamp): boolean =>
+  timestamp.incarnation === other.incarnation && timestamp.number === other.number;
 
 const Request = S.Struct({
   client: Natural,
@@ -36,7 +37,7 @@ export const lengthOf = (batch: Batch): number =>
 const Signature = S.Struct({ by: Natural, signature: Bytes });
 export type Signature = typeof Signature.Type;
 
-/** A batch or a state, and its sequence number. */
+/** The digest of a batch or of a state, and its sequence number. */
 const AtSlot = S.Struct({ slot: Natural, digest: Digest });
 export type AtSlot = typeof AtSlot.Type;
 
@@ -74,7 +75,7 @@ export type Entry = typeof Entry.Type;
 const Ordering = S.Union(
   variant("pre-prepare", { view: Natural, slot: Natural, batch: Batch }),
   variant("prepare", { view: Natural, ...AtSlot.fields, ...Signature.fields }),
-  /** It is never forwarded as proof, so it is not signed. */
+  /** A commit is never forwarded as proof, so it is not signed. */
   variant("commit", { view: Natural, ...AtSlot.fields }),
 );
 export type Ordering = typeof Ordering.Type;
@@ -103,24 +104,27 @@ export type Content = typeof Content.Type;
 const Status = variant("status", {
   view: Natural,
   isChanging: S.Boolean,
-  /** Whether its view-change timer has expired. */
+  /** Whether the sender's view-change timer has expired. */
   suspects: S.Boolean,
-  /** The view of the latest view-change that it has from each replica. */
+  /** The view of the latest view-change that the sender has from each replica. */
   changes: S.Array(Natural),
-  /** Up to these sequence numbers it needs no checkpoint, no vote, and no pre-prepare. */
+  /**
+   * The sender needs no checkpoint up to `low`, no vote up to `settled`, and no pre-prepare up to
+   * `ordered`.
+   */
   low: Natural,
   settled: Natural,
   ordered: Natural,
-  /** The batches that a new view has re-proposed, and that it lacks. */
+  /** The batches that a new view has re-proposed, and that the sender lacks. */
   wanted: S.Array(AtSlot),
 });
 export type Status = typeof Status.Type;
 
-/** Asks for the entries from `last` down to just above `after`, or else for a snapshot's chunks. */
+/** Requests the entries from `last` down to just above `after`, or else a snapshot's chunks. */
 const Fetch = variant("fetch", { last: Natural, after: Natural, snapshot: S.NullOr(SnapshotId) });
 export type Fetch = typeof Fetch.Type;
 
-/** The answer to a fetch. It lists the last link first, since each one proves the one before. */
+/** The response to a fetch. It lists the last link first, since each one proves the one before. */
 const Fetched = S.Union(
   variant("entries", { entries: S.Array(Entry) }),
   variant("chunks", { chunks: S.Array(S.Struct({ previous: Digest, text: S.String })) }),
@@ -149,7 +153,7 @@ export const PbftRecord = S.Union(
   SlotBatch,
   /** The replica's prepare vote in the current view. */
   variant("accepted", AtSlot.fields),
-  /** Its commit vote. */
+  /** The replica's commit vote, with the prepared certificate that justifies it. */
   variant("prepared", { certificate: Certificate }),
   variant("executed", AtSlot.fields),
   variant("chunk", { text: S.String }),

@@ -18,8 +18,12 @@ export const latestStable = (changes: readonly ViewChange[]): Checkpoint | null 
 export const reproposals = (changes: readonly ViewChange[]): ReadonlyMap<number, string> => {
   const low = latestStable(changes)?.slot ?? 0;
   const latest = new Map<number, Certificate>();
-  for (const one of changes.flatMap(({ prepared }) => prepared))
-    if (one.slot > low && one.view > (latest.get(one.slot)?.view ?? -1)) latest.set(one.slot, one);
+  // A batch that was committed has been re-proposed in every view since, so it is the one in the
+  // certificate of the highest view.
+  for (const certificate of changes.flatMap(({ prepared }) => prepared))
+    if (certificate.slot > low && certificate.view > (latest.get(certificate.slot)?.view ?? -1))
+      latest.set(certificate.slot, certificate);
+
   const digests = new Map<number, string>();
   const high = Math.max(low, ...latest.keys());
   for (let slot = low + 1; slot <= high; slot++)

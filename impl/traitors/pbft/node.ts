@@ -29,7 +29,7 @@ export interface PbftTypes extends ServiceTypes {
 
 export interface PbftView extends LogView {
   readonly applied: number;
-  /** The callers' requests without an answer, and the messages that came too early. */
+  /** The numbers of pending calls, and of messages that are buffered because they came early. */
   readonly pending: number;
   readonly buffered: number;
 }
@@ -56,7 +56,9 @@ export class PbftNode implements Core<PbftTypes> {
     const { group, keys, heartbeat, pendingMax } = setup;
     const ticksOf = (milliseconds: number) => Math.ceil(milliseconds / heartbeat);
     const timeout = ticksOf(setup.electionTimeout);
-    [this.#self, this.#setup] = [self, setup];
+
+    this.#self = self;
+    this.#setup = setup;
     this.#replica = new Replica(self, group, keys, serviceOf(setup.machine(), this.#deliver));
     this.#server = new Server(this.#replica, { self, group, keys, timeout, emit: this.#emit });
     this.#callers = new Callers(new Client(group.replicas + self, group, keys, incarnation), {
@@ -133,11 +135,14 @@ export class PbftNode implements Core<PbftTypes> {
     const client = this.#setup.group.replicas + this.#self;
     this.#emit(send(...this.#callers.flush(this.#replica.state.replyTo(client))));
     this.#server.flush();
+
     const records = this.#replica.compact();
     if (records !== null) this.#output.add({ checkpoint: [this.#setup.founded, ...records] });
   }
 
-  /** A node's client has the node's number plus the number of replicas. */
+  /**
+   * Outputs a step, and routes replies: a client has its node's number plus the number of replicas.
+   */
   readonly #emit = ({ records, messages }: Step<Message, PbftRecord>): void => {
     const { replicas } = this.#setup.group;
     const routed = messages.map((message) =>

@@ -18,18 +18,20 @@ export const snapshotRecords = (chunks: readonly string[]): readonly PbftRecord[
   { kind: "snapshot", count: chunks.length },
 ];
 
-/** The replica must have a stable checkpoint, and its history a base. */
+/**
+ * Returns a replica's records. It must have a stable checkpoint, and its history a base snapshot.
+ */
 export const recordsOf = (replica: Durable): readonly PbftRecord[] => {
   const { state, checkpoints, start, batches, accepted, certificates } = replica;
   return [
     ...historyRecords(state.history),
     { kind: "stable", stable: checkpoints.stable! },
     ...(start === null ? [] : [start]),
-    ...batches.all.map((one) => ({ kind: "batch", ...one }) as const),
-    ...accepted.map((one) => ({ kind: "accepted", ...one }) as const),
+    ...batches.all.map((stored) => ({ kind: "batch", ...stored }) as const),
+    ...accepted.map((order) => ({ kind: "accepted", ...order }) as const),
     ...Array.from(
       certificates.values(),
-      (one) => ({ kind: "prepared", certificate: one }) as const,
+      (certificate) => ({ kind: "prepared", certificate }) as const,
     ),
   ];
 };

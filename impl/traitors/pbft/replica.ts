@@ -66,7 +66,9 @@ export class Replica {
   #start: ViewStart | null = null;
 
   constructor(self: number, group: Group, keys: Keys, service: Service) {
-    [this.#self, this.#group, this.#keys] = [self, group, keys];
+    this.#self = self;
+    this.#group = group;
+    this.#keys = keys;
     this.#others = othersOf(self, group);
     this.#verification = new Verification(group, keys);
     this.#checkpoints = new Checkpoints(group);
@@ -103,13 +105,15 @@ export class Replica {
   get accepted(): readonly AtSlot[] {
     return [...this.#agreements]
       .flatMap(([slot, { digest }]) => (digest === null ? [] : [{ slot, digest }]))
-      .toSorted((one, other) => one.slot - other.slot);
+      .toSorted((left, right) => left.slot - right.slot);
   }
 
   /** The batches that a new view has re-proposed, and that this replica needs but lacks. */
   get wanted(): readonly AtSlot[] {
     const { slot } = this.#state;
-    return this.accepted.filter((one) => one.slot > slot && this.#batches.get(one) === undefined);
+    return this.accepted.filter(
+      (order) => order.slot > slot && this.#batches.get(order) === undefined,
+    );
   }
 
   get agreements(): ReadonlyMap<number, Agreement> {
@@ -127,6 +131,7 @@ export class Replica {
   /** The next PBFT sequence number to assign; null on a backup or at the high water mark. */
   get nextSlot(): number | null {
     if (this.isChanging || this.#primaryOf(this.#view) !== this.#self) return null;
+
     const { low } = this.#checkpoints;
     let slot = low + 1;
     while (this.#digestAt(slot) !== null) slot++;
@@ -146,13 +151,14 @@ export class Replica {
   propose(batch: Batch): Step<Message, PbftRecord> {
     const slot = this.nextSlot;
     if (slot === null || !this.#verification.isAllowed(batch)) return NOTHING;
+
     const order = { kind: "pre-prepare", view: this.#view, slot, batch } as const;
-    return this.#step([this.#multicast(order), ...this.#accept(this.#store(slot, batch))]);
+    return this.#takeStep([this.#multicast(order), ...this.#accept(this.#store(slot, batch))]);
   }
 
   /** Handles a message from another replica. Invalid, stale and duplicate messages are ignored. */
   receive(from: number, content: Content): Step<Message, PbftRecord> {
-    return this.#others.includes(from) ? this.#step(this.#handle(from, content)) : NOTHING;
+    return this.#others.includes(from) ? this.#takeStep(this.#handle(from, content)) : NOTHING;
   }
 
   /** Starts a change into a later view. Call it when a request has not been executed in time. */
@@ -162,8 +168,9 @@ export class Replica {
     const signature = this.#keys.sign(viewChangeStatement(unsigned));
     const change: ViewChange = { ...unsigned, by: this.#self, signature };
     this.#leave(change);
+
     const next = this.#primaryOf(view);
-    return this.#step(
+    return this.#takeStep(
       next === this.#self ? this.#lead() : [{ to: [next], kind: "view-change", change }],
     );
   }
@@ -174,9 +181,10 @@ export class Replica {
       this.#state.restore(chunks);
       for (const record of snapshotRecords(chunks)) this.#records.push(record);
     }
+
     for (const batch of batches) this.#run(this.#store(this.#state.slot + 1, batch));
     this.#batches.discardUpTo(this.#checkpoints.low);
-    return this.#step(this.#execute());
+    return this.#takeStep(this.#execute());
   }
 
   /** Returns this replica's votes for a pre-prepare that it has accepted. */
@@ -191,13 +199,17 @@ export class Replica {
     // The last stable checkpoint comes first, so that no vote before it is signed again.
     const last = records.findLast((record) => record.kind === "stable");
     if (last !== undefined) this.#checkpoints.settle(last.stable);
+
     const isLive = ({ slot }: AtSlot) => slot > this.#checkpoints.low;
     const chunks: string[] = [];
     for (const record of records)
       match(record)
         .with({ kind: "batch" }, ({ slot, batch }) => this.#batches.add(slot, batch))
         .with({ kind: "accepted" }, (order) => isLive(order) && this.#accept(order))
-        .with({ kind: "prepared" }, ({ certificate: one }) => isLive(one) && this.#certify(one))
+        .with(
+          { kind: "prepared" },
+          ({ certificate }) => isLive(certificate) && this.#certify(certificate),
+        )
         .with({ kind: "executed" }, (order) => order.slot > this.#state.slot && this.#run(order))
         .with({ kind: "view-change" }, ({ change }) => this.#leave(change))
         .with({ kind: "new-view" }, ({ view, changes }) => this.#enter(view, changes))
@@ -207,6 +219,7 @@ export class Replica {
         )
         .with({ kind: "founded" }, { kind: "stable" }, () => {})
         .exhaustive();
+
     this.#batches.discardUpTo(this.#checkpoints.low);
     this.#state.history.rebase(this.#checkpoints.low);
     this.#records.length = 0;
@@ -219,16 +232,18 @@ export class Replica {
    * @throws Error if this replica's state differs from the one that a quorum has signed
    */
   compact(): readonly PbftRecord[] | null {
-    const [{ history, slot, digest }, { stable, low }] = [this.#state, this.#checkpoints];
+    const { history, slot, digest } = this.#state;
+    const { stable, low } = this.#checkpoints;
     const own = low === slot ? digest : history.entries.get(low + 1)?.previous;
     if (stable !== null && own !== undefined && own !== stable.digest)
       throw new Error(
         `the state at ${low} differs from a quorum's: the state machine must be deterministic`,
       );
+
     return history.rebase(Math.min(low, slot)) ? recordsOf(this) : null;
   }
 
-  #step(messages: readonly Message[]): Step<Message, PbftRecord> {
+  #takeStep(messages: readonly Message[]): Step<Message, PbftRecord> {
     return { records: this.#records.splice(0), messages };
   }
 
@@ -269,26 +284,31 @@ export class Replica {
   #handleNormalCase(from: number, content: Ordering): readonly Message[] {
     const { kind, slot } = content;
     if (kind === "pre-prepare") return this.#handlePrePrepare(from, slot, content.batch);
+
     const { digest } = content;
-    const agreement = this.#agreementAt(slot);
+    const agreement = this.#openAgreement(slot);
     if (!agreement.concerns(digest)) return [];
+
     if (kind === "commit") {
       if (slot > this.#state.slot) agreement.commits.cast(from, { digest });
       return this.#execute();
     }
+
     if (agreement.isPrepared || agreement.prepares.has(content.by)) return [];
     if (!this.#verification.isPrepare(content)) return [];
     agreement.prepares.cast(content.by, { digest, signature: content.signature });
     return this.#commit(slot, agreement);
   }
 
-  #agreementAt(slot: number): Agreement {
+  #openAgreement(slot: number): Agreement {
     const agreement = this.#agreements.get(slot) ?? new Agreement(this.#group);
     this.#agreements.set(slot, agreement);
     return agreement;
   }
 
   #handlePrePrepare(from: number, slot: number, batch: Batch): readonly Message[] {
+    // A correct replica prepares one batch per view and sequence number, so a primary that
+    // equivocates cannot get a quorum for two.
     if (from !== this.#primaryOf(this.#view) || this.#digestAt(slot) !== null) return [];
     if (slot > this.#checkpoints.low + this.#group.window) return [];
     return this.#verification.isAllowed(batch) ? this.#accept(this.#store(slot, batch)) : [];
@@ -299,6 +319,7 @@ export class Replica {
     const digest = this.#digestAt(slot);
     if (digest === null || this.#batches.get({ slot, digest }) !== undefined) return [];
     if (digestOfBatch(batch) !== digest) return [];
+
     this.#store(slot, batch);
     return this.#execute();
   }
@@ -315,7 +336,9 @@ export class Replica {
   }
 
   #accept({ slot, digest }: AtSlot): readonly Message[] {
-    const [agreement, prepare] = [this.#agreementAt(slot), this.#prepareOf({ slot, digest })];
+    const agreement = this.#openAgreement(slot);
+    const prepare = this.#prepareOf({ slot, digest });
+
     agreement.order(digest);
     agreement.prepares.cast(this.#self, { digest, signature: prepare.signature });
     this.#records.push({ kind: "accepted", slot, digest });
@@ -325,6 +348,7 @@ export class Replica {
   #commit(slot: number, agreement: Agreement): readonly Message[] {
     const signatures = agreement.certify();
     if (signatures === null) return [];
+
     const order = { view: this.#view, slot, digest: agreement.digest! };
     this.#certify({ ...order, signatures });
     return [this.#multicast({ kind: "commit", ...order }), ...this.#execute()];
@@ -334,7 +358,7 @@ export class Replica {
     const { view, slot } = certificate;
     this.#certificates.set(slot, certificate);
     this.#records.push({ kind: "prepared", certificate });
-    if (view === this.#view) this.#agreementAt(slot).commit(this.#self);
+    if (view === this.#view) this.#openAgreement(slot).commit(this.#self);
   }
 
   /**
@@ -348,6 +372,7 @@ export class Replica {
       if (!agreement?.isCommitted) return messages;
       const order = { slot, digest: agreement.digest! };
       if (this.#batches.get(order) === undefined) return messages;
+
       agreement.commits.clear();
       messages.push(...this.#run(order));
     }
@@ -356,6 +381,7 @@ export class Replica {
   #run({ slot, digest }: AtSlot): readonly Message[] {
     const replies = this.#state.execute(this.#batches.get({ slot, digest })!);
     this.#executions.push({ kind: "executed", slot, digest });
+
     if (slot % this.#group.interval !== 0) return replies;
     // A checkpoint lets others discard their logs, so its state must be durable before the vote.
     this.#records.push(...this.#executions.splice(0));
@@ -366,6 +392,7 @@ export class Replica {
     const { slot, digest } = this.#state;
     const signature = this.#keys.sign(checkpointStatement({ slot, digest }));
     const proof = this.#checkpoints.cast(slot, this.#self, { digest, signature });
+
     const vote = { slot, digest, by: this.#self, signature };
     return [this.#multicast({ kind: "checkpoint", ...vote }), ...this.#stabilize(proof)];
   }
@@ -374,6 +401,7 @@ export class Replica {
     const { slot, digest, by, signature } = vote;
     if (!this.#isNear(slot) || this.#checkpoints.hasVoted(slot, by)) return [];
     if (!this.#verification.isSigned(checkpointStatement(vote), vote)) return [];
+
     const proof = this.#checkpoints.cast(slot, by, { digest, signature });
     return [...this.#stabilize(proof), ...this.#execute()];
   }
@@ -386,8 +414,10 @@ export class Replica {
   /** Makes a PBFT checkpoint stable: garbage-collects the log up to it, and sends its proof. */
   #stabilize(stable: Checkpoint | null): readonly Message[] {
     if (stable === null || stable.slot <= this.#checkpoints.low) return [];
+
     this.#checkpoints.settle(stable);
     this.#records.push({ kind: "stable", stable });
+
     for (const slots of [this.#agreements, this.#certificates])
       for (const slot of slots.keys()) if (slot <= stable.slot) slots.delete(slot);
     this.#batches.discardUpTo(stable.slot);
@@ -395,7 +425,8 @@ export class Replica {
   }
 
   #setView(view: number, start: ViewStart): void {
-    [this.#view, this.#start] = [view, start];
+    this.#view = view;
+    this.#start = start;
     this.#records.push(start);
     this.#agreements.clear();
     this.#changes.clear();
@@ -411,12 +442,14 @@ export class Replica {
     const isAwaited = view === this.#view && this.isChanging;
     if (!isAwaited || this.#primaryOf(view) !== this.#self || this.#changes.has(by)) return [];
     if (!this.#verification.isViewChange(change)) return [];
+
     this.#changes.set(by, change);
     return this.#lead();
   }
 
   #lead(): readonly Message[] {
-    const [view, changes] = [this.#view, [...this.#changes.values()]];
+    const view = this.#view;
+    const changes = [...this.#changes.values()];
     if (!isQuorum(changes.length, this.#group)) return [];
     return [this.#multicast({ kind: "new-view", view, changes }), ...this.#enter(view, changes)];
   }
@@ -437,6 +470,7 @@ export class Replica {
   #enter(view: number, changes: readonly ViewChange[]): readonly Message[] {
     this.#setView(view, { kind: "new-view", view, changes });
     const settled = this.#stabilize(latestStable(changes));
+
     const { low } = this.#checkpoints;
     const orders = [...reproposals(changes)].filter(([slot]) => slot > low);
     return [...settled, ...orders.flatMap(([slot, digest]) => this.#accept({ slot, digest }))];

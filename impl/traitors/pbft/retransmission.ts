@@ -10,9 +10,12 @@ import type { Replica } from "./replica.ts";
 export const progressOf = (replica: Replica): Omit<Status, "kind" | "suspects" | "changes"> => {
   const { view, isChanging, agreements, wanted, state } = replica;
   const { low } = replica.checkpoints;
-  let [settled, ordered] = [low, low];
+
+  let settled = low;
+  let ordered = low;
   while (settled < state.slot && agreements.get(settled + 1)?.isPrepared === true) settled++;
   while ((agreements.get(ordered + 1)?.digest ?? null) !== null) ordered++;
+
   return { view, isChanging, low, settled, ordered, wanted };
 };
 
@@ -20,15 +23,17 @@ export class Retransmission {
   readonly #self: number;
   readonly #group: Group;
   readonly #replica: Replica;
-  /** At each replica's previous status: how far it was, and how far this one was. */
-  readonly #previous = new Map<number, { readonly settled: number; readonly high: number }>();
   /**
-   * The replicas that were answered in this tick. A faulty one gets no more by asking more often.
+   * At each replica's previous status: its `settled`, and this replica's highest sequence number.
    */
+  readonly #previous = new Map<number, { readonly settled: number; readonly high: number }>();
+  /** The replicas that got a response in this tick. A faulty one gains nothing by more statuses. */
   readonly #answered = new Set<number>();
 
   constructor(self: number, group: Group, replica: Replica) {
-    [this.#self, this.#group, this.#replica] = [self, group, replica];
+    this.#self = self;
+    this.#group = group;
+    this.#replica = replica;
   }
 
   tick(): void {
@@ -39,9 +44,11 @@ export class Retransmission {
   answer(from: number, status: Status): readonly Content[] {
     if (this.#answered.has(from)) return [];
     this.#answered.add(from);
+
     const previous = this.#previous.get(from);
     const high = Math.max(0, ...this.#replica.agreements.keys());
     this.#previous.set(from, { settled: status.settled, high });
+
     const start = this.#viewStart(status);
     if (previous?.settled !== status.settled) return start;
     return [...start, ...this.#checkpoints(status), ...this.#ordering(status, previous.high)];
@@ -76,17 +83,22 @@ export class Retransmission {
     const { view, accepted, batches } = this.#replica;
     const contents: Content[] = [];
     let room = this.#group.batchLengthMax;
-    const fits = (batch: Batch | undefined): batch is Batch =>
-      batch !== undefined && (room -= lengthOf(batch)) >= 0;
+    // A batch that does not fit uses up the room too, so that no later batch overtakes it.
+    const addIfRoom = (content: Content & { readonly batch: Batch }): void => {
+      room -= lengthOf(content.batch);
+      if (room >= 0) contents.push(content);
+    };
+
     for (const wanted of status.wanted.slice(0, this.#group.window)) {
       const batch = batches.get(wanted);
-      if (fits(batch)) contents.push({ kind: "batch", slot: wanted.slot, batch });
+      if (batch !== undefined) addIfRoom({ kind: "batch", slot: wanted.slot, batch });
     }
+
     if (status.view !== view || status.isChanging) return contents;
-    for (const one of accepted.filter(({ slot }) => slot > status.settled && slot <= high)) {
-      const batch = this.#isPrimary && one.slot > status.ordered ? batches.get(one) : undefined;
-      if (fits(batch)) contents.push({ kind: "pre-prepare", view, slot: one.slot, batch });
-      contents.push(...this.#replica.votesFor(one));
+    for (const order of accepted.filter(({ slot }) => slot > status.settled && slot <= high)) {
+      const batch = this.#isPrimary && order.slot > status.ordered ? batches.get(order) : undefined;
+      if (batch !== undefined) addIfRoom({ kind: "pre-prepare", view, slot: order.slot, batch });
+      contents.push(...this.#replica.votesFor(order));
     }
     return contents;
   }

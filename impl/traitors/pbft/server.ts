@@ -32,7 +32,7 @@ import { ViewChangeTracker } from "./view-change-tracker.ts";
 /** A client's latest request that is not executed. */
 interface Waiting {
   request: Request;
-  /** The client's last executed request, and the ticks for which it has been that one. */
+  /** The reply to the client's last executed request, and the ticks since that reply changed. */
   reply: Reply | undefined;
   ticks: number;
 }
@@ -57,13 +57,15 @@ export class Server {
   readonly #retransmission: Retransmission;
   readonly #fetcher: Fetcher;
   readonly #waiting = new Map<number, Waiting>();
-  /** A turn answers one fetch and one repeated request of each sender, since answers are large. */
+  /** A turn serves one fetch and one repeated request of each sender, since responses are large. */
   readonly #fetches = new Map<number, Fetch>();
   readonly #repeats = new Set<number>();
 
   constructor(replica: Replica, setup: ServerSetup) {
     const { self, group, keys, timeout } = setup;
-    [this.#replica, this.#setup, this.#others] = [replica, setup, othersOf(self, group)];
+    this.#replica = replica;
+    this.#setup = setup;
+    this.#others = othersOf(self, group);
     this.#verification = new Verification(group, keys);
     this.#early = new EarlyMessages(group, this.#verification);
     this.#viewChanges = new ViewChangeTracker(self, group, replica, timeout);
@@ -79,13 +81,16 @@ export class Server {
   receive(from: number, message: Exclude<PbftMessage, Reply>): void {
     if (message.kind === "request") return this.#handleRequest(message.request);
     if (!this.#others.includes(from)) return;
+
     match(message)
       .with({ kind: "status" }, (status) => this.#handleStatus(from, status))
       .with({ kind: "view-change" }, ({ change }) => this.#handleViewChange(from, change))
       .with({ kind: "fetch" }, (fetch) => void this.#fetches.set(from, fetch))
       .with({ kind: "entries" }, { kind: "chunks" }, (fetched) => this.#handleFetched(fetched))
       .otherwise((content) => this.#handleContent(from, content));
-    for (let ready; (ready = this.#early.takeReady(this.#replica)).length > 0;)
+
+    const takeReady = () => this.#early.takeReady(this.#replica);
+    for (let ready = takeReady(); ready.length > 0; ready = takeReady())
       for (const early of ready) this.#emit(this.#replica.receive(early.from, early.content));
   }
 
@@ -98,16 +103,18 @@ export class Server {
     this.#fetcher.tick();
     this.#viewChanges.tick(this.#ageRequests());
     this.#changeView();
+
     const { suspects, views: changes } = this.#viewChanges;
     const status = { kind: "status", suspects, changes, ...progressOf(this.#replica) } as const;
     this.#send({ to: this.#others, ...status });
   }
 
-  /** Ends a turn: proposes the waiting requests, and sends what has been asked for. */
+  /** Ends a turn: responds to fetches and repeated requests, and proposes the waiting requests. */
   flush(): void {
     const { state, missing } = this.#replica;
     for (const [client, { request }] of this.#waiting)
       if (!isAfter(request, state.replyTo(client))) this.#waiting.delete(client);
+
     for (const client of this.#repeats) this.#send({ to: [client], ...state.replyTo(client)! });
     for (const [from, fetch] of this.#fetches) {
       const fetched = state.history.serve(fetch);
@@ -115,15 +122,18 @@ export class Server {
     }
     this.#repeats.clear();
     this.#fetches.clear();
+
     if (missing !== null) return this.#send(...this.#fetcher.next(missing, state.slot));
-    for (let batch; (batch = this.#nextBatch()).length > 0;)
+    for (let batch = this.#nextBatch(); batch.length > 0; batch = this.#nextBatch())
       this.#emit(this.#replica.propose(batch));
   }
 
   #handleRequest(request: Request): void {
     const { client } = request;
-    const [reply, waiting] = [this.#replica.state.replyTo(client), this.#waiting.get(client)];
+    const reply = this.#replica.state.replyTo(client);
+    const waiting = this.#waiting.get(client);
     if (reply !== undefined && isSame(request, reply)) this.#repeats.add(client);
+
     const isNew = isAfter(request, reply) && isAfter(request, waiting?.request);
     if (!isNew || !this.#verification.isAllowed([request])) return;
     if (waiting === undefined) this.#waiting.set(client, { request, reply, ticks: 0 });
@@ -145,6 +155,7 @@ export class Server {
   #handleViewChange(from: number, change: ViewChange): void {
     const isNew = change.by === from && change.view > this.#viewChanges.views[from]!;
     if (!isNew || !this.#verification.isViewChange(change)) return;
+
     this.#viewChanges.noteChange(change);
     this.#emit(this.#replica.receive(from, { kind: "view-change", change }));
     this.#changeView();
@@ -159,6 +170,7 @@ export class Server {
   #changeView(): void {
     const { next, changes } = this.#viewChanges;
     if (next === this.#replica.view) return;
+
     this.#emit({ ...this.#replica.timeout(next), messages: [] });
     this.#send({ to: this.#others, ...this.#replica.start! });
     for (const change of changes)
@@ -173,6 +185,7 @@ export class Server {
     const { state, missing, view } = this.#replica;
     const { self, group, timeout } = this.#setup;
     const primary = primaryOf(view, group);
+
     let oldest = 0;
     for (const [client, waiting] of this.#waiting) {
       const reply = state.replyTo(client);
@@ -186,24 +199,32 @@ export class Server {
   }
 
   /**
-   * A client has one request in progress at a time, so that a faulty one cannot fill the window.
+   * Returns the waiting requests to propose next. A client has one request in progress at a time,
+   * so that a faulty one cannot fill the window.
    */
   #nextBatch(): Batch {
     const { state, nextSlot, batches, agreements } = this.#replica;
     if (nextSlot === null || this.#waiting.size === 0) return [];
+
     const busy = new Set<number>();
     for (let slot = state.slot + 1; slot < nextSlot; slot++)
       for (const { client } of batches.get({ slot, digest: agreements.get(slot)!.digest! }) ?? [])
         busy.add(client);
+
     let room = this.#setup.group.batchLengthMax;
-    return Array.from(this.#waiting.values(), ({ request }) => request).filter(
-      ({ client, operation }) => !busy.has(client) && (room -= operation.length) >= 0,
-    );
+    const batch: Request[] = [];
+    for (const { request } of this.#waiting.values()) {
+      if (busy.has(request.client)) continue;
+      room -= request.operation.length;
+      if (room >= 0) batch.push(request);
+    }
+    return batch;
   }
 
   /**
-   * Passes on a step of the replica. The proof of a checkpoint goes only to replicas that are
-   * stuck: it could overtake the last commits, and so cause a needless state transfer.
+   * Outputs a step of the replica, without proofs of stable checkpoints. A proof could overtake the
+   * last commits and cause a needless state transfer, so only a replica that makes no progress gets
+   * it, by retransmission.
    */
   #emit({ records, messages }: Step<Message, PbftRecord>): void {
     this.#setup.emit({ records, messages: messages.filter(({ kind }) => kind !== "stable") });

@@ -32,12 +32,14 @@ export const keysOf = (group: string, privateKey: string, publicKeys: readonly s
   const [own, ...owners] = [createPublicKey(secret), ...keys].map((key) =>
     keys.findIndex((other) => other.equals(key)),
   );
+
   const cache = new Map<string, Uint8Array>();
   const remember = (name: string, signature: Uint8Array): Uint8Array => {
     if (cache.size === CACHE_SIZE) cache.clear();
     cache.set(name, signature);
     return signature;
   };
+
   return {
     sign: (statement) => {
       const digest = digestOf(group, ...statement);
@@ -45,11 +47,14 @@ export const keysOf = (group: string, privateKey: string, publicKeys: readonly s
       return cache.get(name) ?? remember(name, sign(null, Buffer.from(digest), secret));
     },
     isGenuine: (site, statement, signature) => {
-      const [key, digest] = [keys[site], digestOf(group, ...statement)];
+      const key = keys[site];
+      const digest = digestOf(group, ...statement);
       if (key === undefined) return false;
+
       const name = `${owners[site]} ${digest}`;
       const known = cache.get(name);
       if (known !== undefined && Buffer.compare(known, signature) === 0) return true;
+
       if (!verify(null, Buffer.from(digest), key, signature)) return false;
       remember(name, signature);
       return true;

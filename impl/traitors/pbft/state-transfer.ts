@@ -17,7 +17,7 @@ export class StateTransfer {
   readonly target: AtSlot;
   /** The last sequence number that this replica has executed. */
   readonly #executed: number;
-  /** What has arrived, the last first. */
+  /** The verified batches and chunks, in reverse order. */
   readonly #batches: Batch[] = [];
   readonly #chunks: string[] = [];
   /** The next entry to fetch, and the sequence number at which to stop. */
@@ -27,8 +27,10 @@ export class StateTransfer {
   #snapshot: SnapshotId | null = null;
 
   constructor(target: AtSlot, executed: number) {
-    [this.target, this.#entry] = [target, target];
-    [this.#executed, this.#after] = [executed, executed];
+    this.target = target;
+    this.#entry = target;
+    this.#executed = executed;
+    this.#after = executed;
   }
 
   get next(): Fetch {
@@ -37,7 +39,7 @@ export class StateTransfer {
     return { kind: "fetch", last, after: this.#after, snapshot };
   }
 
-  /** Null until the transfer is complete. */
+  /** The transferred state; null until the transfer is complete. */
   get result(): Transferred | null {
     const { last, snapshot } = this.next;
     if (last === this.#executed) return { chunks: null, batches: this.#batches.toReversed() };
@@ -46,7 +48,7 @@ export class StateTransfer {
     return { chunks: this.#chunks.toReversed(), batches };
   }
 
-  /** Takes the links of an answer up to the first wrong one. Returns whether there were any. */
+  /** Takes the links of a response up to the first wrong one. Returns whether there were any. */
   receive(fetched: Fetched): boolean {
     const before = this.#batches.length + this.#chunks.length;
     if (fetched.kind === "entries") this.#takeEntries(fetched);
@@ -58,11 +60,13 @@ export class StateTransfer {
     for (const entry of entries) {
       const { slot, digest } = this.#entry;
       if (slot <= this.#after || digestOfEntry(entry) !== digest) return;
+
       this.#batches.push(entry.batch);
       this.#entry = { slot: slot - 1, digest: entry.previous };
+
       if ((entry.snapshot?.slot ?? 0) <= this.#executed) continue;
       this.#snapshot ??= entry.snapshot;
-      // This replica is behind the snapshot before the checkpoint's too, and nobody keeps that log.
+      // This replica is also behind the previous snapshot, and no replica keeps entries that old.
       if (slot <= this.#snapshot!.slot) this.#after = slot;
     }
   }

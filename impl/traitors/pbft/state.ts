@@ -44,7 +44,8 @@ export class State {
   #logLength = 0;
 
   constructor(service: Service, snapshotAfter: number) {
-    [this.#service, this.#snapshotAfter] = [service, snapshotAfter];
+    this.#service = service;
+    this.#snapshotAfter = snapshotAfter;
   }
 
   /** The last PBFT sequence number that was executed. */
@@ -69,12 +70,15 @@ export class State {
   execute(batch: Batch): readonly Message[] {
     const fresh = batch.filter((request) => isAfter(request, this.#replies.get(request.client)));
     const operations = fresh.map(({ operation }) => operation);
-    const results = this.#service.execute(operations, ++this.#slot);
+    this.#slot++;
+    const results = this.#service.execute(operations, this.#slot);
+
     const replies = fresh.map(({ client, incarnation, number }, at) => {
       const reply: Reply = { kind: "reply", incarnation, number, result: results[at]! };
       this.#replies.set(client, reply);
       return { ...reply, to: [client] };
     });
+
     this.#append(batch);
     return replies;
   }
@@ -82,11 +86,15 @@ export class State {
   /** Replaces the state with a snapshot, which must have been verified. */
   restore([header, ...rest]: readonly string[]): void {
     const [slot, digest, snapshot, replies] = JSON.parse(header!) as Header;
-    [this.#slot, this.#digest, this.#snapshot] = [slot, digest, snapshot];
+    this.#slot = slot;
+    this.#digest = digest;
+    this.#snapshot = snapshot;
     this.#history = new History();
+
     this.#replies.clear();
     for (const [at, [client, incarnation, number]] of replies.entries())
       this.#replies.set(client, { kind: "reply", incarnation, number, result: rest[at]! });
+
     this.#service.restore(rest.slice(replies.length), slot);
     // The next entries depend on when the capture of this snapshot ended, so it is repeated.
     this.#beginCapture();
@@ -101,6 +109,7 @@ export class State {
     this.#history.entries.set(this.#slot, entry);
     this.#digest = digestOfEntry(entry);
     this.#logLength += costOf(entry);
+
     if (this.#capture !== null) this.#continueCapture(this.#capture, costOf(entry));
     else if (this.#logLength >= Math.max(this.#snapshotAfter, this.#snapshotLength))
       this.#beginCapture();
@@ -116,8 +125,10 @@ export class State {
     ];
     const own = [JSON.stringify(header), ...replies.map(([, { result }]) => result)];
     const rest = concat(own, this.#service.snapshot());
+
     this.#capture = { slot: this.#slot, rest, chunks: [], digest: ORIGIN };
-    [this.#logLength, this.#snapshotLength] = [0, 0];
+    this.#logLength = 0;
+    this.#snapshotLength = 0;
   }
 
   /** Serializes a few times the length of an entry, so that a large state causes no long pause. */
@@ -131,6 +142,7 @@ export class State {
         this.#capture = null;
         return;
       }
+
       chunks.push({ previous: capture.digest, text: next.value });
       capture.digest = digestOfChunk(chunks.at(-1)!);
       this.#snapshotLength += next.value.length;

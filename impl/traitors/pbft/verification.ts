@@ -24,7 +24,8 @@ export class Verification {
   readonly #keys: Keys;
 
   constructor(group: Group, keys: Keys) {
-    [this.#group, this.#keys] = [group, keys];
+    this.#group = group;
+    this.#keys = keys;
   }
 
   /** Whether a replica signed the statement. Clients also have keys, but cannot vote. */
@@ -54,7 +55,7 @@ export class Verification {
       batch.length > 0 &&
       clients.size === batch.length &&
       lengthOf(batch) <= this.#group.batchLengthMax &&
-      batch.every((one) => this.#isRequest(one))
+      batch.every((request) => this.#isRequest(request))
     );
   }
 
@@ -68,7 +69,7 @@ export class Verification {
       this.#isPlausible(change) &&
       this.isSigned(viewChangeStatement(change), change) &&
       (stable === null || this.isStable(stable)) &&
-      certificates.every((one) => this.#isPrepared(one))
+      certificates.every((certificate) => this.#isPrepared(certificate))
     );
   }
 
@@ -82,7 +83,10 @@ export class Verification {
     return (
       slots.size === certificates.length &&
       certificates.every(
-        (one) => one.view < view && one.slot > low && one.slot <= low + this.#group.window,
+        (certificate) =>
+          certificate.view < view &&
+          certificate.slot > low &&
+          certificate.slot <= low + this.#group.window,
       )
     );
   }
@@ -100,7 +104,10 @@ export class Verification {
   }
 
   #isProved(statement: Statement, signatures: readonly Signature[]): boolean {
-    return this.#hasQuorum(signatures) && signatures.every((one) => this.isSigned(statement, one));
+    return (
+      this.#hasQuorum(signatures) &&
+      signatures.every((signature) => this.isSigned(statement, signature))
+    );
   }
 
   /** Whether the signers are distinct and form a quorum. Checked before the costly signatures. */

@@ -23,14 +23,17 @@ export class ViewChangeTracker {
   /** The ticks since the view or its change began, and since the primary's last heartbeat. */
   #age = 0;
   #silence = 0;
-  /** The ticks for which half of the timeout would have been ample. */
-  #calm = 0;
+  /** The consecutive ticks in which no wait has exceeded a quarter of the timeout. */
+  #timelyTicks = 0;
   #backoff = 1;
   #suspected: number | null = null;
 
   /** @param timeout in ticks */
   constructor(self: number, group: Group, replica: Replica, timeout: number) {
-    [this.#self, this.#group, this.#replica, this.#timeout] = [self, group, replica, timeout];
+    this.#self = self;
+    this.#group = group;
+    this.#replica = replica;
+    this.#timeout = timeout;
   }
 
   get changes(): readonly ViewChange[] {
@@ -48,9 +51,12 @@ export class ViewChangeTracker {
 
   /** The view to change into; the current one if there is no reason. */
   get next(): number {
-    const [{ view }, { faulty }] = [this.#replica, this.#group];
-    const joined = this.views.toSorted((one, other) => other - one)[faulty]!;
+    const { view } = this.#replica;
+    const { faulty } = this.#group;
+    // Of the f + 1 replicas that have reached this view, at least one is correct.
+    const joined = this.views.toSorted((left, right) => right - left)[faulty]!;
     if (joined > view) return joined;
+
     const others = [...this.#statuses.values()].filter(
       (status) => status.view > view || (status.view === view && status.suspects),
     );
@@ -75,20 +81,28 @@ export class ViewChangeTracker {
 
   /** @param waited the ticks that the oldest request has waited */
   tick(waited: number): void {
-    const [{ view, isChanging }, last] = [this.#replica, this.#last];
+    const { view, isChanging } = this.#replica;
+    const last = this.#last;
     this.#last = { view, isChanging };
+
     // A primary whose link is down says nothing about the speed of the network.
     if (view !== last.view && this.#isConnected(primaryOf(last.view, this.#group)))
       this.#backoff = Math.min(2 * this.#backoff, BACKOFF_MAX);
+
     const isNew = view !== last.view || isChanging !== last.isChanging;
     this.#age = isNew || (isChanging && !this.#hasQuorumFor(view)) ? 0 : this.#age + 1;
     this.#silence = primaryOf(view, this.#group) === this.#self ? 0 : this.#silence + 1;
+
     const stalled = Math.min(this.#age, isChanging ? Infinity : Math.max(waited, this.#silence));
     const limit = this.#timeout * this.#backoff;
     this.#suspected = stalled >= limit ? view : null;
+
     // Progress alone does not shorten the timeout, or a slow network would change views for ever.
-    this.#calm = isChanging || 4 * stalled > limit ? 0 : this.#calm + 1;
-    if (this.#calm >= 4 * limit) [this.#calm, this.#backoff] = [0, Math.ceil(this.#backoff / 2)];
+    this.#timelyTicks = isChanging || 4 * stalled > limit ? 0 : this.#timelyTicks + 1;
+    if (this.#timelyTicks >= 4 * limit) {
+      this.#timelyTicks = 0;
+      this.#backoff = Math.ceil(this.#backoff / 2);
+    }
   }
 
   #isConnected(site: number): boolean {

@@ -29,7 +29,8 @@ export class Commander implements General<Message> {
   /** SM(m), step 1: the commander signs its order and sends it to every lieutenant. */
   endRound(round: number) {
     if (round > 0) return [];
-    const [keys, order] = [this.#keys, this.decision];
+    const keys = this.#keys;
+    const order = this.decision;
     const signatures = new Map([[COMMANDER, keys.sign(order)]]);
     return sent(keys.generals.slice(1), { order, signatures });
   }
@@ -62,7 +63,8 @@ export class Lieutenant implements General<Message> {
    * malformed, late or incorrectly signed.
    */
   receive(_: number, { round, bytes }: Message) {
-    const [self, keys] = [this.#self, this.#keys];
+    const self = this.#self;
+    const keys = this.#keys;
     const read = this.#decision === null ? decode(bytes) : null;
     if (read === null || this.#orders.has(read.order)) return [];
     const { order, signatures } = read;

@@ -3,8 +3,8 @@ import type { Defect } from "./defect.ts";
 export const DEFECTS: readonly Defect[] = [
   {
     name: "relays-one-round-late",
-    find: `return this.#passOn(level, round - 1);`,
-    replace: `return round === 1 ? [] : this.#passOn(this.#levels[round - 2]!, round - 2);`,
+    find: `return this.#relayLevel(level, round - 1);`,
+    replace: `return round === 1 ? [] : this.#relayLevel(this.#levels[round - 2]!, round - 2);`,
     scenario: "four-generals-one-traitor",
     shows: { node: "lieutenant1", event: "Round 1", after: 3, differs: ["sends"] },
     drawn: { parameters: ["nodes=7", "traitors=2"], after: 5 },

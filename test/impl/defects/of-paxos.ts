@@ -29,8 +29,8 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     name: "takes-over-the-oldest-proposal",
-    find: `other.ballot - one.ballot`,
-    replace: `one.ballot - other.ballot`,
+    find: `right.ballot - left.ballot`,
+    replace: `left.ballot - right.ballot`,
     scenario: "three-ballots",
     shows: { node: "proposer3", event: "Promise from acceptor1", after: 16, differs: ["sends"] },
     hiddenIn: "two-ballots",

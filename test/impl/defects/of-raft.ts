@@ -17,8 +17,8 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "vote-is-not-recovered",
     part: "voter.ts",
-    find: `[record.term, record.votedFor]`,
-    replace: `[record.term, null]`,
+    find: `this.#votedFor = record.votedFor;`,
+    replace: `this.#votedFor = null;`,
     scenario: "two-terms",
     shows: { node: "server1", event: "ElectionTimeout", after: 0, differs: ["durable.votedFor"] },
   },

@@ -51,7 +51,7 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "vote-is-not-recovered",
     find: `participant.#apply(record);`,
-    replace: `participant.#phase = REACHED[record];`,
+    replace: `participant.#phase = PARTICIPANT_PHASE_AFTER[record];`,
     scenario: "nobody-crashes",
     shows: { node: "participant1", event: "VoteYes", after: 2, differs: ["durable.vote"] },
     drawn: { parameters: ["participants=20"], after: 2 },

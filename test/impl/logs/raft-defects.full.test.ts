@@ -173,8 +173,8 @@ const DEFECTS: readonly Defect[] = [
   {
     name: "forgets-its-vote",
     seed: 1,
-    find: "[record.term, record.votedFor]",
-    replace: "[record.term, null]",
+    find: "this.#votedFor = record.votedFor;",
+    replace: "this.#votedFor = null;",
     rule: "Recover",
     kind: "state",
     probabilities: CRASHES,
@@ -186,8 +186,8 @@ const DEFECTS: readonly Defect[] = [
   {
     name: "forgets-its-term",
     seed: 1,
-    find: "[record.term, record.votedFor]",
-    replace: "[0, null]",
+    find: "this.#votedFor = record.votedFor;",
+    replace: "this.#term = 0; this.#votedFor = null;",
     rule: "Recover",
     kind: "state",
     probabilities: CRASHES,

@@ -44,6 +44,7 @@ export const keysIn = shared(({ ids, parameters }: Node) =>
 /** Numbers a request by its PBFT sequence number, since replicas skip duplicate numbers. */
 export const batchOf = (operation: Letter, node: Node, { slot }: { slot: number }): Batch => {
   if (operation === NULL) return [];
+
   const unsigned = { client: node.parameters.nodes, incarnation: 1, number: slot, operation };
   const signature = keysIn(node)[unsigned.client]!.sign(signing.requestStatement(unsigned));
   return [{ ...unsigned, signature }];
@@ -63,7 +64,9 @@ const digestOfList = (letters: readonly Letter[], node: Node): string => {
 
 /** Inverts both digests, by hashing every list of requests that the model has. */
 const preimagesIn = shared((node: Node) => {
-  const [letters, lists] = [new Map<string, Letter>(), new Map<string, readonly Letter[]>()];
+  const letters = new Map<string, Letter>();
+  const lists = new Map<string, readonly Letter[]>();
+
   const visit = (list: readonly Letter[]): void => {
     lists.set(digestOfList(list, node), list);
     for (const letter of list.length < node.parameters.slots ? LETTERS : []) {
@@ -71,6 +74,7 @@ const preimagesIn = shared((node: Node) => {
       visit([...list, letter]);
     }
   };
+
   visit([]);
   return { letters, lists };
 });
@@ -115,5 +119,6 @@ export const changes: Conversion<ReadonlySet<object>, readonly ViewChange[]> = {
     quorumIn(node).map((by) =>
       change.toCore({ ...(distinct[by] ?? distinct.at(-1)), by: node.idOf(by) }, node),
     ),
-  toModel: (all, node) => new Set(all.map((one) => unsignedChange.toModel(one, node))),
+  toModel: (viewChanges, node) =>
+    new Set(viewChanges.map((viewChange) => unsignedChange.toModel(viewChange, node))),
 };
