@@ -17,20 +17,20 @@ import {
   atLeast,
   become,
   cite,
-  consistent,
   empty,
-  facts,
   highest,
   int,
   NodeId,
   sometimes,
-  sometimesHeld,
   vocabulary,
 } from "../language/protocol.ts";
-import { restateThresholds } from "../language/restated-defaults.ts";
-import { restateOverFacts } from "../language/restated-properties.ts";
 import { holds } from "./shared/expected.ts";
-import { chosenBy, isSame, Proposal, rank, Vote } from "./shared/proposals.ts";
+import { callableMajorities, provable } from "./shared/paxos-restated.ts";
+import { chosenValues, everyVote } from "./shared/paxos-votes.ts";
+import { isSame, Proposal, rank, Vote } from "./shared/proposals.ts";
+
+/** Stands for no ballot or no value, since both count from 1. */
+const NONE = 0;
 
 const Ballot = int(1, "ballots");
 /** A proposed value: the 1-based index of its client or, without clients, of its proposer. */
@@ -38,12 +38,10 @@ const Value = int(1, 3);
 const Promised = S.Struct({ by: NodeId, accepted: S.NullOr(Proposal) });
 const Proposer = S.Struct({
   phase: S.Literal("idle", "preparing", "proposing"),
-  /** The last ballot that this proposer has used; 0 if none. */
-  ballot: int(0, "ballots"),
-  /**
-   * The value to propose if phase 1 reports no accepted proposal; 0 until a client requests one.
-   */
-  value: int(0, 3),
+  /** The last ballot that this proposer has used. */
+  ballot: int(NONE, "ballots"),
+  /** The value to propose if phase 1 reports no accepted proposal. */
+  value: int(NONE, 3),
   promises: S.ReadonlySet(Promised),
 });
 type Proposer = typeof Proposer.Type;
@@ -86,7 +84,7 @@ const { model, observe, rules, to } = vocabulary({
       requests: { Propose: {} },
     },
     acceptor: {
-      state: S.Struct({ promised: int(0, "ballots"), accepted: S.NullOr(Proposal) }),
+      state: S.Struct({ promised: int(NONE, "ballots"), accepted: S.NullOr(Proposal) }),
       durable: ["promised", "accepted"],
       receives: { Prepare: { ballot: Ballot }, Accept: { ballot: Ballot, value: Value } },
     },
@@ -122,11 +120,15 @@ const client = rules.client({
 });
 
 const proposer = rules.proposer({
-  Request: cite("2.1", (node, { value }) => (node.value === 0 ? become({ ...node, value }) : null)),
+  Request: cite("2.1", (node, { value }) =>
+    node.value === NONE ? become({ ...node, value }) : null,
+  ),
   Propose: cite("2.2, phase 1 (a), and 2.5", (node, _, { self, nodes, parameters }) => {
-    if (node.value === 0) return null;
+    if (node.value === NONE) return null;
+
+    // No two proposers share a ballot, or one ballot could be proposed with two values.
     const own = rank(self, nodes.proposer);
-    const ballot = node.ballot === 0 ? own : node.ballot + parameters.proposers;
+    const ballot = node.ballot === NONE ? own : node.ballot + parameters.proposers;
     return ballot > parameters.ballots
       ? null
       : become(
@@ -138,12 +140,17 @@ const proposer = rules.proposer({
     if (node.phase !== "preparing" || ballot !== node.ballot) return null;
     const promises = add(node.promises, { by: from, accepted });
     if (!atLeast(parameters.prepare, promises)) return become({ ...node, promises });
+
+    // An earlier ballot may have chosen a value. If so, its quorum shares an acceptor with this
+    // one, and the latest proposal reported has that value. So the proposer must adopt it.
     const latest = highest(promises, acceptedIn, (proposal) => proposal.ballot);
-    return propose(node, latest?.value ?? node.value, nodes.acceptor);
+    if (latest !== null) return propose(node, latest.value, nodes.acceptor);
+    return propose(node, node.value, nodes.acceptor);
   }),
 });
 
 const acceptor = rules.acceptor({
+  // A promise reports what the acceptor has accepted, since that value may have been chosen.
   Prepare: cite("2.2, phase 1 (b)", (node, { from, ballot }) =>
     ballot > node.promised
       ? become(
@@ -153,7 +160,10 @@ const acceptor = rules.acceptor({
       : null,
   ),
   Accept: cite("2.2, phase 2 (b)", (node, { ballot, value }, { nodes, parameters }) => {
-    if (ballot < node.promised || isSame(node.accepted, { ballot, value })) return null;
+    // The proposer of the promised ballot relies on the report, which a late vote would falsify.
+    if (ballot < node.promised) return null;
+    if (isSame(node.accepted, { ballot, value })) return null;
+
     const recipients = nodes.learner.slice(0, parameters.distinguished);
     return become(
       { promised: ballot, accepted: { ballot, value } },
@@ -166,7 +176,9 @@ const learner = rules.learner({
   Accepted: cite("2.3", (node, { from, ballot, value }, { nodes, parameters }) => {
     if (node.learned !== null) return null;
     const votes = add(node.votes, { by: from, ballot, value });
+    // Only votes of one ballot add up: a value with a quorum across ballots can still be replaced.
     if (!atLeast(parameters.accept, votes, { ballot })) return become({ ...node, votes });
+
     const others = [...nodes.learner.slice(parameters.distinguished), ...nodes.client];
     return become({ votes: empty, learned: value }, to(others, "Learned", { value }));
   }),
@@ -177,37 +189,18 @@ const learner = rules.learner({
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
-const voting = {
-  initial: { votes: empty },
-  record: {
-    acceptor: {
-      Accept: ({ votes }, { ballot, value }, { self }) => ({
-        votes: add(votes, { by: self, ballot, value }),
-      }),
-    },
-  },
-} satisfies Parameters<typeof model>[0]["history"];
-
+/**
+ * A value is chosen once `accept` acceptors have accepted it in one ballot, even if no node knows.
+ * `history` lists the values that have ever been chosen.
+ */
 export const chosen = observe({
-  history: ({ votes }, { parameters }) => chosenBy(votes, () => parameters.accept),
+  history: chosenValues,
   learner: ({ learned }) => learned,
   client: ({ answer }) => answer,
 });
-/** A proposal is chosen once a quorum has accepted it, whatever those acceptors do afterwards. */
-const proposals = facts(
-  Proposal,
-  observe({
-    acceptor: ({ accepted }) =>
-      accepted === null ? [] : [{ ballot: accepted.ballot, value: accepted.value }],
-  }),
-  { holders: "accept" },
-);
+// `provable` does not change what a property says. It only lets proofs and lemmas read it.
 const chooses = (wanted: number) =>
-  restateOverFacts(
-    sometimes(chosen, ({ history }) => history.includes(wanted)),
-    sometimesHeld(proposals, ({ value }) => value === wanted),
-    voting,
-  );
+  provable(sometimes(chosen, ({ history }) => history.includes(wanted)));
 const ballots = observe({ acceptor: ({ promised }) => promised });
 
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
@@ -236,7 +229,7 @@ const takesEarliest: Proposing["Promise"] = (node, event, context) => {
     : outcome;
 };
 const usesBallotOne: Proposing["Propose"] = (node, event, context) =>
-  node.ballot === 0
+  node.ballot === NONE
     ? proposer.Propose(node, event, { ...context, self: context.nodes.proposer[0]! })
     : null;
 const keepsPromises: Proposing["Propose"] = (node, event, context) => {
@@ -261,7 +254,7 @@ const promisesAgain: Accepting["Prepare"] = (node, event, context) =>
     context,
   );
 const comparesAccepted: Accepting["Accept"] = (node, event, context) =>
-  acceptor.Accept({ ...node, promised: node.accepted?.ballot ?? 0 }, event, context);
+  acceptor.Accept({ ...node, promised: node.accepted?.ballot ?? NONE }, event, context);
 const doesNotRaiseItsPromise: Accepting["Accept"] = (node, event, context) => {
   const outcome = acceptor.Accept(node, event, context);
   return outcome && become({ ...outcome.state, promised: node.promised }, ...outcome.sends);
@@ -279,50 +272,31 @@ export default model({
   /** Paxos is safe exactly if every phase 1 quorum intersects every phase 2 quorum. */
   predicts: ({ nodes, prepare, accept }) => (prepare + accept > nodes ? "holds" : "violated"),
   defaults: {
+    ...callableMajorities,
     clients: () => 0,
     ballots: ({ proposers }) => proposers,
     learners: () => 0,
     distinguished: () => 0,
-    ...restateThresholds({
-      prepare: ({ nodes }) => Math.floor(nodes / 2) + 1,
-      accept: ({ nodes }) => Math.floor(nodes / 2) + 1,
-    }),
   },
   thresholds: { prepare: "> n / 2", accept: "> n / 2" },
-  quorums: { any: [["prepare", "accept"]], assume: "n > 2t" },
-  proof: { rounds: { ballots: 5 }, properties: ["agreement", "chooses-the-first"] },
   initial: {
     client: () => [become({ answer: null })],
     proposer: ({ self, nodes }) => {
-      const value = nodes.client.length === 0 ? rank(self, nodes.proposer) : 0;
-      return [become({ phase: "idle", ballot: 0, value, promises: empty })];
+      const value = nodes.client.length === 0 ? rank(self, nodes.proposer) : NONE;
+      return [become({ phase: "idle", ballot: NONE, value, promises: empty })];
     },
-    acceptor: () => [become({ promised: 0, accepted: null })],
+    acceptor: () => [become({ promised: NONE, accepted: null })],
     learner: () => [become({ votes: empty, learned: null })],
   },
   rules: { client, proposer, acceptor, learner },
-  obsolete: {
-    proposer: {
-      Request: ({ value }) => value !== 0,
-      Promise: (node, { ballot }) =>
-        ballot < node.ballot || (ballot === node.ballot && node.phase !== "preparing"),
-    },
-    acceptor: {
-      Prepare: ({ promised }, { ballot }) => ballot <= promised,
-      Accept: ({ promised, accepted }, proposal) =>
-        proposal.ballot < promised || isSame(accepted, proposal),
-    },
-  },
-  history: voting,
+  history: everyVote,
   properties: {
     /** At most one value is ever chosen. */
-    agreement: restateOverFacts(
-      always(chosen, ({ history }) => history.length <= 1),
-      consistent(proposals, { conflict: (one, other) => one.value !== other.value }),
-      voting,
-    ),
+    agreement: provable(always(chosen, ({ history }) => history.length <= 1)),
     "learns-what-is-chosen": always(chosen, (seen) =>
-      [...seen.learner, ...seen.client].every((one) => one === null || seen.history.includes(one)),
+      [...seen.learner, ...seen.client].every(
+        (value) => value === null || seen.history.includes(value),
+      ),
     ),
     /** An acceptor's promised ballot never decreases. */
     "promises-last": alwaysStep(ballots, (before, after) =>
@@ -441,4 +415,24 @@ export default model({
       obsolete: { proposer: {} },
     },
   },
+
+  // ── Hints for engines: a first reader may skip the rest ───────────────────────────────────────
+
+  /** Messages that can never have an effect again. A search drops them, and so has fewer states. */
+  obsolete: {
+    proposer: {
+      Request: ({ value }) => value !== 0,
+      Promise: (node, { ballot }) =>
+        ballot < node.ballot || (ballot === node.ballot && node.phase !== "preparing"),
+    },
+    acceptor: {
+      Prepare: ({ promised }, { ballot }) => ballot <= promised,
+      Accept: ({ promised, accepted }, proposal) =>
+        proposal.ballot < promised || isSame(accepted, proposal),
+    },
+  },
+  /** The quorums that must intersect. */
+  quorums: { any: [["prepare", "accept"]], assume: "n > 2t" },
+  /** What `prove` proves by default. */
+  proof: { rounds: { ballots: 5 }, properties: ["agreement", "chooses-the-first"] },
 });
