@@ -182,7 +182,10 @@ describe("the diagram", () => {
             !("storeFault" in step && step.storeFault?.brokenWatch),
         );
         const toTraitors = arrivals.filter(({ flight }) => view.trace.traitors.includes(flight.to));
-        expect(arrivals).toHaveLength(reads.length + deliveries.length + toTraitors.length);
+        const votes = deliveries.flatMap(({ counted = [] }) => counted);
+        expect(arrivals).toHaveLength(
+          reads.length + votes.length + deliveries.length + toTraitors.length,
+        );
       }
     },
   );

@@ -157,7 +157,7 @@ const exportFormatsOf = (
     { ...trace, steps: trace.steps.filter(({ fails }) => !fails) },
     `${instanceTitle(instance)}: ${end}`,
   ),
-  mmd: mermaidText(trace, instanceTitle(instance), end),
+  mmd: mermaidText(trace, instanceTitle(instance), end, instance),
   "shiviz.log": shivizText(instance, trace, end),
 });
 

@@ -4,18 +4,25 @@
 import { match } from "ts-pattern";
 import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped, sanitize } from "../../base/text.ts";
-import { longestWithin, printShort } from "../../model/schema/truncate.ts";
+import type { Instance } from "../../model/instance.ts";
+import { longestWithin } from "../../model/schema/truncate.ts";
 import { faultStep, isFaultAction, isFaultOn } from "../../results/faults.ts";
 import { isWorldStep, isWorldTrace } from "../../results/narrowing.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
+import type { Message } from "../../results/trace.ts";
 import type { WorldStep } from "../../results/world-report.ts";
+import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
+import { votesCountedAt } from "../../semantics/explanation/counted-votes.ts";
+import { flightsOf } from "../../semantics/explanation/flights.ts";
+import { quorumsAlong } from "../../semantics/explanation/quorums.ts";
 import { changedBy, interruptedText } from "../../semantics/explanation/step-effects.ts";
 import { withPlainSpaces, clip } from "../render/terminal.ts";
 import { leftOutText, observedChanges, timeText } from "../world/world-steps.ts";
 import { clientTexts } from "./client-text.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
-import { messageText } from "./message-text.ts";
+import { shortMessageText } from "./message-text.ts";
 import { changesText, sideEffectsOf } from "./phrases.ts";
+import { reuseRemark, votersText } from "./quorum-text.ts";
 import {
   chosenTexts,
   actionPhrase,
@@ -26,7 +33,7 @@ import {
 } from "./steps-text.ts";
 import { expiriesOf, timeTexts } from "./time-text.ts";
 
-/** Maximum length of a message or of a changed value, to keep the diagram readable. */
+/** Maximum length of a changed value or of a simulator's event, to keep the diagram readable. */
 const MAX_TEXT = 80;
 
 /** Maximum number of characters in a diagram: Mermaid's default limit. */
@@ -35,8 +42,14 @@ const MAX_DIAGRAM = 50_000;
 /**
  * Renders a trace as Mermaid text, with an optional title. `end` is the closing note, such as
  * "violates agreement".
+ * @param instance lets the diagram name quorums, and show where traitors got their signatures.
  */
-export const mermaidText = (trace: Counterexample, title: string | null, end: string): string => {
+export const mermaidText = (
+  trace: Counterexample,
+  title: string | null,
+  end: string,
+  instance?: Instance,
+): string => {
   const nodes = Object.keys(trace.initial);
   const ids = new Map(nodes.map((node, index) => [node, `p${index}`]));
   const chart: Chart = {
@@ -60,7 +73,7 @@ export const mermaidText = (trace: Counterexample, title: string | null, end: st
     ),
   ];
 
-  const steps = stepsOf(trace, chart);
+  const steps = stepsOf(trace, chart, instance);
   const textWith = (count: number): string => {
     // If the diagram is too long, omit steps from the middle: start and end are more informative.
     const half = Math.floor(count / 2);
@@ -99,16 +112,41 @@ interface StepLines {
 }
 
 /** Renders the steps of a trace, skipping those with nothing to draw. */
-const stepsOf = (trace: Counterexample, chart: Chart): readonly StepLines[] => {
+const stepsOf = (
+  trace: Counterexample,
+  chart: Chart,
+  instance?: Instance,
+): readonly StepLines[] => {
   const changes = isWorldTrace(trace) ? observedChanges(trace) : [];
   const times = timeTexts(trace.steps);
-  return trace.steps.flatMap((step, index) => {
+  const quorums = instance && quorumsAlong(instance, trace);
+  const circumstances = instance && circumstancesOf(instance, trace.steps);
+  const reused = circumstances
+    ? flightsOf(trace, circumstances).filter(({ usedIn }) => usedIn)
+    : [];
+
+  return trace.steps.flatMap((step, index): readonly StepLines[] => {
     if (isWorldStep(step))
       return [
         { round: null, lines: worldStepLines(step, index + 1, changes[index] ?? null, chart) },
       ];
     const label = `${index + 1}.${times === null ? "" : ` ${times[index]}:`}`;
-    const lines = modelStepLines(step, label, chart);
+    const arrowOf = (message: Message, remark = ""): string =>
+      arrow(
+        chart.id(message.from),
+        "->>",
+        chart.id(message.to),
+        `${label} ${shortMessageText(message)}${remark}`,
+      );
+    const quorum = quorums?.[index];
+    const voters = quorum ? [votersText(quorum, step.node, trace.traitors)] : [];
+    const lines = [
+      ...votesCountedAt(trace, index, circumstances?.isSignedVote).map((vote) => arrowOf(vote)),
+      ...modelStepLines(step, label, [...voters, ...changesOf(step, chart)], chart),
+      ...reused
+        .filter(({ sent }) => sent === index + 1)
+        .map((flight) => arrowOf(flight, ` ${reuseRemark(flight)}`)),
+    ];
     for (const { node, state } of changedBy(step)) chart.before[node] = state;
     return lines.length === 0 ? [] : [{ round: step.round, lines }];
   });
@@ -162,11 +200,15 @@ const boxedByRound = (steps: readonly StepLines[], all: string): readonly string
  * Renders a step of a model's trace as Mermaid arrows and notes. Returns no lines for a node's turn
  * in a synchronous round if the node receives and changes nothing.
  */
-const modelStepLines = (step: Step, label: string, chart: Chart): readonly string[] => {
+const modelStepLines = (
+  step: Step,
+  label: string,
+  clauses: readonly string[],
+  chart: Chart,
+): readonly string[] => {
   const { action, from, message, reads, partners } = step;
   const content = message === null ? "something" : shortMessageText(message);
   const participant = chart.id(step.node);
-  const clauses = changesOf(step, chart);
   const note = (ids: string, doing: string) => [noteOver(ids, `${label} ${doing}`, ...clauses)];
   const arrival = (head: string, remark: string): string =>
     arrow(
@@ -219,7 +261,8 @@ const changesOf = (step: Step, { before, arrays }: Chart): readonly string[] => 
   const lost = (unsent ?? []).map((send) => `${shortMessageText(send)} to ${send.to}`);
   const crash = lost.length === 0 ? "crashes" : `crashes before it sends ${lost.join(", ")}`;
   return [
-    ...sideEffectsOf(step).map(withPlainSpaces),
+    // Counted votes have arrows, so the note need not list them.
+    ...sideEffectsOf({ ...step, counted: [] }).map(withPlainSpaces),
     ...expiriesOf(step, before, arrays),
     ...changes,
     ...clientTexts(step, MAX_TEXT),
@@ -228,13 +271,6 @@ const changesOf = (step: Step, { before, arrays }: Chart): readonly string[] => 
       : [step.interrupted ? withPlainSpaces(interruptedText(step.interrupted)) : crash]),
     ...vanishedTexts(vanished, Object.keys(before).length, shortMessageText).map(withPlainSpaces),
   ];
-};
-
-const shortMessageText = (message: { readonly tag: string; readonly payload: Json }): string => {
-  const whole = messageText(message);
-  return whole.length <= MAX_TEXT
-    ? whole
-    : `${message.tag} ${printShort(message.payload, MAX_TEXT)}`;
 };
 
 /** Renders a Mermaid note over one participant, or over a range of participants. */

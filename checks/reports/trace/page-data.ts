@@ -1,6 +1,7 @@
 /** The data from which the browser draws a trace. Most HTML reports embed a `TraceView`. */
 import type { Counterexample } from "../../results/trace.ts";
 import type { Flight } from "../../semantics/explanation/in-flight.ts";
+import type { StepQuorum } from "../../semantics/explanation/quorums.ts";
 import type { DiagramsView } from "../diagram/page-data.ts";
 import type { ConflictView } from "../histories/time-axis.ts";
 import type { Excerpts, Page } from "../render/page.ts";
@@ -31,6 +32,8 @@ export interface TraceView {
   readonly trace: Counterexample;
   /** Lifetime of every message, from the step that sends it to its delivery or loss. */
   readonly flights: readonly Flight[];
+  /** With `countsVotes`, the messages that are votes, and the fields in which nodes count them. */
+  readonly tallies?: readonly Readonly<Record<"node" | "tag" | "field", string>>[];
   readonly steps: readonly TraceStepView[];
   /** One sentence on why the trace ends as it does; null if the trace has no explanation. */
   readonly why: string | null;
@@ -114,6 +117,7 @@ export interface TraceStepView {
    * the states itself.
    */
   readonly details: readonly string[];
+  readonly quorum?: StepQuorum;
   /** Source locations of the rules that fired. */
   readonly places: readonly string[];
 }

@@ -10,6 +10,7 @@ import type { Step } from "../../results/trace.ts";
 import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
 import { flightsOf } from "../../semantics/explanation/flights.ts";
 import { type Flight, ORDINARY_FLIGHT } from "../../semantics/explanation/in-flight.ts";
+import { quorumsAlong, type StepQuorum } from "../../semantics/explanation/quorums.ts";
 import { statesAlong } from "../../semantics/explanation/step-effects.ts";
 import type { Excerpts } from "../render/page.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
@@ -70,7 +71,8 @@ export const traceView = (
     isBad,
     trace,
     flights: sanitizeReport(flightsOf(rawTrace, circumstances)),
-    steps: stepsOf(trace, inRounds),
+    tallies: sanitizeReport(talliesOf(instance)),
+    steps: stepsOf(trace, inRounds, sanitizeReport(quorumsAlong(instance, rawTrace))),
     why: why && unformatted([whyText(why, trace), ...liveness].join(" ")),
     propertyDoc: rawTrace.why && propertyComment(rawTrace.why.source ?? "", rawTrace.why.property),
     timelines: timelinesOf(trace),
@@ -122,7 +124,16 @@ export const flightsTo = (
   ];
 };
 
-const stepsOf = (trace: Counterexample, inRounds: boolean): readonly TraceStepView[] => {
+const talliesOf = ({ nodes }: Instance): NonNullable<TraceView["tallies"]> =>
+  nodes.flatMap(({ id, receives }) =>
+    receives.flatMap(({ tag, votes }) => (votes ? [{ node: id, tag, field: votes.field }] : [])),
+  );
+
+const stepsOf = (
+  trace: Counterexample,
+  inRounds: boolean,
+  quorums: readonly (StepQuorum | null)[],
+): readonly TraceStepView[] => {
   const states = statesAlong(trace);
   // The HTML report lists traitors' lies separately, so the step text does not mark them.
   const describe = inRounds ? turnDescriber("lies-elsewhere") : describeAction;
@@ -135,6 +146,7 @@ const stepsOf = (trace: Counterexample, inRounds: boolean): readonly TraceStepVi
       // The page renders state changes itself.
       details: details.filter((detail) => !changes.includes(detail)).map(unformatted),
       places: placesOfRules([...step.reads, step]),
+      ...(quorums[index] && { quorum: quorums[index] }),
       ...(times !== null && { time: times[index]! }),
     };
   });

@@ -8,6 +8,7 @@ import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import { print } from "../../model/schema/print.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { Counterexample, Why } from "../../results/report.ts";
+import { uncountedPending } from "../../semantics/explanation/counted-votes.ts";
 import {
   downAfter,
   finalStates,
@@ -149,7 +150,9 @@ const statesText = (
     ...groups.map((rows) => `${nodeRanges(rows.map(([node]) => node))}: ${rows[0]![1]}`),
     ...(isPartitionedAfter(trace) ? ["(the network is partitioned)"] : []),
     ...noticeTexts(trace.notices ?? []),
-    ...inFlightTexts(trace.pending, states.length, textOf).map((text) => `in flight ${text}`),
+    ...inFlightTexts(uncountedPending(trace), states.length, textOf).map(
+      (text) => `in flight ${text}`,
+    ),
   ];
   return [...table(singles, width), ...indentAll(remarks, width)];
 };

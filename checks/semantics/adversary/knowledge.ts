@@ -1,6 +1,6 @@
 /** Adversary knowledge: every signature of a loyal node that was ever sent to a traitor. */
 import { CannotHappen } from "../../base/errors.ts";
-import type { SignedValue } from "../../model/byzantine/signatures.ts";
+import type { Signatures, SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { EnvelopeTable, Interned } from "../network/envelopes.ts";
 
@@ -22,11 +22,19 @@ export const learntFrom = (
   if (signatures.isEmpty || !traitors.has(receiver)) return [];
 
   const { shape } = nodes[receiver]!.receives[envelopes.tag(sent)]!;
-  return signatures
-    .withLookalikes(signatures.within(shape, envelopes.payload(sent)))
-    .flatMap((signed) => [signed, ...signatures.partsOfCertificate(signed)])
-    .filter((signed) => !signatures.canMake(signed, isTraitor, () => false));
+  return derivableFrom(signatures, signatures.within(shape, envelopes.payload(sent))).filter(
+    (signed) => !signatures.canMake(signed, isTraitor, () => false),
+  );
 };
+
+/** Returns signed values, and all others that the signatures of one of them suffice for. */
+export const derivableFrom = (
+  signatures: Signatures,
+  values: readonly SignedValue[],
+): readonly SignedValue[] =>
+  signatures
+    .withLookalikes(values)
+    .flatMap((signed) => [signed, ...signatures.partsOfCertificate(signed)]);
 
 /** Describes the signatures that traitors lack to forge a message; null if none is missing. */
 export const missingSignaturesText = (

@@ -3,7 +3,8 @@
  *
  * - A step follows the previous step of its node. A multi-node step belongs to all its nodes.
  * - A delivery, loss or duplication follows the step that sent the message; among equal copies, the
- *   earliest in flight. Initial messages have no cause.
+ *   earliest in flight. Initial messages have no cause. A step that counts several votes at once
+ *   follows the sending of each.
  * - A loss or duplication belongs to no node. It follows the last restart of the receiver, which
  *   must be up. The delivery of a duplicate follows the duplication; in a queue, a delivery also
  *   follows the losses of earlier messages.
@@ -30,6 +31,7 @@ import type { Detection } from "../../model/instance/inputs.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { isFaultOn } from "../../results/faults.ts";
 import type { Counterexample, Read, Step } from "../../results/trace.ts";
+import { type IsSignedVote, votesCountedAt } from "./counted-votes.ts";
 import {
   type Ended,
   type Flight,
@@ -39,6 +41,7 @@ import {
   ORDINARY_FLIGHT,
 } from "./in-flight.ts";
 import { Links } from "./links.ts";
+import type { SignatureTracer } from "./reused-signatures.ts";
 import { isCrashStep } from "./step-effects.ts";
 
 /** Facts about the model and its scenario that the steps of a trace do not contain. */
@@ -54,6 +57,8 @@ export interface Circumstances {
    * received.
    */
   readonly areSigned?: boolean;
+  readonly isSignedVote?: IsSignedVote;
+  readonly traceSignatures?: SignatureTracer;
   /** Returns the nodes whose connections to a node break if it crashes. */
   readonly peersOf?: (node: string) => readonly string[];
   /** Per step, the peer that its failure detector timer suspects; null for other steps. */
@@ -108,6 +113,7 @@ export class Causes {
   readonly inFlight: InFlightMessages;
   /** The lifetime and fate of each message that is no longer in flight. */
   readonly flights: Flight[] = [];
+  readonly #trace: TraceEvents;
   readonly #circumstances: Circumstances;
   /** The messages in flight on broken connections. */
   readonly #late: InFlightMessages;
@@ -137,6 +143,7 @@ export class Causes {
   #stepNumber = 0;
 
   constructor(trace: TraceEvents, circumstances: Circumstances) {
+    this.#trace = trace;
     this.#circumstances = circumstances;
     this.inFlight = new InFlightMessages(circumstances.network);
     this.#late = new InFlightMessages(circumstances.network);
@@ -220,12 +227,14 @@ export class Causes {
           return message.tag === "Reconnected" ? links.healedBetween(from, node) : [];
         for (const lost of step.lost ?? []) this.#lose(network, from, { to: node, ...lost });
         const fate = action === "deliver" ? "delivered" : "discarded";
+        const voteSends = this.#deliverCountedVotes();
         this.flights.push(network.flightOf(from, message, fate, this.#stepNumber, step.lie));
         return [
           ...this.#signatureSources(from, step),
           ...links.healedBetween(from, node),
           ...this.#unblockedBy(from, message),
-          ...[from, ...(step.counted ?? [])].flatMap((sender) => network.deliver(sender, message)),
+          ...voteSends,
+          ...network.deliver(from, message),
         ];
       }
       case "timer":
@@ -250,6 +259,16 @@ export class Causes {
       case "resume":
         return [];
     }
+  }
+
+  /** Delivers the votes that the step counts besides its message. Returns their sending steps. */
+  #deliverCountedVotes(): readonly number[] {
+    const number = this.#stepNumber;
+    const votes = votesCountedAt(this.#trace, number - 1, this.#circumstances.isSignedVote);
+    return votes.flatMap(({ from, ...vote }) => {
+      this.flights.push(this.inFlight.flightOf(from, vote, "delivered", number, false));
+      return this.inFlight.deliver(from, vote);
+    });
   }
 
   /** Returns the causal predecessors of a message loss or duplication. */

@@ -7,19 +7,21 @@ import type { Input } from "../../model/instance/inputs.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Step } from "../../results/trace.ts";
 import type { Circumstances, DetectedPeer } from "./causality.ts";
+import { signatureTracer } from "./reused-signatures.ts";
 
 export const circumstancesOf = (instance: Instance, steps: readonly Step[]): Circumstances => {
   const { nodes, indexOf, ends, inRounds } = instance;
   const nodeOf = (id: string | null) => nodes[indexOf.get(id ?? "") ?? -1];
-  const kindOf = (to: string, tag: string) =>
-    nodeOf(to)?.receives.find((type) => type.tag === tag)?.network;
+  const typeOf = (to: string, tag: string) => nodeOf(to)?.receives.find((type) => type.tag === tag);
   return {
     // Synchronous rounds deliver each message exactly once, so treat their network as a `bag`, the
     // plain kind that never repeats a message.
-    network: (to, tag) => (inRounds ? undefined : kindOf(to, tag)) ?? "bag",
+    network: (to, tag) => (inRounds ? undefined : typeOf(to, tag)?.network) ?? "bag",
     resetsLinks: instance.scenario.resetsLinks === true,
     peersOf: (node) => (ends[indexOf.get(node) ?? -1] ?? []).map(({ peer }) => nodes[peer]!.id),
     areSigned: !instance.signatures.isEmpty,
+    isSignedVote: (to, tag) => typeof typeOf(to, tag)?.votes?.has === "object",
+    traceSignatures: signatureTracer(instance),
     waits: steps.map(({ action, node, message }) =>
       action === "timer" ? detectedBy(nodeOf(node), message) : null,
     ),

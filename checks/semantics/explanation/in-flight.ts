@@ -233,6 +233,8 @@ export interface Flight extends InFlightMessage {
   readonly lie: boolean;
   /** Whether this is a redelivery by a `set` network, which keeps delivered messages. */
   readonly again: boolean;
+  /** For a message to a traitor, the steps in which a loyal node is shown signatures from it. */
+  readonly usedIn?: readonly number[];
 }
 
 /** The origin of a message that no step has sent. */

@@ -65,7 +65,7 @@ it("draws each vote of a batch separately, and does not mark lies", () => {
     why: null,
   };
   const lines = outlineText(trace, "reached").trimEnd().split("\n").slice(4);
-  expect(lines).toEqual(["  p2->>p0: 1. Vote", "  p1->>p0: 2. Vote", "  Note over p0,p2: reached"]);
+  expect(lines).toEqual(["  p2->>p0: 1. Vote", "  p1->>p0: 1. Vote", "  Note over p0,p2: reached"]);
 });
 
 it("the index takes the first sentence of a summary", () => {

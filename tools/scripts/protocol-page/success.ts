@@ -20,16 +20,10 @@ export const successText = ({ model, success }: Protocol): readonly string[] => 
 /** Renders a trace as a Mermaid diagram without payloads or states. `end` is the closing note. */
 export const outlineText = (trace: Counterexample, end: string): string => {
   const initial = Object.fromEntries(Object.keys(trace.initial).map((node) => [node, null]));
-  const steps = trace.steps.flatMap(withVotes).map(outlineOf);
+  const steps = trace.steps.map(outlineOf);
   const sent = trace.sent.map(emptied);
   return mermaidText({ ...trace, initial, chosen: {}, sent, steps }, null, end);
 };
-
-/** Splits a step that counts several votes into one step per vote, so that each gets an arrow. */
-const withVotes = ({ counted = [], ...step }: Step): readonly Step[] => [
-  ...counted.map((from) => ({ ...step, from })),
-  step,
-];
 
 /** Strips payloads and states from a step, so that only node and message names are drawn. */
 const outlineOf = (step: Step): Step => ({

@@ -29,16 +29,28 @@ interface Props {
   readonly isNow?: boolean;
 }
 
-export const ArrowMark = ({ arrow: { flight, points, isPast }, isNow = false }: Props) => {
+export const ArrowMark = ({
+  arrow: { flight, points, isPast, isOfTraitor },
+  isNow = false,
+}: Props) => {
   const { fate, lie } = flight;
   const tip = points.at(-1)!;
   const hasHead = fate === "delivered" || fate === "discarded";
-  const head = lie ? "lie" : fate === "discarded" ? "hollow" : isNow ? "now" : "plain";
-  const classes = ["arrow", fate, lie && "lie", !isPast && "aside", isNow && "now"];
+  const head =
+    lie || isOfTraitor ? "lie" : fate === "discarded" ? "hollow" : isNow ? "now" : "plain";
+  const classes = [
+    "arrow",
+    fate,
+    lie && "lie",
+    isOfTraitor && "of-traitor",
+    !isPast && "aside",
+    isNow && "now",
+  ];
 
   return (
     <g class={classes.filter(Boolean).join(" ")}>
       <path d={roundedPathOf(points)} marker-end={hasHead ? `url(#head-${head})` : undefined} />
+      {isOfTraitor ? <circle class="origin" cx={points[0]!.x} cy={points[0]!.y} r={3} /> : null}
       {isCutShort(flight) || fate === "silence" ? <Cross {...tip} /> : null}
       {fate === "pending" ? <circle cx={tip.x} cy={tip.y} r={2.5} /> : null}
       <title>{`${arrowLabelOf(flight)}: ${flight.from} to ${flight.to}`}</title>

@@ -5,7 +5,7 @@ import { isCutShort } from "./label.ts";
 import { CLEARANCE, type LaneLayout } from "./lanes.ts";
 import { xOf } from "./places.ts";
 import type { Route } from "./routes.ts";
-import type { StackedRow } from "./rows.ts";
+import { QUORUM_RADIUS, type StackedRow } from "./rows.ts";
 import { symbolOf } from "./symbols.ts";
 
 export interface Arrow {
@@ -14,35 +14,42 @@ export interface Arrow {
   readonly points: readonly Point[];
   /** Whether the message's step is in the causal past of the trace's outcome. */
   readonly isPast: boolean;
+  /** Whether a traitor sends the message, outside synchronous rounds. It need not be a lie. */
+  readonly isOfTraitor: boolean;
 }
 
 /** An arrow leaves its sender diagonally by this many pixels, to pass below an arriving head. */
 const DEPARTURE = 10;
 /** How many pixels before the receiver's lane an arrow ends. */
-const TIP = { dot: 6, fault: 9, undelivered: 13 } as const;
+const TIP = { dot: 6, fault: 9, quorum: QUORUM_RADIUS + 1, traitor: 2, undelivered: 13 } as const;
 
 export const arrowOf = (route: Route, layout: LaneLayout, rows: readonly StackedRow[]): Arrow => {
   const { flight, side, track } = route;
-  const { crossings, isPast, step } = rows[route.row]!;
-  const { y } = crossings.find(({ routes }) => routes.includes(route))!;
+  const { crossings, isPast, step, votes } = rows[route.row]!;
+  const crossing = crossings.find(({ routes }) => routes.includes(route))!;
+  const y = crossing.heights[crossing.routes.indexOf(route)]!;
+  const isOfTraitor = step?.round === null && layout.lanes[route.lane]?.isTraitor === true;
   const x = xOf(flight.from, layout);
   const isLoop = flight.from === flight.to;
   const arrives = flight.ended !== null && flight.fate !== "silence" && !isCutShort(flight);
   const radius = step !== null && symbolOf(step).shape === "fault" ? TIP.fault : TIP.dot;
-  const distance = arrives ? radius : TIP.undelivered;
+  const reach = flight.usedIn ? TIP.traitor : votes > 0 ? TIP.quorum : radius;
+  const distance = arrives ? reach : TIP.undelivered;
   const tip = { x: xOf(flight.to, layout) + (isLoop ? side : -side) * distance, y };
 
   // A traitor's lie has no sending step, so it starts on the traitor's lane.
-  if (flight.sent === null) return { flight, isPast, points: [{ x, y }, tip] };
+  if (flight.sent === null) return { flight, isPast, isOfTraitor, points: [{ x, y }, tip] };
 
   const start = rows[flight.sent]!.y;
   const trackX = x + side * (CLEARANCE + track * layout.pitch);
+  // An arrow leaves a quorum's symbol at its rim, so as not to cover the number of votes.
+  const rim = rows[flight.sent]!.votes > 0 ? QUORUM_RADIUS / Math.SQRT2 : 0;
   const points = [
-    { x, y: start },
+    { x: x + side * rim, y: start + rim },
     { x: x + side * DEPARTURE, y: start + DEPARTURE },
     { x: trackX, y: start + DEPARTURE },
     { x: trackX, y },
     tip,
   ];
-  return { flight, isPast, points };
+  return { flight, isPast, isOfTraitor, points };
 };

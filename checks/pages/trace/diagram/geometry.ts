@@ -5,10 +5,11 @@ import { type LaneLayout, layOutLanes } from "./lanes.ts";
 import { type PlacedLabel, placeLabels } from "./placed-labels.ts";
 import type { Places, Row } from "./places.ts";
 import { routesOf } from "./routes.ts";
-import { HEADING_HEIGHT, layOutRows } from "./rows.ts";
+import { HEADING_HEIGHT, layOutRows, type StackedRow } from "./rows.ts";
 import { type Span, spansOf } from "./spans.ts";
 
 export interface Diagram extends Places, LaneLayout {
+  readonly rows: readonly StackedRow[];
   readonly arrows: readonly Arrow[];
   readonly labels: readonly PlacedLabel[];
   readonly spans: readonly Span[];

@@ -44,6 +44,11 @@ export const stateNotesOf = (view: TraceView): readonly (readonly StateNote[])[]
       for (const change of changedFields(before, state, kinds)) {
         const isObserved = observed.some(({ name }) => name === change.name);
         const kind = isObserved ? "observed" : isFault ? "faulty" : "plain";
+        // A tally of counted votes holds only the node's own vote, which the quorum's label names.
+        const isTally = view.tallies?.some(
+          (tally) => tally.node === node && tally.field === change.name,
+        );
+        if (isTally && kind === "plain") continue;
         getOrCreate(textsByKind, kind, () => []).push(fieldText(change, kinds, isFault));
       }
       return [...textsByKind].map(([kind, texts]) => ({ node, kind, texts: abridge(texts) }));

@@ -2,6 +2,7 @@
 import type { Arrow } from "./arrows.ts";
 import { GUTTER, type LaneLayout } from "./lanes.ts";
 import { xOf } from "./places.ts";
+import type { Route } from "./routes.ts";
 import { type Band, type StackedRow, SYMBOL_MARGIN } from "./rows.ts";
 import { spansLanes, symbolOf } from "./symbols.ts";
 
@@ -30,11 +31,13 @@ export const placeLabels = (
       : [{ ...band, kind, isPast, left: clearestOf(lefts, band, arrows, layout) }];
 
   const ofArrows = crossings.flatMap(({ routes, label }) => {
-    const route = routes.findLast(({ flight }) => flight.from !== flight.to) ?? routes[0]!;
+    const lengthOf = ({ flight: { from, to } }: Route): number =>
+      Math.abs(xOf(to, layout) - xOf(from, layout));
+    const route = routes.toSorted((a, b) => lengthOf(a) - lengthOf(b)).at(-1)!;
     const { flight, side } = route;
     const arrow = arrows.find((other) => other.flight === flight)!;
     const lefts = positionsAlong(arrow, side, label.width);
-    return place(label, flight.lie ? "lie" : flight.fate, lefts);
+    return place(label, flight.lie && !route.isVote ? "lie" : flight.fate, lefts);
   });
   if (step === null) return ofArrows;
 

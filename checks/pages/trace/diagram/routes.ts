@@ -4,7 +4,9 @@
  * height that is reserved for it. Symbols lie only on lanes, so no arrow meets a bystander's symbol.
  */
 import { getOrCreate } from "../../../base/collections.ts";
+import { shortMessageText } from "../../../reports/trace/message-text.ts";
 import type { TraceView } from "../../../reports/trace/page-data.ts";
+import { reuseRemark, votersText } from "../../../reports/trace/quorum-text.ts";
 import type { Flight } from "../../../semantics/explanation/in-flight.ts";
 import { arrowLabelOf } from "./label.ts";
 
@@ -20,6 +22,10 @@ export interface Route {
   readonly track: number;
   /** The text of the label; empty if the step receives too many messages to label them all. */
   readonly text: string;
+  /** A second line for the label, about a quorum or reused signatures; usually empty. */
+  readonly remark: string;
+  /** Whether this is one of the votes that a step counts at once. They share one label. */
+  readonly isVote: boolean;
 }
 
 /**
@@ -28,7 +34,9 @@ export interface Route {
  */
 const MAX_LABELLED = 8;
 
-export const routesOf = ({ flights, trace }: TraceView): readonly Route[] => {
+export const routesOf = (view: TraceView): readonly Route[] => {
+  const { trace } = view;
+  const flights = view.flights.filter((flight) => !isSpareVote(flight, view));
   const nodes = Object.keys(trace.initial);
   const routes = flights.map((flight) => {
     const { from, to, ended, since, lie } = flight;
@@ -42,11 +50,36 @@ export const routesOf = ({ flights, trace }: TraceView): readonly Route[] => {
       side: Math.sign(nodes.indexOf(to) - lane) || loopSide,
       track: 0,
       text: ended !== null && rivals.length > MAX_LABELLED ? "" : arrowLabelOf(flight, flights),
+      remark: reuseRemark(flight),
+      isVote: false,
+      ...quorumLabelOf(flight, view),
     };
   });
 
   const tracks = assignTracks(routes);
   return routes.map((route) => ({ ...route, track: tracks.get(bundleOf(route)) ?? 0 }));
+};
+
+/**
+ * Whether a message is a vote that no step counts on the way to a violated invariant. All-to-all
+ * voting leaves many of these, and their arrows would bury the quorums.
+ */
+const isSpareVote = ({ to, tag, ended }: Flight, { trace, tallies = [] }: TraceView): boolean =>
+  ended === null &&
+  trace.why?.kind === "always" &&
+  tallies.some((tally) => tally.node === to && tally.tag === tag);
+
+/** Labels a message that completes a quorum. Votes that arrive at once read `3 × Echo`. */
+const quorumLabelOf = ({ to, ended, fate }: Flight, { trace, steps }: TraceView) => {
+  const index = (ended ?? 0) - 1;
+  const step = trace.steps[index];
+  const quorum = steps[index]?.quorum;
+  if (quorum === undefined || fate !== "delivered" || to !== step?.node) return null;
+
+  const remark = votersText(quorum, to, trace.traitors);
+  if (quorum.vote === null) return { remark };
+  const text = `${quorum.voters.length} × ${shortMessageText(quorum.vote)}`;
+  return { text: step.lie ? `${text} (with a lie)` : text, remark, isVote: true };
 };
 
 /** The messages that one step sends to one side form a bundle, and share a track. */

@@ -2,16 +2,18 @@
 import type { Step } from "../../../results/trace.ts";
 import type { Diagram } from "./geometry.ts";
 import { GUTTER } from "./lanes.ts";
-import { xOf, type Row } from "./places.ts";
+import { xOf } from "./places.ts";
+import { QuorumMark } from "./quorum-mark.tsx";
+import type { StackedRow } from "./rows.ts";
 import { type FaultGlyph, symbolOf } from "./symbols.ts";
 
 interface Props {
-  readonly row: Row;
+  readonly row: StackedRow;
   readonly diagram: Diagram;
 }
 
 export const RowMarks = ({ row, diagram }: Props) => {
-  const { step, y, isPast, number } = row;
+  const { step, y, isPast, number, votes, crossings } = row;
   if (step === null) return null;
   return (
     <g class={isPast ? "marks" : "marks aside"}>
@@ -28,12 +30,20 @@ export const RowMarks = ({ row, diagram }: Props) => {
           rx={4}
         />
       )}
+      {votes === 0 ? null : (
+        <QuorumMark
+          x={xOf(step.node, diagram)}
+          top={Math.min(y, ...crossings.flatMap(({ heights }) => heights))}
+          bottom={y}
+          count={votes}
+        />
+      )}
       <Mark step={step} row={row} diagram={diagram} />
     </g>
   );
 };
 
-const Mark = ({ step, row: { y, isIdle }, diagram }: Props & { readonly step: Step }) => {
+const Mark = ({ step, row: { y, isIdle, votes }, diagram }: Props & { readonly step: Step }) => {
   const symbol = symbolOf(step);
   const x = xOf(step.node, diagram);
   const ends = [step, ...step.partners].map(({ node }) => xOf(node, diagram));
@@ -43,7 +53,7 @@ const Mark = ({ step, row: { y, isIdle }, diagram }: Props & { readonly step: St
     case "none":
       return null;
     case "dot":
-      return <circle class="acts" cx={x} cy={y} r={isIdle ? 2.5 : 5} />;
+      return votes > 0 ? null : <circle class="acts" cx={x} cy={y} r={isIdle ? 2.5 : 5} />;
     case "square":
       return <rect class="acts" x={x - 5} y={y - 5} width={10} height={10} rx={2} />;
     case "clock":

@@ -17,6 +17,8 @@ import { spansLanes, symbolOf } from "./symbols.ts";
 export interface StackedRow extends Row {
   /** The height at which each arrow of this row crosses the lanes, and that of its label. */
   readonly crossings: readonly Crossing[];
+  /** The size of the quorum that the step acts on; 0 if there is none. */
+  readonly votes: number;
   /** The sides of the symbol (-1, 1) on which its label fits. If none, it is above or below. */
   readonly labelSides: readonly number[];
   readonly label: Band;
@@ -29,16 +31,18 @@ export interface Band extends TextBlock {
 }
 
 interface Crossing {
-  /** The arrows that share a label: one message, or a broadcast that stays in flight. */
+  /** The arrows that share a label: one message, a quorum, or a broadcast that stays in flight. */
   readonly routes: readonly Route[];
-  readonly y: number;
+  /** The height of each of these arrows. */
+  readonly heights: readonly number[];
   readonly label: Band;
 }
 
 /** Heights in pixels. `symbol` is the room above, and again below, the centre of a symbol. */
-const BAND = { padding: 5, bare: 7, symbol: 11, idle: 8 } as const;
+const BAND = { padding: 5, bare: 7, symbol: 11, idle: 8, vote: 9 } as const;
 /** A short trace gets rows of up to `row` pixels, as long as together they fit into `total`. */
 const ROOMY = { row: 50, total: 400 } as const;
+export const QUORUM_RADIUS = 8;
 export const HEADING_HEIGHT = 22;
 /** The distance from the centre of a symbol to the label beside it. */
 export const SYMBOL_MARGIN = 12;
@@ -61,8 +65,9 @@ export const layOutRows = (
     const heading = number - 1 === loop ? LOOP_HEADING : round === null ? null : `round ${round}`;
     const isIdle = view.steps[number - 1]?.sentence === null;
     const ending = routes.filter(({ row }) => row === number);
+    const votes = view.steps[number - 1]?.quorum?.voters.length ?? 0;
     const stackFrom = (y: number) =>
-      stackBands({ step, isIdle }, ending, notes[number]!, layout, y);
+      stackBands({ step, isIdle, votes }, ending, notes[number]!, layout, y);
 
     const top = bottom;
     const start = top + (heading === null ? 0 : HEADING_HEIGHT);
@@ -72,12 +77,23 @@ export const layOutRows = (
     bottom = end + Math.ceil(spare / 2);
 
     const isPast = past?.has(number) ?? true;
-    return { number, top, height: bottom - top, round, heading, step, isPast, isIdle, ...bands };
+    return {
+      number,
+      top,
+      height: bottom - top,
+      round,
+      heading,
+      step,
+      isPast,
+      isIdle,
+      votes,
+      ...bands,
+    };
   });
 };
 
 const stackBands = (
-  { step, isIdle }: Pick<Row, "step" | "isIdle">,
+  { step, isIdle, votes }: Pick<StackedRow, "step" | "isIdle" | "votes">,
   routes: readonly Route[],
   stateNotes: readonly StateNote[],
   layout: LaneLayout,
@@ -95,13 +111,16 @@ const stackBands = (
     return { ...block, y };
   };
   const addCrossing = (group: readonly Route[], lift = 0): void => {
-    const label = addBand(wrapAlong(group[0]!, layout));
+    const label = addBand(wrapAlong(group, layout));
     end += lift + (label.height === 0 ? BAND.bare - BAND.padding : BAND.padding);
-    crossings.push({ routes: group, y: end, label });
+    const rises = group.map((route) => BAND.vote * votesBelow(route, group));
+    end += Math.max(...rises);
+    crossings.push({ routes: group, heights: rises.map((rise) => end - rise), label });
   };
 
   // The last arrow points at the symbol. Its label is lifted above any symbol larger than a dot.
-  for (const route of arriving) addCrossing([route], symbol?.shape === "dot" ? 0 : 4);
+  for (const group of groupByLabel(arriving))
+    addCrossing(group, symbol?.shape === "dot" && votes === 0 ? 0 : 4);
   const block = textBlockOf([symbol?.text ?? ""]);
   const above = symbol !== null && spansLanes(symbol) ? addBand(block) : null;
   if (arriving.length === 0) end += above === null ? radius : BAND.bare;
@@ -118,13 +137,26 @@ const stackBands = (
   }));
   if (notes.length > 0) end += BAND.padding;
 
-  for (const group of groupBroadcasts(others)) addCrossing(group);
+  for (const group of groupByLabel(others)) addCrossing(group);
   return { y, crossings, labelSides, label, notes, end: end + (others.length > 0 ? BAND.bare : 0) };
 };
 
-const wrapAlong = ({ text, flight: { from, to } }: Route, layout: LaneLayout): TextBlock => {
-  const length = Math.abs(xOf(to, layout) - xOf(from, layout)) - 2 * CLEARANCE;
-  return textBlockOf([text], Math.max(LABEL_WIDTH, length));
+/** Votes from one side run in parallel. The farthest runs lowest, so that it crosses no other. */
+const votesBelow = (route: Route, group: readonly Route[]): number =>
+  route.isVote
+    ? group
+        .filter(({ side }) => side === route.side)
+        .toSorted((a, b) => route.side * (a.lane - b.lane))
+        .indexOf(route)
+    : 0;
+
+const wrapAlong = (group: readonly Route[], layout: LaneLayout): TextBlock => {
+  const ends = group.flatMap(({ flight: { from, to } }) => [xOf(from, layout), xOf(to, layout)]);
+  const length = Math.max(...ends) - Math.min(...ends) - 2 * CLEARANCE;
+  const { text, remark } = group[0]!;
+  // A remark takes a line of its own, so its label may be wider if the diagram has the room.
+  const wide = remark === "" ? 0 : Math.min(2 * LABEL_WIDTH, layout.width / 2);
+  return textBlockOf([text, remark], Math.max(LABEL_WIDTH, length, wide));
 };
 
 /** Whether an arrow is what triggers a step, as opposed to a message that the step leaves behind. */
@@ -149,11 +181,11 @@ const freeSidesOf = (step: Step, arriving: readonly Route[], layout: LaneLayout)
   });
 };
 
-const groupBroadcasts = (routes: readonly Route[]): readonly (readonly Route[])[] => {
+const groupByLabel = (routes: readonly Route[]): readonly (readonly Route[])[] => {
   const groups = new Map<string | Route, Route[]>();
   for (const route of routes) {
     const key = route.flight.ended === null ? `${route.lane} ${route.text}` : route;
-    getOrCreate(groups, key, () => []).push(route);
+    getOrCreate(groups, route.isVote ? "votes" : key, () => []).push(route);
   }
   return [...groups.values()];
 };

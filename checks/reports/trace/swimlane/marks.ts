@@ -59,8 +59,14 @@ export const drawSends = (
 /**
  * Draws a step as a swimlane row.
  * @param statuses which nodes are down, paused or in a call, for the style of their lanes.
+ * @param voters the senders of the votes that the step counts besides its own message.
  */
-export const drawStep = (step: Step, lanes: Lanes, statuses: NodeStatuses): string => {
+export const drawStep = (
+  step: Step,
+  lanes: Lanes,
+  statuses: NodeStatuses,
+  voters: readonly string[],
+): string => {
   const { node, from, side } = step;
   const partners = step.partners.map((partner) => partner.node);
   const picture = new Picture(lanes, statuses);
@@ -79,6 +85,7 @@ export const drawStep = (step: Step, lanes: Lanes, statuses: NodeStatuses): stri
   match(step.action)
     .when(isFaultAction, drawFault)
     .with("deliver", () => {
+      for (const voter of voters) picture.arrow(voter, node, "reaches");
       if (!step.notice && !step.storeFault?.brokenWatch) picture.arrow(from, node, "reaches");
       if (step.lie) picture.mark(from, paint("bad", MARKS.lie));
       picture.mark(node, MARKS.acts);
@@ -144,7 +151,7 @@ class Picture {
 
   /**
    * Draws a glyph to the right of a node's lane, or to the left if the right is taken. This marks a
-   * crash within a step; such a step has at most one arrow, so one side is always free.
+   * crash within a step; if votes arrive from both sides, the glyph replaces the left arrowhead.
    */
   markBeside(node: string | null, glyph: string): void {
     const index = this.#columns.get(node);

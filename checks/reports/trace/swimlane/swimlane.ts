@@ -4,6 +4,7 @@
  */
 import { nonEmptyTexts } from "../../../base/text.ts";
 import type { Counterexample, Json, Step } from "../../../results/report.ts";
+import { votesCountedAt } from "../../../semantics/explanation/counted-votes.ts";
 import { downBy, pausedBy, statesAlong } from "../../../semantics/explanation/step-effects.ts";
 import { nodeRanges } from "../../render/node-ranges.ts";
 import {
@@ -49,7 +50,8 @@ export type StepDescriber = (
 export type DrawnTrace = Pick<
   Counterexample,
   "initial" | "down" | "apart" | "arrays" | "steps" | "traitors" | "why" | "loop"
->;
+> &
+  Partial<Pick<Counterexample, "sent">>;
 
 /**
  * What the diagram of a simulator trace needs in addition: the virtual time of each step, and a
@@ -64,6 +66,8 @@ export interface Timeline {
 interface Row {
   readonly number: number;
   readonly step: Step;
+  /** The senders of the votes that the step counts besides its own message. */
+  readonly voters: readonly string[];
   readonly description: StepDescription;
   readonly before: NodeStatuses;
   readonly after: NodeStatuses;
@@ -80,7 +84,7 @@ export const swimlane = (
   const rows = rowsOf(trace, describe);
   if (rows.length === 0) return [];
 
-  const involved = rows.flatMap(({ step }) => nodesIn(step));
+  const involved = rows.flatMap(({ step, voters }) => [...nodesIn(step), ...voters]);
   const all = [...new Set([...Object.keys(trace.initial), ...involved])];
   const active = new Set([...involved, ...(trace.apart ?? [])]);
   const drawn = all.filter((node) => active.has(node));
@@ -157,7 +161,8 @@ const rowsOf = (trace: DrawnTrace, describe: StepDescriber): readonly Row[] => {
     const description = describe(step, states[index]!, arrays);
     const before = after;
     after = { down: downBy(step, before.down), paused: pausedBy(step, before.paused), calling };
-    return description === null ? [] : [{ number, step, description, before, after }];
+    const voters = votesCountedAt(trace, index).map(({ from }) => from);
+    return description === null ? [] : [{ number, step, voters, description, before, after }];
   });
 };
 
@@ -184,7 +189,7 @@ const linesOf = (
   const { number, step, description, before, after } = row;
   const { start, isBelow } = lanes;
   const label = `${isInCausalPast ? " " : "~"}${number}${time}`.padStart(start - 1);
-  const picture = `${label} ${drawStep(step, lanes, { ...before, calling: after.calling })}`;
+  const picture = `${label} ${drawStep(step, lanes, { ...before, calling: after.calling }, row.voters)}`;
   const continuation = `${" ".repeat(start)}${drawLanes(lanes, after)}`;
 
   const texts = [
