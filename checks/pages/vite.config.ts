@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defineConfig, type Plugin } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
+import { RELAY_SCRIPT } from "./explore/editor/relay.ts";
 
 const folderOf = (mode: string): string => (mode === "explore" ? "explore/" : "");
 
@@ -48,9 +49,11 @@ function contentSecurityPolicy(mode: string): Plugin {
     writeBundle({ dir = "" }) {
       const file = join(dir, "index.html");
       const html = readFileSync(file, "utf8");
+      // The editor's sandbox inherits this policy. CodeMirror and a draft are loaded from blobs.
+      const editorScripts = mode === "explore" ? ` ${hashOf(RELAY_SCRIPT)} blob:` : "";
       const policy = [
         "default-src 'none'",
-        `script-src ${hashesOf(html, /<script type="module"[^>]*>([^]*?)<\/script>/g)}`,
+        `script-src ${hashesOf(html, /<script type="module"[^>]*>([^]*?)<\/script>/g)}${editorScripts}`,
         `style-src ${hashesOf(html, /<style[^>]*>([^]*?)<\/style>/g)}`,
         ...(mode === "explore" ? ["worker-src blob:"] : []),
         "base-uri 'none'",
@@ -66,8 +69,10 @@ function contentSecurityPolicy(mode: string): Plugin {
 }
 
 function hashesOf(html: string, element: RegExp): string {
-  const hashes = [...html.matchAll(element)].map(
-    ([, text = ""]) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`,
-  );
+  const hashes = [...html.matchAll(element)].map(([, text = ""]) => hashOf(text));
   return hashes.length === 0 ? "'none'" : hashes.join(" ");
+}
+
+function hashOf(text: string): string {
+  return `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 }

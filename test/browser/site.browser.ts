@@ -64,6 +64,13 @@ describe("the start page", () => {
     expect(y + height).toBeLessThan(PHONE.height);
   });
 
+  it("opens the model of a protocol's page in the editor", async () => {
+    const page = await open("docs/protocols/two-phase-commit.html");
+    await page.getByRole("link", { name: "Edit this model" }).click();
+    await page.getByRole("button", { name: "Check", exact: true }).click();
+    expect(await page.locator(".ending").innerText()).toMatch(/^PASS.* two-phase-commit > /);
+  });
+
   it("leads to the three generals, the playground, the gallery and the tutorial, on a phone", async () => {
     const page = await open("", { viewport: PHONE });
     const visit = async (name: string, use: () => Promise<unknown>): Promise<void> => {

@@ -1,18 +1,23 @@
 // Bundles the worker of the playground: the checker, and all that a model may import from this
 // package. A module is evaluated only when it is imported, since the catalogue takes long to load.
+// Also bundles the text editor, which the playground loads on demand.
 // Prints the bundled files, whose licences build.mjs collects.
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "rolldown";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
-// Of two modules with one name, the model wins over that in `shared`.
-const models = readdirSync(join(root, "models"), { encoding: "utf8", recursive: true })
+// Of two modules with one name, the model wins over that in `shared`, which goes by its path.
+const files = readdirSync(join(root, "models"), { encoding: "utf8", recursive: true })
   .filter((file) => file.endsWith(".ts") && dirname(file) !== ".")
-  .toSorted((a, b) => b.length - a.length || (a < b ? -1 : 1))
-  .map((file) => [`strategos/models/${basename(file, ".ts")}`, join(root, "models", file)]);
+  .toSorted((a, b) => b.length - a.length || (a < b ? -1 : 1));
+const models = files.map((file) => {
+  const isShadowed = files.findLast((other) => basename(other) === basename(file)) !== file;
+  const name = isShadowed ? file.replaceAll(sep, "/") : basename(file);
+  return [`strategos/models/${name.slice(0, -".ts".length)}`, join(root, "models", file)];
+});
 
 const provided = Object.fromEntries([
   ...models,
@@ -57,8 +62,17 @@ const { output } = await build({
   write: false,
 });
 
+const editor = await build({
+  cwd: root,
+  input: "checks/pages/explore/editor/code-mirror.ts",
+  platform: "browser",
+  output: { minify: true },
+  write: false,
+});
+
 const folder = join(root, "dist/pages/explore");
 mkdirSync(folder, { recursive: true });
 writeFileSync(join(folder, "checker.js"), output[0].code);
 writeFileSync(join(folder, "provided.json"), JSON.stringify(Object.keys(provided)));
-console.log(output[0].moduleIds.join("\n"));
+writeFileSync(join(folder, "editor.js"), editor.output[0].code);
+console.log([...output[0].moduleIds, ...editor.output[0].moduleIds].join("\n"));

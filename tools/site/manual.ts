@@ -9,6 +9,9 @@ import { entryOf, isInSection, sidebarOf, tasksOf } from "./sidebar.ts";
 const NOT_FOUND =
   "# Page not found\n\nIt may have moved. The search and the menu lead to all pages.\n";
 
+/** The page of a model of the catalogue, which links to the playground and its editor. */
+const PROTOCOL_PAGE = /^docs\/protocols\/([a-z\d-]+)\.md$/;
+
 /** Eleventy takes paths relative to the working directory. */
 const fromHere = (path: string): string => relative(".", join(ROOT, path));
 
@@ -45,6 +48,7 @@ export async function writeManual(contents: Contents, out: string, base: string)
         ...page,
         permalink: path,
         root,
+        model: PROTOCOL_PAGE.exec(page.source)?.[1],
         entry: entryOf(path),
         task: tasks.get(page.source),
       });

@@ -52,11 +52,18 @@ export const builtFile = (name: string): string | null =>
 export const moduleFile = (name: string): string =>
   builtFile(`${name}.js`) ?? join(packageRoot, `${name}.ts`);
 
-/** All modules that can be imported as `strategos/models/NAME`, with their files. */
+/**
+ * All modules that can be imported as `strategos/models/NAME`, with their files. A shared module
+ * that has the name of a model goes by its path, such as `strategos/models/consensus/shared/zab`.
+ */
 export const modelFiles = (): Readonly<Record<string, string>> => {
   const folder = dirname(dirname(moduleFile("models/language/protocol")));
   const extension = /\.[jt]s$/;
-  const files = [...filesByName(folder)]
+  const shadowed = filesBelow(folder)
+    .filter((path) => basename(dirname(path)) === "shared")
+    .filter((path) => existsSync(join(folder, path, "../..", basename(path))))
+    .map((path) => [withSlashes(path), join(folder, path)] as const);
+  const files = [...filesByName(folder), ...shadowed]
     .filter(([name]) => extension.test(name) && !name.endsWith(".d.ts"))
     .map(([name, file]) => [`strategos/models/${name.replace(extension, "")}`, file]);
   return Object.fromEntries(files);

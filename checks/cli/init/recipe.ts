@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { packageRoot } from "../../base/host/paths.ts";
+import { withPackageImports } from "../../io/loaders/package-imports.ts";
 import { modelsMeant } from "../../io/loaders/topics.ts";
 import type { Project, ProjectAddition } from "./project.ts";
 
@@ -22,8 +23,7 @@ export const copyOfRecipe = (
   const known = readdirSync(recipes).map((file) => basename(file, ".ts"));
   const recipe = recipeMeant(word, known.toSorted());
   const name = given ?? recipe;
-  const text = readFileSync(join(recipes, `${recipe}.ts`), "utf8")
-    .replace('"../language/protocol.ts"', '"strategos/model"')
+  const text = withPackageImports(recipe, readFileSync(join(recipes, `${recipe}.ts`), "utf8"))
     .replace(`name: "${recipe}"`, `name: "${name}"`)
     .replaceAll(COUNTS, "");
 

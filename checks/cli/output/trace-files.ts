@@ -2,8 +2,7 @@
 import { relative } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
-import { type Instance, instanceOf } from "../../model/instance.ts";
-import { parametersFromJson } from "../../model/instance/parameters.ts";
+import type { Instance } from "../../model/instance.ts";
 import { pageOfFailure } from "../../reports/check/failure-page.ts";
 import { failureCaptionsOf } from "../../reports/check/failure-text.ts";
 import { instanceTitle } from "../../reports/check/titles.ts";
@@ -15,7 +14,12 @@ import { mermaidText } from "../../reports/trace/mermaid.ts";
 import type { TracePage } from "../../reports/trace/page-data.ts";
 import { shivizText } from "../../reports/trace/shiviz.ts";
 import { testFileText } from "../../reports/trace/test-file.ts";
-import { pageOfCheck, pageOfTraces, type TraceSubject } from "../../reports/trace/trace-page.ts";
+import {
+  instanceOfTrace,
+  pageOfCheck,
+  pageOfTraces,
+  type TraceSubject,
+} from "../../reports/trace/trace-page.ts";
 import { traceView, type TraceViewOptions } from "../../reports/trace/trace-view.ts";
 import type { Counterexample, Problem } from "../../results/report.ts";
 import { scriptTestFileText } from "../../assertions/runs/test-file.ts";
@@ -160,15 +164,3 @@ const exportFormatsOf = (
   mmd: mermaidText(trace, instanceTitle(instance), end, instance),
   "shiviz.log": shivizText(instance, trace, end),
 });
-
-/**
- * Rebuilds the model configuration (scenario, bug, parameters, reductions) that produced a trace.
- */
-const instanceOfTrace = (
-  model: Model,
-  { scenario, bug, parameters }: TraceSubject,
-  trace: Counterexample,
-): Instance => {
-  const choice = { scenario, ...(bug !== null && { bug }) };
-  return instanceOf(model, { ...choice, parameters: parametersFromJson(model, parameters) }, trace);
-};

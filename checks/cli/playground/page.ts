@@ -6,6 +6,7 @@ import { sanitize } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
 import { allEntries, describe, modelSourceText } from "../../io/loaders/catalogue.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
+import { withPackageImports } from "../../io/loaders/package-imports.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
 import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
 import type { ExplorePage, ModelView } from "../../reports/explore/document.ts";
@@ -33,7 +34,11 @@ export const explorePage = async (
     title: module === null ? "Play against the checker" : sanitize(loaded!.model.name),
     start: loaded && initialFragment(loaded, flags),
     checker: module === null ? checker : `${linkModelScript(module)}\n${checker}`,
-    models: entries.map((entry) => viewOf(entry, modelSourceText(entry.name, module))),
+    editor: readBuiltPage("explore/editor.js"),
+    models: entries.map((entry) => {
+      const source = modelSourceText(entry.name, module);
+      return viewOf(entry, module === null ? withPackageImports(entry.name, source) : source);
+    }),
     module,
   };
 };
@@ -60,6 +65,7 @@ const initialFragment = ({ model, module }: Loaded, flags: Flags<"explore">): st
 
 const viewOf = (entry: ModelEntry, source: string): ModelView => ({
   name: entry.name,
+  source,
   group: entry.group ?? "",
   summary: sanitize(entry.summary ?? ""),
   scenarios: entry.scenarios.map(({ name }) => name),

@@ -3,22 +3,45 @@
  * Searches run there so that the page stays responsive, even if a rule of the model never returns.
  */
 import { useEffect, useState } from "preact/hooks";
-import type { Answer, Question, Reply, Request } from "./worker.ts";
+import { scriptUrlOf } from "./script-url.ts";
+import type { Answer, GameQuestion, Question, Reply, Request } from "./worker.ts";
 
 /** The worker is restarted if it sends no heartbeat for this long while a request is pending. */
 const TIMEOUT_SECONDS = 20;
 
+/** Starts a worker, either directly or in the sandbox of the editor. */
+export type StartWorker = (
+  onMessage: (message: unknown) => void,
+  onError: (message: string) => void,
+) => { readonly post: (request: Request) => void; readonly end: () => void };
+
+/** Runs the checker with the page's own rights, which suits only the models that the page embeds. */
+export const trustedWorker =
+  (script: string): StartWorker =>
+  (onMessage, onError) => {
+    const worker = new Worker(scriptUrlOf(script));
+    worker.addEventListener("message", ({ data }) => onMessage(data));
+    worker.addEventListener("error", ({ message }) => onError(message));
+    return { post: (request) => worker.postMessage(request, []), end: () => worker.terminate() };
+  };
+
+interface Listeners {
+  readonly onReply: (reply: Reply) => void;
+  readonly onProgress: ((states: number) => void) | undefined;
+}
+
 export class Checker {
-  readonly #script: string;
-  readonly #pending = new Map<number, (reply: Reply) => void>();
-  #worker: Worker;
+  readonly #start: StartWorker;
+  readonly #pending = new Map<number, Listeners>();
+  readonly #watchdog: ReturnType<typeof setInterval>;
+  #worker: ReturnType<StartWorker>;
   #lastId = 0;
   #silentSeconds = 0;
 
-  constructor(script: string) {
-    this.#script = URL.createObjectURL(new Blob([script], { type: "text/javascript" }));
+  constructor(start: StartWorker) {
+    this.#start = start;
     this.#worker = this.#startWorker();
-    setInterval(() => {
+    this.#watchdog = setInterval(() => {
       if (this.#pending.size > 0 && ++this.#silentSeconds > TIMEOUT_SECONDS)
         this.#restart(
           `no answer for ${TIMEOUT_SECONDS} seconds; a rule of the model may never return`,
@@ -27,28 +50,38 @@ export class Checker {
   }
 
   /** Sends a request to the worker. Returns a function that cancels the request. */
-  ask(question: Question, onReply: (reply: Reply) => void): () => void {
+  ask(
+    question: Question,
+    onReply: Listeners["onReply"],
+    onProgress?: Listeners["onProgress"],
+  ): () => void {
     const id = ++this.#lastId;
-    const post = (request: Request): void => this.#worker.postMessage(request, []);
-    this.#pending.set(id, onReply);
-    post({ id, question });
-    return () => void (this.#pending.delete(id) && post({ id }));
+    this.#pending.set(id, { onReply, onProgress });
+    this.#worker.post({ id, question });
+    return () => void (this.#pending.delete(id) && this.#worker.post({ id }));
   }
 
-  #startWorker(): Worker {
-    const worker = new Worker(this.#script);
-    worker.addEventListener("message", ({ data }: MessageEvent<Reply | null>) => {
+  /** Ends the worker, even within an endless loop. Pending requests get no reply. */
+  close(): void {
+    clearInterval(this.#watchdog);
+    this.#pending.clear();
+    this.#worker.end();
+  }
+
+  #startWorker(): ReturnType<StartWorker> {
+    const onMessage = (message: unknown): void => {
       this.#silentSeconds = 0;
-      if (data !== null) this.#settle(data);
-    });
-    worker.addEventListener("error", ({ message }) => this.#fail(`the checker failed: ${message}`));
-    return worker;
+      const { id, states } = Object(message);
+      if (typeof states === "number") this.#pending.get(id)?.onProgress?.(states);
+      else if (this.#pending.has(id)) this.#settle(message as Reply);
+    };
+    return this.#start(onMessage, (message) => this.#fail(`the checker failed: ${message}`));
   }
 
   #settle(reply: Reply): void {
-    const onReply = this.#pending.get(reply.id);
+    const listeners = this.#pending.get(reply.id);
     this.#pending.delete(reply.id);
-    onReply?.(reply);
+    listeners?.onReply(reply);
   }
 
   #fail(problem: string): void {
@@ -56,7 +89,7 @@ export class Checker {
   }
 
   #restart(problem: string): void {
-    this.#worker.terminate();
+    this.#worker.end();
     this.#worker = this.#startWorker();
     this.#silentSeconds = 0;
     this.#fail(problem);
@@ -73,7 +106,7 @@ interface RequestState<Value> {
 }
 
 /** Sends `question` to the worker whenever it changes, and cancels the previous request. */
-export const useAnswer = <Query extends Question>(
+export const useAnswer = <Query extends GameQuestion>(
   checker: Checker,
   question: Query | null,
 ): RequestState<Answer<Query["ask"]>> => {

@@ -1,7 +1,9 @@
 /**
  * The root component of the playground (`strategos explore`), where the reader plays a model move
- * by move. The URL fragment selects the model, the moves so far, and perhaps a guided tour.
+ * by move. The URL fragment selects the model, the moves so far, and perhaps a guided tour; or else
+ * it selects the editor.
  */
+import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { fragmentOf } from "../../analyses/play/link.ts";
 import type { ExplorePage as Page } from "../../reports/explore/document.ts";
@@ -12,6 +14,8 @@ import type { Checker } from "./checker.ts";
 import { hashOf, isShortHash, placeOf, stopHash, type Place } from "./place.ts";
 import { Play } from "./play.tsx";
 import { TOURS } from "./tours/index.ts";
+import { editHashOf, type EditLink, isEditLink } from "./editor/edit-link.ts";
+import { EditorPage } from "./editor/editor-page.tsx";
 import { useLiveReload } from "./live-reload.ts";
 
 interface Props {
@@ -21,8 +25,32 @@ interface Props {
 
 export const ExplorePage = ({ page, checker }: Props) => {
   const hash = useHash();
-  const place = placeOrProblem(hash, page);
   const failure = useLiveReload();
+  const notice = failure !== null && (
+    <p class="problem" role="alert">
+      {failure}
+    </p>
+  );
+  if (!isEditLink(hash)) return <GamePage {...{ page, checker, hash, notice }} />;
+
+  return (
+    <>
+      <Header page={page} link={null} />
+      <main>
+        {notice}
+        <EditorPage page={page} hash={hash} />
+      </main>
+    </>
+  );
+};
+
+const GamePage = ({
+  page,
+  checker,
+  hash,
+  notice,
+}: Props & { readonly hash: string; readonly notice: ComponentChildren }) => {
+  const place = placeOrProblem(hash, page);
   const visit = typeof place === "string" ? null : place.visit;
   const title = typeof place === "string" ? page.title : (visit?.tour.title ?? place.link.model);
 
@@ -42,23 +70,10 @@ export const ExplorePage = ({ page, checker }: Props) => {
 
   return (
     <>
-      <header class="head">
-        <h1>
-          <SiteLink fallback="Strategos / " />
-          <a href="#" title="back to the playground's first page">
-            Playground
-          </a>
-          {page.module !== null && ` / ${page.title}`}
-        </h1>
-        <ThemeChoice />
-      </header>
+      <Header page={page} link={typeof place === "string" ? null : place.link} />
       {page.module === null && <Tours place={typeof place === "string" ? null : place} />}
       <main>
-        {failure !== null && (
-          <p class="problem" role="alert">
-            {failure}
-          </p>
-        )}
+        {notice}
         {typeof place === "string" ? (
           <p class="problem" role="alert">
             {place} <a href="#">Start again</a>
@@ -73,6 +88,27 @@ export const ExplorePage = ({ page, checker }: Props) => {
     </>
   );
 };
+
+/** @param props `link` is the game whose model the reader may open in the editor. */
+const Header = ({ page, link }: { readonly page: Page; readonly link: EditLink | null }) => (
+  <header class="head">
+    <h1>
+      <SiteLink fallback="Strategos / " />
+      <a href="#" title="back to the playground's first page">
+        Playground
+      </a>
+      {page.module !== null && ` / ${page.title}`}
+    </h1>
+    <span class="head-links">
+      {link && (
+        <a href={editHashOf(link)} title="change the rules">
+          Edit
+        </a>
+      )}
+      <ThemeChoice />
+    </span>
+  </header>
+);
 
 const placeOrProblem = (hash: string, page: Page): Place | string => {
   try {

@@ -4,8 +4,12 @@
  */
 import type { PlayLink } from "../../analyses/play/link.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
+import { validateParts } from "../../model/validation/parts.ts";
 import { isModel } from "../../model/validation/validate.ts";
+import type { DraftFile } from "../../reports/explore/document.ts";
+import { checkDraft } from "../../reports/explore/draft-check.ts";
 import {
+  DRAFT_GLOBAL,
   evaluate,
   LINKED_MODULES_GLOBAL,
   type LinkedModule,
@@ -13,18 +17,23 @@ import {
 } from "../../reports/explore/linked.ts";
 import { Session } from "../../reports/explore/session.ts";
 import { sanitize } from "../../base/text.ts";
+import type { Progress } from "../../results/check-options.ts";
+import { loadDraft, locateDraftError } from "./editor/load-draft.ts";
 
-export type Question = { readonly link: PlayLink } & (
+export type GameQuestion = { readonly link: PlayLink } & (
   | { readonly ask: "position" }
   | { readonly ask: "outlook"; readonly length: "short" | "long" }
   | { readonly ask: "scenes"; readonly file: string }
 );
 
-export type Answer<Ask extends Question["ask"]> = Awaited<ReturnType<Session[Ask]>>;
+/** The editor also asks for the `DraftNames` of its model, and for a `DraftResult`. */
+export type Question = GameQuestion | { readonly link: PlayLink; readonly ask: "names" | "check" };
+
+export type Answer<Ask extends GameQuestion["ask"]> = Awaited<ReturnType<Session[Ask]>>;
 
 export type Reply = { readonly id: number } & (
   | { readonly answer: unknown }
-  | { readonly problem: string }
+  | { readonly problem: string; readonly line?: number | null }
 );
 
 /** A message to the worker. Without `question`, it cancels the earlier request with this `id`. */
@@ -39,23 +48,49 @@ export interface Request {
  * @param provided a loader for each bundled module, such as `strategos/models/paxos`.
  */
 export const serve = (provided: ProvidedPackages): void => {
+  const linked = Reflect.get(self, LINKED_MODULES_GLOBAL) as readonly LinkedModule[] | undefined;
+  const draft = Reflect.get(self, DRAFT_GLOBAL) as DraftFile | undefined;
   let userModule: Promise<object> | undefined;
-  const session = new Session(async (name) => {
-    const linked = Reflect.get(self, LINKED_MODULES_GLOBAL) as readonly LinkedModule[] | undefined;
-    if (linked !== undefined) userModule ??= evaluate(linked, provided);
+  const load = async (name: string) => {
+    if (draft !== undefined) userModule ??= loadDraft(draft, linked ?? [], provided);
+    else if (linked !== undefined) userModule ??= evaluate(linked, provided);
     const exports = await (userModule ?? provided[`strategos/models/${name}`]?.());
     const model: unknown = Object(exports).default ?? exports;
-    if (!isModel(model)) throw new UsageError(`there is no model "${name}"`);
-    return model;
-  });
+    if (isModel(model)) return model;
+    throw new UsageError(
+      draft
+        ? "the default export must be the result of model({ ... })"
+        : `there is no model "${name}"`,
+    );
+  };
 
+  const session = new Session(load);
   const running = new Map<number, AbortController>();
 
-  const answerTo = (question: Question, signal: AbortSignal): Promise<unknown> => {
-    if (question.ask === "position") return session.position(question.link);
-    return question.ask === "outlook"
-      ? session.outlook(question.link, question.length, signal)
-      : session.scenes(question.link, question.file, signal);
+  const answerTo = async (
+    id: number,
+    question: Question,
+    signal: AbortSignal,
+  ): Promise<unknown> => {
+    const { link } = question;
+    switch (question.ask) {
+      case "position":
+        return session.position(link);
+      case "outlook":
+        return session.outlook(link, question.length, signal);
+      case "scenes":
+        return session.scenes(link, question.file, signal);
+      case "names": {
+        const model = await load(link.model);
+        validateParts(model);
+        return { scenarios: Object.keys(model.scenarios), bugs: Object.keys(model.bugs) };
+      }
+      case "check":
+        return checkDraft(await load(link.model), draft!, link, {
+          signal,
+          onProgress: progressSender(id),
+        });
+    }
   };
 
   const reply = (message: Reply): void => {
@@ -67,15 +102,31 @@ export const serve = (provided: ProvidedPackages): void => {
     if (question === undefined) return running.get(id)?.abort();
     const controller = new AbortController();
     running.set(id, controller);
-    answerTo(question, controller.signal).then(
+    answerTo(id, question, controller.signal).then(
       (answer) => reply({ id, answer }),
-      (error: unknown) => reply({ id, problem: sanitize(problemOf(error)) }),
+      (error: unknown) => {
+        const problem = sanitize(problemOf(error));
+        reply({ id, problem, ...(draft && locateDraftError(draft, error, problem)) });
+      },
     );
   });
 
   // Send the page a heartbeat every second. The heartbeat stops if a rule of the model loops
   // forever, and the page then restarts this worker.
   setInterval(() => postMessage(null), 1_000);
+};
+
+const PROGRESS_SECONDS = 0.2;
+
+/** Sends the page the number of states that a check has found, a few times a second. */
+const progressSender = (id: number) => {
+  let sentAt = 0;
+  return ({ states, seconds }: Progress): void => {
+    // The time starts again with each search of a check.
+    if (Math.abs(seconds - sentAt) < PROGRESS_SECONDS) return;
+    sentAt = seconds;
+    postMessage({ id, states });
+  };
 };
 
 const problemOf = (error: unknown): string => {

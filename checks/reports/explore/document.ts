@@ -5,13 +5,16 @@
  */
 import type { PlayMove } from "../../analyses/play/moves.ts";
 import type { Outlook } from "../../analyses/play/outlook.ts";
-import type { TraceView } from "../trace/page-data.ts";
+import type { EndingView } from "../render/ending.ts";
+import type { TracePage, TraceView } from "../trace/page-data.ts";
 
 export interface ExplorePage {
   readonly kind: "explore";
   readonly title: string;
   /** The source code of the web worker: the checker, the built-in models, and any user's model. */
   readonly checker: string;
+  /** The source code of the text editor, as an ES module. */
+  readonly editor: string;
   readonly models: readonly ModelView[];
   /** The file of the user's model, if the page shows that model instead of the built-in models. */
   readonly module: string | null;
@@ -24,6 +27,8 @@ export interface ExplorePage {
 
 export interface ModelView {
   readonly name: string;
+  /** The text with which the model opens in the editor. */
+  readonly source: string;
   readonly group: string;
   readonly summary: string;
   readonly scenarios: readonly string[];
@@ -92,4 +97,27 @@ export interface OutlookView {
   readonly moves: readonly string[] | null;
   /** Whether the search stopped at a limit, so that a longer search may give an answer. */
   readonly isCut: boolean;
+}
+
+/** A model as it stands in the playground's editor. */
+export interface DraftFile {
+  /** The name under which it is saved, and which source locations show. */
+  readonly file: string;
+  readonly text: string;
+}
+
+export type DraftNames = Pick<ModelView, "scenarios" | "bugs">;
+
+export interface DraftError {
+  readonly message: string;
+  /** Counted from 1; null if no line of the draft is known to be at fault. */
+  readonly line: number | null;
+}
+
+/** The result of checking a draft. */
+export interface DraftResult {
+  readonly ending: EndingView;
+  /** The counterexample, or the run to an error of the model. */
+  readonly page: TracePage | null;
+  readonly error: DraftError | null;
 }

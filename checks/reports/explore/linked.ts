@@ -6,6 +6,9 @@
 /** The global variable that holds the `LinkedModule`s, if the worker has a user's model. */
 export const LINKED_MODULES_GLOBAL = "strategosModules";
 
+/** The global variable that holds the `DraftFile`, if the worker runs the text of the editor. */
+export const DRAFT_GLOBAL = "strategosDraft";
+
 export interface LinkedModule {
   /**
    * Resolves each import specifier of the module: to the index of another bundled module, or to the

@@ -13,7 +13,7 @@ import { counted, nonEmptyTexts } from "../../base/text.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
 import { sanitizeDeep } from "./sanitize-report.ts";
 import { type Row, type Tone, TONES } from "./summary.ts";
-import { clip, paint, REPORT_WIDTH, wrapText } from "./terminal.ts";
+import { clip, paint, REPORT_WIDTH, withPlainSpaces, wrapText } from "./terminal.ts";
 
 export interface NextStep {
   /** What to do, in the imperative. */
@@ -145,13 +145,36 @@ export const pageHeadline = (
 export const plainStatusOf = (conclusion: Conclusion, kind?: Ending["kind"]): Status =>
   (kind && QUALIFIED[kind][conclusion]) ?? [WORDS[conclusion], TONES[conclusion]];
 
-const statusOf = (conclusion: Conclusion, { kind, warnings = [] }: Ending): string => {
+const warnedStatusOf = (conclusion: Conclusion, { kind, warnings = [] }: Ending): Status => {
   const [word, tone] = plainStatusOf(conclusion, kind);
-  if (warnings.length === 0) return paint(tone, word);
-  return paint(
-    tone === "good" ? "doubtful" : tone,
-    `${word}, ${counted(warnings.length, "warning")}`,
-  );
+  if (warnings.length === 0) return [word, tone];
+  return [`${word}, ${counted(warnings.length, "warning")}`, tone === "good" ? "doubtful" : tone];
+};
+
+const statusOf = (conclusion: Conclusion, ending: Ending): string => {
+  const [status, tone] = warnedStatusOf(conclusion, ending);
+  return paint(tone, status);
+};
+
+/** An ending in parts, for a page to lay out. */
+export interface EndingView {
+  readonly status: string;
+  readonly tone: Tone;
+  readonly headline: string;
+  readonly details: readonly string[];
+  readonly rows: readonly Row[];
+}
+
+export const endingView = (conclusion: Conclusion, raw: Ending): EndingView => {
+  const ending = sanitizeDeep(raw);
+  const { subject, result, details = [] } = ending;
+  const [status, tone] = warnedStatusOf(conclusion, ending);
+  const rows = rowsOf(ending).flatMap(([label, text, lines = []]): Row[] => [
+    [label, withPlainSpaces(text)],
+    ...lines.map((line): Row => ["", line]),
+  ]);
+  const headline = withPlainSpaces(`${subject}: ${result}`);
+  return { status, tone, headline, details: details.map(withPlainSpaces), rows };
 };
 
 const rowsOf = ({

@@ -1,6 +1,8 @@
 /** Builds the data of the HTML report that shows a model's counterexamples or other traces. */
+import type { Model } from "../../../models/language/protocol.ts";
 import { sanitize } from "../../base/text.ts";
-import type { Instance } from "../../model/instance.ts";
+import { type Instance, instanceOf } from "../../model/instance.ts";
+import { parametersFromJson } from "../../model/instance/parameters.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { ReportedViolation } from "../../semantics/traces/recorded.ts";
@@ -50,3 +52,15 @@ export const pageOfTraces = (
 });
 
 export type TraceSubject = CheckSubject & Caveats;
+
+/**
+ * Rebuilds the model configuration (scenario, bug, parameters, reductions) that produced a trace.
+ */
+export const instanceOfTrace = (
+  model: Model,
+  { scenario, bug, parameters }: TraceSubject,
+  trace: Counterexample,
+): Instance => {
+  const choice = { scenario, ...(bug !== null && { bug }) };
+  return instanceOf(model, { ...choice, parameters: parametersFromJson(model, parameters) }, trace);
+};

@@ -1,5 +1,6 @@
 /** Replaces `../host.ts` in the browser bundle. What needs Node, such as threads, does nothing. */
 import type * as node from "../host.ts";
+import { locateByStack, locateByText } from "./edited-file.ts";
 
 export const host: node.Platform = {
   now: () => performance.now() / 1000,
@@ -24,15 +25,16 @@ export const inheritFile: typeof node.inheritFile = (copy) => copy;
 export const globalScope: typeof node.globalScope = {};
 export const loadParser: typeof node.loadParser = () => () => ({});
 export const loadZ3: typeof node.loadZ3 = () => null;
-export const locateProperty: typeof node.locateProperty = () => null;
-export const locateRules: typeof node.locateRules = (rules) => rules.map(() => null);
+export const locateProperty: typeof node.locateProperty = ({ properties }, name) =>
+  locateByText(Object(properties[name]).holds);
+export const locateRules: typeof node.locateRules = (rules) => rules.map(locateByText);
 export const locateWithin: typeof node.locateWithin = () => null;
 /**
  * In Node, this runs a function and terminates it after a time limit. A browser cannot terminate a
  * function that loops, so here the function is not run at all.
  */
 export const runAtMost: typeof node.runAtMost = () => {};
-export const throwLocation: typeof node.throwLocation = () => null;
+export const throwLocation: typeof node.throwLocation = locateByStack;
 
 export const GRACE_SECONDS = 0;
 export const beginCall: typeof node.beginCall = () => {};

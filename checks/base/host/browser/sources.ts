@@ -1,5 +1,6 @@
-/** Replaces `../sources.ts` in the browser bundle, which has neither source files nor a parser. */
+/** Replaces `../sources.ts` in the browser bundle, which has no parser, and no file but the editor's. */
 import type * as node from "../sources.ts";
+import { editedText } from "./edited-file.ts";
 
 export const sourceOutlineOf: typeof node.sourceOutlineOf = () => null;
-export const sourceShownAs: typeof node.sourceShownAs = () => null;
+export const sourceShownAs: typeof node.sourceShownAs = editedText;

@@ -1,0 +1,36 @@
+/** Keeps edited texts in the browser's storage, or until the page closes if that is unavailable. */
+import { orNull } from "../../../base/values.ts";
+import type { EditLink } from "./edit-link.ts";
+
+interface StoredDraft {
+  readonly text: string;
+  /** The text before the first edit, which shows whether the model has changed since. */
+  readonly original: string;
+}
+
+const unstored = new Map<string, StoredDraft>();
+
+/**
+ * Each model and each shared text has a draft of its own, so that no link replaces another's.
+ * The end of a link's code has the checksum and the length of its text.
+ */
+export const draftKeyOf = ({ model, code = "" }: EditLink, module: string | null): string =>
+  `strategos-draft:${JSON.stringify([module, model, code.slice(-16)])}`;
+
+export const readDraft = (key: string): StoredDraft | null => {
+  const stored: unknown = unstored.get(key) ?? orNull(() => JSON.parse(localStorage.getItem(key)!));
+  return typeof Object(stored).text === "string" ? (stored as StoredDraft) : null;
+};
+
+/** Returns whether the draft will survive a reload. */
+export const storeDraft = (key: string, draft: StoredDraft): boolean => {
+  try {
+    if (draft.text === draft.original) localStorage.removeItem(key);
+    else localStorage.setItem(key, JSON.stringify(draft));
+    unstored.delete(key);
+    return true;
+  } catch {
+    unstored.set(key, draft);
+    return false;
+  }
+};

@@ -1,0 +1,264 @@
+/** The playground's editor, with the checker in its sandbox. */
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { editHashOf, packText } from "../../checks/pages/explore/editor/edit-link.ts";
+import { allowSameOriginFetch } from "../../checks/reports/html.ts";
+import { exploring } from "../cli/exploring.ts";
+import { strategos, write } from "../cli/strategos.ts";
+import { CLOCK, CLOCK_LINK } from "../pages/clock-draft.ts";
+import { violationsInBothSchemes } from "./axe.ts";
+import { PHONE, useBrowser, useFolder } from "./browser.ts";
+import { widthOf } from "./fitting.ts";
+import { WAIT_TIMEOUT_MS } from "./timeouts.ts";
+
+const cwd = mkdtempSync(join(tmpdir(), "strategos-editor-"));
+afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+
+const open = useBrowser();
+const save = useFolder();
+let html: string;
+let url: string;
+beforeAll(async () => {
+  html = (await strategos(["explore", "--out", "-"], { cwd })).out;
+  url = save(html);
+});
+
+const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
+const shows = (page: Page, text: string | RegExp) => page.getByText(text).first().waitFor();
+const goTo = (page: Page, hash: string) => page.evaluate((next) => location.assign(next), hash);
+const linkTo = async (model: string, text: string) =>
+  editHashOf({ model, code: await packText(text) });
+
+const type = async (page: Page, text: string): Promise<void> => {
+  await page.locator(".cm-content").press("ControlOrMeta+a");
+  // Chromium would copy the colour of replaced text to an inline style, which the policy reports.
+  await page.keyboard.press("Delete");
+  await page.keyboard.insertText(text);
+};
+
+/** Checks the editor's text, after replacing it if one is given, and returns the ending. */
+const check = async (page: Page, text?: string): Promise<string> => {
+  if (text !== undefined) await type(page, text);
+  await press(page, "Check");
+  return page.locator(".ending").innerText();
+};
+
+const checkSavedFile = async (page: Page, ...flags: string[]): Promise<string> => {
+  const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Save")]);
+  await download.saveAs(join(cwd, download.suggestedFilename()));
+  const { out, err } = await strategos(["check", download.suggestedFilename(), ...flags], { cwd });
+  return out + err;
+};
+
+describe("the editor", () => {
+  it("shows why Paxos must adopt an accepted value", async () => {
+    const { page, complaints } = await open(url, {
+      hash: "#v=1&model=paxos&scenario=two-ballots",
+      offline: true,
+    });
+    await page.getByRole("link", { name: "Edit", exact: true }).click();
+    expect(await check(page)).toMatch(/^PASS paxos > two-ballots: .*315 states[^]*not covered/);
+
+    await press(page, "Find");
+    await page.keyboard.insertText("if (latest !== null");
+    for (const key of [")", "Enter", "Escape", "ControlOrMeta+Shift+K"])
+      await page.keyboard.press(key);
+    await shows(page, "Out of date");
+    expect(await check(page)).toMatch(/^FAIL paxos > two-ballots: .*agreement.* 14 steps/);
+    expect(await page.getByText("Out of date").count()).toBe(0);
+    const picture = await page.locator(".swimlanes").textContent();
+    expect(picture).toMatch(/accepted:\s*\{ballot:\s*1,\s*value:\s*1\}/);
+    expect(picture).toMatch(/Accept\s*\{ballot:\s*2,\s*value:\s*2\}/);
+    await page.getByRole("combobox", { name: "scenario" }).selectOption("duel");
+    await shows(page, "Out of date");
+
+    await page.reload();
+    expect(await checkSavedFile(page, "--scenario", "two-ballots")).toMatch(
+      /FAIL .*agreement.* 14 steps/,
+    );
+    await press(page, "Reset");
+    await page.getByRole("combobox", { name: /^bug/ }).selectOption("skips-phase-1");
+    expect(await check(page)).toMatch(/^FAIL .*skips-phase-1.* 6 steps/);
+    expect(complaints).toEqual([]);
+  });
+
+  it("checks and saves a model that shares its name with a module that it imports", async () => {
+    const { page } = await open(url, { hash: "#edit=phase-king" });
+    expect(await check(page)).toMatch(/^PASS/);
+    expect(await checkSavedFile(page, "--max-states", "1")).toContain("INCOMPLETE");
+  });
+
+  it("points at the line of each kind of error", async () => {
+    const { page } = await open(url, { hash: await linkTo("errors", "") });
+    for (const [correct, wrong, line, message] of [
+      ["hour + 1", "hour +", 8, "SyntaxError"],
+      ["export default", "const clock = 1; export default", 11, "already been declared"],
+      ["const clock", 'import "node:fs"; const clock', 6, "node:fs cannot be imported"],
+      ["int(0, 3)", "integer(0, 3)", 4, "integer is not defined"],
+      ["parameters: {}", 'parameters: {}, network: "pigeon"', 21, "pigeon"],
+      ["hour + 1", "hour + 9", 7, "actual 9"],
+      ["hour + 1", "hour.next.hour", 8, "undefined"],
+    ] as const) {
+      expect(await check(page, CLOCK.replace(correct, wrong))).toMatch(/^ERROR/);
+      expect(await page.locator(".run-result > button").allInnerTexts(), wrong).toEqual([
+        `Go to line ${line}`,
+      ]);
+      expect(await page.locator(".cm-line.error").getAttribute("data-error")).toContain(message);
+    }
+    expect(await page.locator(".swimlanes").innerText()).toContain("fails in step 1 (errors.ts:8)");
+  });
+
+  it("stops an endless loop, and then checks a model whose pinned count is wrong", async () => {
+    const endless = CLOCK.replace("return hour", 'console.log("looping"); for (;;); return hour');
+    const { page } = await open(url, { hash: await linkTo("endless", endless) });
+    const [message] = await Promise.all([page.waitForEvent("console"), press(page, "Check")]);
+    expect(message.text()).toBe("looping");
+    await press(page, "Stop");
+    expect(await page.locator(".ending").innerText()).toMatch(/^INCOMPLETE/);
+    const sandboxed = () => page.workers().length - 1;
+    await expect.poll(sandboxed, { timeout: WAIT_TIMEOUT_MS }).toBe(0);
+
+    const pin = 'parameters: {}, expect: { verdict: "holds-within-bounds", states: 99 }';
+    const fixed = CLOCK.replace("hour < 3", "hour < 1").replace("parameters: {}", pin);
+    expect(await check(page, fixed)).toMatch(/^PASS.*\(2 states\)/);
+  });
+
+  it("keeps the drafts of models and links apart, and runs none by itself", async () => {
+    const { page, complaints } = await open(url, { hash: "#edit=raft" });
+    await type(page, 'console.log("theirs");');
+    await press(page, "Share");
+    const link = await page.locator(".shared input").inputValue();
+    await type(page, "// mine");
+    await check(page);
+
+    await goTo(page, link);
+    await shows(page, "theirs");
+    await type(page, 'console.log("changed");');
+    await page.reload();
+    await shows(page, '"changed"');
+    await shows(page, "comes from a link");
+    expect([page.frames().length, complaints]).toEqual([1, []]);
+    expect(await check(page)).toContain("default export");
+    expect(complaints).toEqual(["log: changed"]);
+
+    await goTo(page, link.slice(0, -8));
+    await shows(page, "This link is damaged");
+    await goTo(page, link.replace("v=1", "v=2"));
+    await shows(page, "reads only version 1");
+    await goTo(page, "#edit=raft");
+    await shows(page, "// mine");
+    await press(page, "Reset");
+    await shows(page, "Change a rule");
+    await press(page, "Undo");
+    await shows(page, "// mine");
+
+    await page.evaluate(() => void Object.defineProperty(window, "localStorage", { value: null }));
+    await type(page, "// unstored");
+    await shows(page, "cannot keep your draft");
+    await page.getByRole("combobox", { name: /^model/ }).selectOption("pbft");
+    await shows(page, "Change a rule");
+    await page.goBack();
+    await shows(page, "// unstored");
+  });
+
+  it("is accessible on a phone and by keyboard, and plays a draft", async () => {
+    const { page, complaints } = await open(url, { hash: CLOCK_LINK, viewport: PHONE });
+    await page.locator(".cm-content").press("ControlOrMeta+Enter");
+    await shows(page, "step 2 of 2");
+    await page.keyboard.press("ArrowLeft");
+    expect(await page.locator(".count").innerText()).toBe("step 2 of 2");
+    await page.keyboard.press("Tab");
+    expect(await page.locator(".run-result :focus").count()).toBe(1);
+    expect(await widthOf(page)).toBe(PHONE.width);
+    expect(await violationsInBothSchemes(page)).toEqual([]);
+
+    await press(page, "Play by hand");
+    await press(page, "Hint");
+    await shows(page, "early can be violated in 1 step");
+    expect(complaints).toEqual([]);
+  });
+
+  it("edits a user's model with its imports, and notices when its file changes", async (test) => {
+    const own = `import { LAST } from "./last.ts";\n${CLOCK.replace("hour < 3", "hour < LAST")}`;
+    write(cwd, "last.ts", "export const LAST = 1;");
+    write(cwd, "clock.ts", own);
+    const { page } = await open((await exploring(test, ["clock.ts"], cwd)).url);
+    await page.getByRole("link", { name: "Edit", exact: true }).click();
+    expect(await check(page)).toMatch(/^PASS/);
+    expect(await check(page, own.replace("< LAST", "<= LAST"))).toMatch(/^FAIL/);
+
+    write(cwd, "clock.ts", own, "// saved again");
+    await shows(page, "The model has changed since you made this draft");
+    await shows(page, "<= LAST");
+  });
+});
+
+describe("the editor's sandbox", () => {
+  it("reaches neither the page, nor its storage, nor a server that the page may reach", async (test) => {
+    const requests: unknown[] = [];
+    const server = createServer(({ url: path }, response) => {
+      if (path !== "/favicon.ico") requests.push(path);
+      response.writeHead(200, { "content-type": "text/html", "access-control-allow-origin": "*" });
+      response.end(path === "/" ? allowSameOriginFetch(html) : "");
+    }).listen(0, "127.0.0.1");
+    test.onTestFinished(() => server.close().closeAllConnections());
+    await once(server, "listening");
+    const site = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+
+    // A module whose exports have a `then` is awaited, so all attempts end before the result.
+    const probe = `
+      const url = "${site}sandbox";
+      const opened = (target) => new Promise((resolve, reject) =>
+        Object.assign(target, { onopen: resolve, onmessage: resolve, onerror: reject }));
+      const nested = \`fetch("\${url}").then(() => postMessage(1), reportError)\`;
+      const attempts = {
+        nothing: () => {},
+        fetch: () => fetch(url, { mode: "no-cors" }),
+        xhr: () => { const xhr = new XMLHttpRequest(); xhr.open("GET", url, false); xhr.send(); },
+        script: () => importScripts(url),
+        font: () => new FontFace("font", \`url(\${url})\`).load(),
+        events: () => opened(new EventSource(url)),
+        socket: () => opened(new WebSocket(url.replace("http", "ws"))),
+        worker: () => opened(new Worker(URL.createObjectURL(new Blob([nested])))),
+        rtc: () => RTCPeerConnection,
+        page: () => parent.document,
+        storage: () => localStorage,
+        database: () => indexedDB.open("drafts"),
+        cache: () => caches.open("drafts"),
+      };
+      addEventListener("error", (event) => event.preventDefault());
+      export const then = async (_, reject) => {
+        const allowed = [];
+        for (const name in attempts) try { await attempts[name](); allowed.push(name); } catch {}
+        reject(\`origin \${origin} may do \${allowed}\`);
+      };`;
+    const { page } = await open(site, { hash: await linkTo("probe", probe) });
+    expect(await check(page)).toBe("ERROR origin null may do nothing");
+    await page.evaluate(async () => void (await fetch("/page")));
+    expect(requests).toEqual(["/", "/page"]);
+  });
+
+  it("cannot break the page with its replies", async () => {
+    const { page } = await open(url, { hash: await linkTo("forged", "") });
+    const replying = (answer: string): string =>
+      `const post = postMessage; self.postMessage = (reply) => post(reply && { id: reply.id, answer: ${answer} });\n${CLOCK}`;
+    const elements =
+      '[undefined, null].map((constructor) => ({ constructor, type: "img", props: {} }))';
+
+    expect(
+      await check(page, replying(`{ ending: { status: "<img>", headline: ${elements} } }`)),
+    ).toContain("<img>");
+    expect(await page.locator(".run-result img").count()).toBe(0);
+    expect(
+      await check(page, replying("{ scenarios: [{}], page: 1, error: { line: 1e9 } }")),
+    ).toContain("cannot be shown");
+    expect(await check(page, 'postMessage("x".repeat(2.1e7));')).toContain("too much data");
+    expect(await check(page, CLOCK)).toMatch(/^FAIL/);
+  });
+});
