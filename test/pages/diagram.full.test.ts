@@ -50,7 +50,7 @@ describe("the diagram", () => {
     ]);
     const lie = diagram.arrows.at(-1)!;
     expect(lie.points[0]).toEqual({ x: diagram.lanes[2]?.x, y: diagram.rows[6]?.y });
-    expect(diagram.labels.find(({ kind }) => kind === "lie")?.lines.join(" ")).toBe(
+    expect(diagram.labels.find(({ kind }) => kind === "lie")?.lines.join("")).toBe(
       "lie: Report {path: [lieutenant2], order: retreat}",
     );
     expect(diagram.rows.map(({ isIdle }) => isIdle)).toEqual([

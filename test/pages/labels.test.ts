@@ -14,7 +14,7 @@ it("a phone shows the accepted value that a proposer ignores, and both chosen va
   const { status, traces } = await pageOf(paxos, { bug: "proposes-its-own-value" });
   expect(diagramOf(traces[0], 340).labels.map(({ lines }) => lines)).toContainEqual([
     "Promise {ballot: 2,",
-    "accepted: {ballot: 1, value: 1}}",
+    " accepted: {ballot: 1, value: 1}}",
   ]);
   expect(traces[0].endValues?.join()).toContain("observed as [1, 2]");
   expect(status).toBe("FAIL");

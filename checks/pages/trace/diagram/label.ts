@@ -16,7 +16,7 @@ const MAX_LINES = 14;
 const CHARACTER_WIDTH = 6.65;
 export const LABEL_LINE_HEIGHT = 13;
 /** A label wraps at this width, which fits on a phone, unless its arrow is longer. */
-export const LABEL_WIDTH = 280;
+export const LABEL_WIDTH = 294;
 
 export const textWidth = (text: string): number =>
   Math.ceil(CHARACTER_WIDTH * monospaceCells(text));
@@ -31,10 +31,12 @@ export interface TextBlock {
   readonly height: number;
 }
 
-/** Wraps texts to a width in pixels. Each text starts a new line. */
+/** Wraps texts to a width in pixels. Each text starts a new line, and its further lines are indented. */
 export const textBlockOf = (texts: readonly string[], width = LABEL_WIDTH): TextBlock => {
-  const columns = Math.floor(width / CHARACTER_WIDTH);
-  const lines = texts.flatMap((text) => wrapValue(text, columns, MAX_LINES));
+  const columns = Math.floor(width / CHARACTER_WIDTH) - 1;
+  const lines = texts.flatMap((text) =>
+    wrapValue(text, columns, MAX_LINES).map((line, index) => (index === 0 ? line : ` ${line}`)),
+  );
   return { lines, width: widestOf(lines), height: lines.length * LABEL_LINE_HEIGHT };
 };
 

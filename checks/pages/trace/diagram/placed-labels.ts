@@ -17,6 +17,8 @@ export interface PlacedLabel extends Band {
 const STRIDE = 3;
 /** How many pixels a label may move away from its symbol, so as not to cover an arrow. */
 const MAX_DETOUR = 36;
+/** A note that is further off centre than this would seem to belong to a neighbouring node. */
+const MAX_NOTE_SHIFT = 48;
 const HEAD_LENGTH = 10;
 
 export const placeLabels = (
@@ -73,7 +75,7 @@ const positionsAlong = ({ flight, points }: Arrow, side: number, width: number):
 
 /** Lists the left edges at which a note lies on its node's lane, the most central first. */
 const positionsAcross = (x: number, width: number): number[] =>
-  offsetsUpTo(Math.max(0, width / 2 - HEAD_LENGTH)).flatMap((offset) =>
+  offsetsUpTo(Math.max(0, Math.min(MAX_NOTE_SHIFT, width / 2 - HEAD_LENGTH))).flatMap((offset) =>
     [offset, -offset].map((shift) => x - width / 2 + shift),
   );
 

@@ -120,7 +120,7 @@ const stackBands = (
 
   // The last arrow points at the symbol. Its label is lifted above any symbol larger than a dot.
   for (const group of groupByLabel(arriving))
-    addCrossing(group, symbol?.shape === "dot" && votes === 0 ? 0 : 4);
+    addCrossing(group, symbol?.shape === "dot" && votes === 0 ? 1 : 5);
   const block = textBlockOf([symbol?.text ?? ""]);
   const above = symbol !== null && spansLanes(symbol) ? addBand(block) : null;
   if (arriving.length === 0) end += above === null ? radius : BAND.bare;
