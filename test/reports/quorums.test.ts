@@ -107,7 +107,7 @@ it("leaves uncounted votes and their tallies out of the diagram of a violated in
   const view = await viewOf(pbft, { bug: "quorums-too-small" });
   const clutterIn = (shown: typeof view) => {
     const text = diagramOf(shown)
-      .labels.flatMap(({ lines }) => lines)
+      .labels.flatMap(({ lines }) => lines.join(""))
       .join("\n");
     return [/in flight/.test(text), /prepares:/.test(text)];
   };
