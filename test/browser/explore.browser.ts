@@ -238,17 +238,18 @@ describe("the playground of the catalogue", () => {
   it("lets a primary of PBFT equivocate, but not hide a certificate", async () => {
     const page = await open("#tour=pbft&stop=2");
     for (const message of ["PrePrepare", "Prepare", "Commit"]) {
-      await press(page, `you send replica2 a ${message} for a`);
-      await press(page, `you send replica3 a ${message} for b`);
+      await press(page, `you send replica2 a ${message} for “a”`);
+      await press(page, `you send replica3 a ${message} for “b”`);
     }
     expect(await outlookOf(page)).toContain("have executed different requests");
 
     await page.evaluate(() => void (location.hash = "#tour=pbft&stop=7"));
     await page.waitForURL(/model=.*stop=7$/);
     expect(await outlookOf(page)).toContain("cannot execute different requests");
+    expect(await page.locator('.mark[title="certificate: a"]').count()).toBe(2);
     const offered = await page.locator(".move-list button").allInnerTexts();
     expect(offered).not.toEqual([]);
-    for (const label of offered) expect(label).toContain("NewView with a certificate for a");
+    for (const label of offered) expect(label).toContain("NewView with a certificate for “a”");
   });
 
   it("opens Raft in a scenario that it decides, and a bug in the bug's own", async () => {

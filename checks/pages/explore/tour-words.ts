@@ -7,6 +7,7 @@ import { counted, sanitize } from "../../base/text.ts";
 import type { MoveView, OutlookView, PositionView } from "../../reports/explore/document.ts";
 import type { Step } from "../../results/report.ts";
 import { inWords } from "../trace/values.ts";
+import { stagedInTour } from "./tour-stage.ts";
 import type { Phrase, Tour } from "./tours/tour.ts";
 
 /** Text replacements that all tours share. They are applied after those of the tour itself. */
@@ -34,7 +35,7 @@ export const moveInTour = (tour: Tour, name: string): string =>
 
 /** Applies a tour's wording to the enabled moves, and to the caption of the move just played. */
 export const positionInTour = (tour: Tour, position: PositionView): PositionView => {
-  const { view, moves } = position;
+  const { view, moves } = stagedInTour(tour, position);
   const last = view.steps.at(-1);
 
   const steps = last?.sentence
@@ -76,7 +77,7 @@ const captionOf = (
   if (!PHRASED_ACTIONS.has(step.action) || step.unsent !== null || step.fails)
     return reword(tour, sentence);
   const sends = lastSends.length === 0 ? "" : `, and ${lastSends.join(", ")}`;
-  return moveInTour(tour, played.at(-1)!) + sends;
+  return moveInTour(tour, played.at(-1)!) + reword(tour, sends);
 };
 
 const rewordMove = (tour: Tour, move: MoveView): MoveView => ({

@@ -1,4 +1,5 @@
 /** The playground's tour of PBFT: why it needs its quorums, four replicas, and certificates. */
+import { pbftStage } from "./pbft-stage.ts";
 import type { Tour } from "./tour.ts";
 
 const model = "pbft";
@@ -89,28 +90,29 @@ export const pbft: Tour = {
     },
   },
   phrases: [
-    [/^request Request \{request: (\w)\} at (\w+)/, "$2 proposes request $1"],
+    [/^request Request \{request: (\w)\} at (\w+)/, "$2 proposes request “$1”"],
     [/^timer Timeout at (\w+)/, "$1 gives up on the primary"],
-    [/Prepare \{vote: \{view: \d, slot: 1, request: (\S+), by: \w+\}\}/g, "Prepare for $1"],
-    [/(PrePrepare|Commit) \{view: \d, slot: 1, request: (\S+)\}/g, "$1 for $2"],
+    [/Prepare \{vote: \{view: \d, slot: 1, request: (\S+), by: \w+\}\}/g, "Prepare for “$1”"],
+    [/(PrePrepare|Commit) \{view: \d, slot: 1, request: (\S+)\}/g, "$1 for “$2”"],
     [/\{view: 1, stable: null, prepared: \[\](?:, by: \w+)?\}/g, "no certificate"],
     [
       /\{view: 1, stable: null, prepared: \[\[1, \{[^}]*request: (\S+)\}\]\](?:, by: \w+)?\}/g,
-      "a certificate for $1",
+      "a certificate for “$1”",
     ],
     [/ViewChange \{vote: (.*?)\}/g, "ViewChange with $1"],
-    [/NewView \{view: 1, changes: \[([^,\]]*)\]\}/g, "NewView with $1 in its ViewChanges"],
+    [/NewView \{view: 1, changes: \[([^,\]]*)\]\}/g, "NewView with $1"],
     [
       /NewView \{view: 1, changes: \[(?:no certificate, )?(.*?)(?:, no certificate)?\]\}/g,
-      "NewView with $1 in only some ViewChanges",
+      "NewView with $1 and an empty ViewChange",
     ],
     [/^deliver (Prepare|Commit) (for \S+) from \w+ to (\w+)/, "$3 receives a quorum of $1s $2"],
     [/^say (.*) from \w+ to (\w+)/, "you send $2 a $1"],
   ],
+  stage: pbftStage,
   stops: [
     {
       text:
-        "Four replicas must execute the same request, a or b, although one is a traitor. The " +
+        "Four replicas must execute the same request, “a” or “b”, although one is a traitor. The " +
         "primary, replica1, proposes one (PrePrepare). All then vote twice (Prepare, Commit), and " +
         "each time wait for a quorum: three votes, their own included. You are replica4, and " +
         "stay silent. Press Play: they do not need you.",
@@ -127,7 +129,7 @@ export const pbft: Tour = {
     {
       text:
         "Why three votes? In this faulty variant, two are a quorum. Now you are the primary, and " +
-        "can equivocate: propose a to one replica, and b to another. Then send each of them your " +
+        "can equivocate: propose “a” to one replica, and “b” to another. Then send each of them your " +
         "Prepare and your Commit.",
       setting: { model, bug: "quorums-too-small" },
       moves: [betray(1)],
@@ -139,7 +141,7 @@ export const pbft: Tour = {
     {
       text:
         "A quorum is three again: 2f + 1 of 3f + 1 replicas, for f = 1 traitor. You have proposed " +
-        "a to replica2, and b to replica3. Try to get both executed. Your vote is offered once " +
+        "“a” to replica2, and “b” to replica3. Try to get both executed. Your vote is offered once " +
         "it completes a quorum. You will fail: both requests need the Prepare of replica4, which " +
         "votes only once.",
       setting: oneView,
@@ -157,8 +159,8 @@ export const pbft: Tour = {
     {
       text:
         "Would three replicas do? A majority, two of three, is enough against a crash, as in " +
-        "Paxos. But two majorities may share only you. You have again proposed a to replica2, " +
-        "and b to replica3. Vote for both.",
+        "Paxos. But two majorities may share only you. You have again proposed “a” to replica2, " +
+        "and “b” to replica3. Vote for both.",
       setting: { ...oneView, parameters: { nodes: "3", quorum: "2" } },
       moves: equivocation,
       claim: { reaches: "agreement", steps: 4 },
@@ -199,9 +201,9 @@ export const pbft: Tour = {
     },
     {
       text:
-        "Now you are replica2, the new primary. In view 0, only replica1 executed a. That took " +
+        "Now you are replica2, the new primary. In view 0, only replica1 executed “a”. That took " +
         "three Commits, so two loyal replicas hold a prepared certificate: three signed Prepares " +
-        "for a. Their ViewChanges carry it. Try to get b executed. You cannot: your NewView " +
+        "for “a”. Their ViewChanges carry it. Try to get “b” executed. You cannot: your NewView " +
         "needs three ViewChanges, so it shows the certificate.",
       setting: twoViews,
       moves: onlyOneHasExecuted,
@@ -213,13 +215,13 @@ export const pbft: Tour = {
       },
       lost:
         "A replica that finds a certificate in a NewView accepts that request, and no other. " +
-        "You could neither leave the certificate out, nor forge one for b. Press Next.",
+        "You could neither leave the certificate out, nor forge one for “b”. Press Next.",
     },
     {
       text:
         "The same position in a faulty variant, whose ViewChanges carry no certificates. " +
-        "replica1 has executed a, and you are the new primary. Bring two replicas into your view, " +
-        "and get one of them to execute b.",
+        "replica1 has executed “a”, and you are the new primary. Bring two replicas into your view, " +
+        "and get one of them to execute “b”.",
       setting: { model, bug: "shows-no-certificates" },
       moves: onlyOneHasExecuted,
       claim: { reaches: "agreement", steps: 7 },

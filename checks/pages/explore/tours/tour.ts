@@ -3,7 +3,7 @@
  * prepared position with a text. `test/pages/tours.full.test.ts` checks what the texts assert.
  */
 import type { PlaySetting } from "../../../analyses/play/link.ts";
-import type { Json } from "../../../results/trace.ts";
+import type { Json, Message } from "../../../results/trace.ts";
 
 export interface Tour {
   /** Identifies the tour in URLs, as in `#tour=paxos`. */
@@ -13,6 +13,11 @@ export interface Tour {
   readonly stakes: Readonly<Record<string, GoalText>>;
   /** Text replacements that turn the names of moves into plain sentences, applied in order. */
   readonly phrases: readonly Phrase[];
+  /** What to draw in place of a node's state and a message's payload, if these are too detailed. */
+  readonly stage?: {
+    readonly node: (state: Json) => Json;
+    readonly payload: (message: Pick<Message, "tag" | "payload">) => Json;
+  };
   /** The pages of the tour, in order. The last page is presented as a challenge to the reader. */
   readonly stops: readonly Stop[];
 }
