@@ -264,7 +264,7 @@ describe("the playground of the catalogue", () => {
     await choose("bug", "none");
     await page.waitForURL(/model=raft&scenario=two-terms$/);
     await choose("model", "mongodb-pv1");
-    await page.waitForURL(/model=mongodb-pv1&scenario=two-terms$/);
+    await page.waitForURL(/model=mongodb-pv1&scenario=three-terms$/);
   });
 
   it("composes a lie in a model without rounds", async () => {

@@ -3,31 +3,47 @@
  * takes, may have millions of states, but a search in the browser has only seconds.
  */
 import type { Scenario } from "../../../models/language/protocol.ts";
+import { isWitnessKind } from "../../model/kinds.ts";
 
-type Sized = Pick<Scenario, "expect" | "method" | "nightly">;
+/** The part of a model's entry in the catalogue on which the choice depends. */
+interface Listing {
+  readonly scenarios: readonly ListedScenario[];
+  readonly properties: readonly { readonly name: string; readonly kind: string }[];
+}
+
+interface ListedScenario extends Pick<
+  Scenario,
+  "expect" | "method" | "nightly" | "outOfReach" | "reduce"
+> {
+  readonly name: string;
+}
 
 /** About as many states as a slow machine searches within the playground's time limit. */
 const QUICK_STATES = 50_000;
 
-/** The pinned number of states. A scenario without one counts as small, unless it is marked slow. */
-const sizeOf = ({ expect, method, nightly }: Sized): number => {
-  if (nightly || method !== undefined) return Infinity;
-  return expect?.verdict === "holds-within-bounds" ? (expect.states ?? 0) : 0;
+/**
+ * A scenario without a pinned count is taken to be small. A count with `reduce` says nothing, since
+ * the playground searches without partial-order reduction.
+ */
+const isSmall = ({ expect, method, nightly, reduce }: ListedScenario): boolean => {
+  if (nightly || reduce || method !== undefined) return false;
+  return expect?.verdict === "violated" || (expect?.states ?? 0) <= QUICK_STATES;
 };
 
-const isViolated = ({ expect }: Sized): boolean => expect?.verdict === "violated";
+const isViolated = ({ expect }: ListedScenario): boolean => expect?.verdict === "violated";
 
 /**
- * Returns the name of the first scenario that is quick to search, or else of the model's first. It
- * expects the same verdict as the model's first, so that a correct protocol does not open in a
+ * Returns the name of the first scenario that a short search decides, or else of the model's first.
+ * It expects the same verdict as the model's first, so that a correct protocol does not open in a
  * configuration that is meant to fail.
  */
-export const quickScenario = (scenarios: Readonly<Record<string, Sized>>): string => {
-  const named = Object.entries(scenarios);
-  const [firstName, first] = named[0]!;
-  const quick = named.find(
-    ([, scenario]) =>
-      sizeOf(scenario) <= QUICK_STATES && isViolated(scenario) === isViolated(first),
-  );
-  return quick?.[0] ?? firstName;
+export const quickScenario = ({ scenarios, properties }: Listing): string => {
+  const leavesLivenessOpen = ({ outOfReach = [] }: ListedScenario): boolean =>
+    properties.some(({ name, kind }) => outOfReach.includes(name) && !isWitnessKind(kind));
+
+  const first = scenarios[0]!;
+  const quick = scenarios
+    .filter((scenario) => isSmall(scenario) && isViolated(scenario) === isViolated(first))
+    .find((scenario) => isViolated(scenario) || !leavesLivenessOpen(scenario));
+  return (quick ?? first).name;
 };

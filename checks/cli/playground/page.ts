@@ -32,7 +32,7 @@ export const explorePage = async (
   return {
     kind: "explore",
     title: module === null ? "Play against the checker" : sanitize(loaded!.model.name),
-    start: loaded && initialFragment(loaded, flags),
+    start: loaded && initialFragment(loaded, entries, flags),
     checker: module === null ? checker : `${linkModelScript(module)}\n${checker}`,
     editor: readBuiltPage("explore/editor.js"),
     models: entries.map((entry) => {
@@ -47,13 +47,18 @@ export const explorePage = async (
  * The URL fragment that opens the page at the scenario, bug and parameters that the flags name.
  * Without such flags, a model of the catalogue opens in a scenario that is quick to search.
  */
-const initialFragment = ({ model, module }: Loaded, flags: Flags<"explore">): string => {
+const initialFragment = (
+  { model, module }: Loaded,
+  entries: readonly ModelEntry[],
+  flags: Flags<"explore">,
+): string => {
   const choices = picked(flags, "scenario", "bug", "property");
   const parameters = Object.fromEntries(inModelNames(model, assignmentsOf(flags)));
+  const entry = entries.find(({ name }) => name === model.name)!;
   const hasChoice = Object.keys({ ...choices, ...parameters }).length > 0;
   const link = {
     model: model.name,
-    ...(hasChoice || module !== null ? choices : { scenario: quickScenario(model.scenarios) }),
+    ...(hasChoice || module !== null ? choices : { scenario: quickScenario(entry) }),
     parameters,
     moves: [],
   };
@@ -69,9 +74,7 @@ const viewOf = (entry: ModelEntry, source: string): ModelView => ({
   group: entry.group ?? "",
   summary: sanitize(entry.summary ?? ""),
   scenarios: entry.scenarios.map(({ name }) => name),
-  quickScenario: quickScenario(
-    Object.fromEntries(entry.scenarios.map((scenario) => [scenario.name, scenario])),
-  ),
+  quickScenario: quickScenario(entry),
   bugs: entry.bugs.map(({ name }) => name),
   parameters: entry.parameters.map(({ name, range }) => ({ name, range })),
   properties: entry.properties.map(({ name, kind }) => {

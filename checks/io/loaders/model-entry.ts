@@ -80,6 +80,7 @@ const scenarioOf = (
   caps: scenario.caps ?? {},
   limits: scenario.limits ?? {},
   outOfReach: scenario.outOfReach ?? [],
+  ...(scenario.reduce && { reduce: true }),
   ...picked(scenario, "method", "skip"),
   ...(scenario.nightly && { nightly: true }),
   pinned: scenario.expect !== undefined,

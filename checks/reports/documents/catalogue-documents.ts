@@ -68,6 +68,7 @@ export const ListDocument = S.Struct({
           caps: Limits,
           limits: Limits,
           outOfReach: Texts,
+          reduce: optional(S.Literal(true), "The scenario uses partial-order reduction."),
           method: optional(S.Literal("lemmas"), "The method that checks the scenario by default."),
           skip: optional(Texts, "The properties that this method leaves unchecked."),
           nightly,

@@ -14,9 +14,16 @@ it.each([
   ["the first small scenario", { large, chosen: holds(900), smaller: holds(9) }],
   ["no scenario with another verdict", { large, violated, chosen: holds(9) }],
   ["no slow scenario", { slow: { nightly: true }, proved: { method: "lemmas" }, chosen: {} }],
+  ["no scenario that is small by a reduction", { reduced: { reduce: true }, chosen: {} }],
+  ["no undecided liveness", { open: { outOfReach: ["ends"] }, chosen: { outOfReach: ["wins"] } }],
   ["the first scenario if none is small", { chosen: large, other: holds(900_000) }],
-] as const)("chooses %s", (_, scenarios) => {
-  expect(quickScenario(scenarios)).toBe("chosen");
+] as const)("chooses %s", (_, byName) => {
+  const scenarios = Object.entries(byName).map(([name, scenario]) => ({ name, ...scenario }));
+  const properties = [
+    { name: "ends", kind: "eventually" },
+    { name: "wins", kind: "sometimes" },
+  ];
+  expect(quickScenario({ scenarios, properties })).toBe("chosen");
 });
 
 it("opens Raft in a small scenario, but adds none to a full link", async () => {
