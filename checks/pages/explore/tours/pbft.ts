@@ -114,8 +114,8 @@ export const pbft: Tour = {
       text:
         "Four replicas must execute the same request, “a” or “b”, although one is a traitor. The " +
         "primary, replica1, proposes one (PrePrepare). All then vote twice (Prepare, Commit), and " +
-        "each time wait for a quorum: three votes, their own included. You are replica4, and " +
-        "stay silent. Press Play: they do not need you.",
+        "each time wait for a quorum: three votes, their own included. Three Prepares make a " +
+        "certificate. You are replica4, and stay silent. Press Play: they do not need you.",
       setting: { ...oneView, property: "all-execute" },
       moves: [betray(4)],
       script: normalCase(0),
