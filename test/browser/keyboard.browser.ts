@@ -26,7 +26,7 @@ describe("keyboard navigation with Tab", () => {
       "final values",
       "details",
       "sequence diagram",
-      "5 participant2 on expiry of CoordinatorTimeout phase: aborted",
+      "5 participant2 on expiry of CoordinatorTimeout",
       "source",
       "and 4 that never change",
       expect.stringContaining("Starts in idle."),

@@ -28,7 +28,7 @@ describe("a page of a trace", () => {
         "participant2 on expiry of CoordinatorTimeout",
         "participant2 phase working → aborted",
       ],
-      row: "5 participant2 on expiry of CoordinatorTimeout phase: aborted",
+      row: "5 participant2 on expiry of CoordinatorTimeout",
       arrows: [],
       words: expect.arrayContaining(["atomicity: fails", "validity-commit: fails"]),
       nodes: [
@@ -65,12 +65,12 @@ describe("a page of a trace", () => {
         "coordinator phase collecting → committed",
         "coordinator yes + participant1",
       ],
-      row: `4 ${FOURTH} phase: committed`,
+      row: `4 ${FOURTH}`,
       arrows: [
         "Yes: participant1 to coordinator",
-        "Commit: coordinator to participant1",
-        "Commit: coordinator to participant2",
-        "Commit: coordinator to participant3",
+        "Commit (in flight): coordinator to participant1",
+        "Commit (in flight): coordinator to participant2",
+        "Commit (in flight): coordinator to participant3",
       ],
       words: expect.arrayContaining(["atomicity: holds", "validity-commit: fails"]),
       nodes: [
