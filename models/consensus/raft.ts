@@ -24,6 +24,7 @@ import {
   each,
   empty,
   int,
+  isUpToDate,
   lastTerm,
   list,
   logsMatch,
@@ -35,15 +36,18 @@ import {
   vocabulary,
 } from "../language/protocol.ts";
 import { applyAlike, areComplete, drop, History, isDistinct, recorded } from "./shared/promises.ts";
-import { countVote, grantVote, isObsoleteVote, startElection } from "./shared/leader-election.ts";
-import { committable } from "./shared/progress.ts";
+import { countVote, isObsoleteVote, startElection } from "./shared/leader-election.ts";
 import { holds } from "./shared/expected.ts";
 
-const Term = int(0, 9);
+/** The schemas allow no higher term or log index. The scenarios stay far below both. */
+const MAX_TERM = 9;
+const MAX_INDEX = 9;
+
+const Term = int(0, MAX_TERM);
 /** A 1-based log index; 0 is the position before the first entry. */
-const Index = int(0, 9);
+const Index = int(0, MAX_INDEX);
 /** The log, with each entry represented by its term. */
-const Log = list(int(1, 9), 9);
+const Log = list(int(1, MAX_TERM), MAX_INDEX);
 
 const Server = S.Struct({
   phase: S.Literal("follower", "candidate", "leader"),
@@ -53,7 +57,7 @@ const Server = S.Struct({
   commit: Index,
   votes: S.ReadonlySet(NodeId),
   /** `nextIndex`: for each peer, the index of the next entry that the leader sends. */
-  next: S.ReadonlyMap({ key: NodeId, value: int(1, 10) }),
+  next: S.ReadonlyMap({ key: NodeId, value: int(1, MAX_INDEX + 1) }),
   /** `matchIndex`: for each peer, the highest index known to match the leader's log. */
   match: S.ReadonlyMap({ key: NodeId, value: Index }),
 });
@@ -88,6 +92,7 @@ const { model, observe, rules, to } = vocabulary({
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
+/** A follower counts no votes, and tracks no logs of its peers. */
 const idle = { votes: empty, next: new Map<NodeId, number>(), match: new Map<NodeId, number>() };
 
 const initLeader = (node: Server, { peers }: Context): Server => ({
@@ -96,14 +101,28 @@ const initLeader = (node: Server, { peers }: Context): Server => ({
   match: each(peers, 0),
 });
 
-/** Advances the commit index to the last entry of the leader's term that a quorum stores. */
-const advanceCommit = (node: Server, context: Context): Server => {
-  const match = put(node.match, context.self, node.log.length);
-  return { ...node, commit: committable(node, match, context) };
+/** The index of the entry before those that the leader sends to a peer next. */
+const prevIndexFor = (node: Server, peer: NodeId): number => (node.next.get(peer) ?? 1) - 1;
+
+/** Whether a response about an index is no news. Only a leader has a `match`, and needs any. */
+const isMatched = (node: Server, peer: NodeId, index: number): boolean =>
+  index <= (node.match.get(peer) ?? MAX_INDEX);
+
+const advanceCommit = (node: Server, { self, everyone, quorum }: Context): Server => {
+  const match = put(node.match, self, node.log.length);
+  const isOnQuorum = (index: number): boolean => {
+    const holders = everyone.filter((id) => (match.get(id) ?? 0) >= index);
+    return quorum(holders, everyone);
+  };
+
+  // Only an entry of the leader's own term counts. An older one may be on a quorum and still be
+  // overwritten, since a server whose last entry has a later term can win without it (figure 8).
+  const last = node.log.findLastIndex((term, at) => term === node.term && isOnQuorum(at + 1));
+  return { ...node, commit: Math.max(node.commit, last + 1) };
 };
 
 const append = (node: Server, peer: NodeId, entries: readonly number[], sendsCommit: boolean) => {
-  const prevIndex = (node.next.get(peer) ?? 1) - 1;
+  const prevIndex = prevIndexFor(node, peer);
   return to(peer, "AppendEntries", {
     term: node.term,
     prevIndex,
@@ -121,14 +140,21 @@ const server = rules.server({
   ElectionTimeout: cite("5.2", (node, _, context) =>
     node.phase === "leader" ? null : startElection(node, context, initLeader),
   ),
-  RequestVote: cite("5.2 and 5.4.1", (node, request) => grantVote(node, request)),
+  RequestVote: cite("5.2 and 5.4.1", (node, { from, term, ...lastEntry }) => {
+    if (term !== node.term) return null;
+    // Any two quorums share a server, so one vote per term allows only one leader per term.
+    if (node.votedFor !== null && node.votedFor !== from) return null;
+    // Every quorum has a server that stores a committed entry, and refuses a candidate without it.
+    if (!isUpToDate(lastEntry, node.log)) return null;
+    return become({ ...node, votedFor: from }, to(from, "Vote", { term }));
+  }),
   Vote: cite("5.2", (node, vote, context) => countVote(node, vote, context, initLeader)),
   Command: cite("5.3", (node) =>
     node.phase === "leader" ? become({ ...node, log: [...node.log, node.term] }) : null,
   ),
   Replicate: cite("5.3", (node, { peer }, { parameters }) => {
     if (node.phase !== "leader") return null;
-    const entries = node.log.slice((node.next.get(peer) ?? 1) - 1);
+    const entries = node.log.slice(prevIndexFor(node, peer));
     return become(node, append(node, peer, entries, parameters.told));
   }),
   Heartbeat: cite("5.2", (node, { peer }, { parameters }) =>
@@ -137,17 +163,23 @@ const server = rules.server({
   AppendEntries: cite("5.3", (node, { from, term, prevIndex, prevTerm, entries, commit }) => {
     if (term !== node.term) return null;
     const follower: Server = { ...node, ...idle, phase: "follower" };
+
+    // If two logs agree on the previous entry, then by induction they agree on all before it.
     if (prevIndex > node.log.length || termAt(node.log, prevIndex) !== prevTerm)
       return become(follower, to(from, "Refused", { term, index: prevIndex }));
-    const index = prevIndex + entries.length;
+
+    // Only a conflict truncates the log, or a delayed request could erase acknowledged entries.
     const log = appendAfter(node.log, prevIndex, entries);
+    // Entries after this index may differ from the leader's, so the commit index stops here.
+    const index = prevIndex + entries.length;
     return become(
       { ...follower, log, commit: Math.max(node.commit, Math.min(commit, index)) },
       to(from, "Appended", { term, index }),
     );
   }),
+  // The leader goes back one entry at a time, until it finds the last on which both logs agree.
   Refused: cite("5.3", (node, { from, term, index }) =>
-    term === node.term && node.next.get(from) === index + 1 && index > (node.match.get(from) ?? 9)
+    term === node.term && node.next.get(from) === index + 1 && !isMatched(node, from, index)
       ? become({ ...node, next: put(node.next, from, index) })
       : null,
   ),
@@ -192,9 +224,9 @@ type Rules = typeof server;
 const votesTwice: Rules["RequestVote"] = (node, event, context) =>
   server.RequestVote({ ...node, votedFor: null }, event, context);
 const ignoresLogs: Rules["RequestVote"] = (node, event, context) =>
-  server.RequestVote(node, { ...event, lastTerm: 9 }, context);
+  server.RequestVote(node, { ...event, lastTerm: MAX_TERM }, context);
 const comparesLength: Rules["RequestVote"] = (node, event, context) => {
-  const lastTerm = event.lastIndex >= node.log.length ? 9 : 0;
+  const lastTerm = event.lastIndex >= node.log.length ? MAX_TERM : 0;
   return server.RequestVote(node, { ...event, lastTerm }, context);
 };
 const truncates: Rules["AppendEntries"] = (node, event, context) => {
@@ -228,17 +260,6 @@ export default model({
     ],
   },
   rules: { server },
-  obsolete: {
-    server: {
-      RequestVote: (node, { term }) => term < node.term,
-      AppendEntries: (node, { term }) => term < node.term,
-      Refused: (node, { term }) => term < node.term,
-      Vote: isObsoleteVote,
-      Appended: (node, { from, term, index }) =>
-        term < node.term ||
-        (term === node.term && node.phase !== "candidate" && index <= (node.match.get(from) ?? 9)),
-    },
-  },
   history: {
     initial: { elected: empty, committed: empty },
     record: { server: (history, _, change) => recorded(history, change) },
@@ -404,6 +425,21 @@ export default model({
       in: "four-terms",
       length: 22,
       rules: { server: { Appended: commitsOlderTerms } },
+    },
+  },
+
+  // ── Hints for engines: a first reader may skip the rest ───────────────────────────────────────
+
+  /** Messages that can never have an effect again. A search drops them, and so has fewer states. */
+  obsolete: {
+    server: {
+      RequestVote: (node, { term }) => term < node.term,
+      AppendEntries: (node, { term }) => term < node.term,
+      Refused: (node, { term }) => term < node.term,
+      Vote: isObsoleteVote,
+      Appended: (node, { from, term, index }) =>
+        term < node.term ||
+        (term === node.term && node.phase !== "candidate" && isMatched(node, from, index)),
     },
   },
 });

@@ -54,13 +54,8 @@ const { model, observe, rules, to } = vocabulary({
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
-const commander = rules.commander({
-  Round: cite("3, OM(m), step 1", (node, { round }, { nodes }) =>
-    round === 0
-      ? become(node, to(nodes.lieutenant, "Report", { path: [], order: node.order }))
-      : null,
-  ),
-});
+/** Replaces a missing order, and breaks a tie. Any order would do, if all use the same. */
+const DEFAULT_ORDER: Order = "retreat";
 
 /** The order received along a relay path, if any. */
 const receivedOrder = (heard: Reports, path: Path): Order | undefined => {
@@ -80,69 +75,66 @@ const pathsOf = (lieutenants: Path, relays: number): readonly Path[] =>
         return pathsOf(rest, relays - 1).map((path) => [first, ...path]);
       });
 
-type Vote = (own: Order, relayed: readonly Order[]) => Order;
+const withDefault = (heard: Reports, path: Path): Reports =>
+  receivedOrder(heard, path) === undefined ? add(heard, { path, order: DEFAULT_ORDER }) : heard;
 
-/** The majority of the orders; a tie yields the default order, retreat. */
-const majority: Vote = (own, relayed) => {
-  const votes = [own, ...relayed];
-  return 2 * votes.filter((order) => order === "attack").length > votes.length
-    ? "attack"
-    : "retreat";
+/** The general from whom a report with this path must come. */
+const senderOf = (path: Path, [commander]: readonly NodeId[]): NodeId => path.at(-1) ?? commander!;
+
+/** The order with more than half of the votes; null on a tie. */
+const winnerOf = (votes: readonly Order[]): Order | null => {
+  const attacks = votes.filter((order) => order === "attack").length;
+  if (2 * attacks === votes.length) return null;
+  return 2 * attacks > votes.length ? "attack" : "retreat";
 };
 
-/** The recursive majority of OM(m): over the order received along `path` and its relayed values. */
-const obtain = (heard: Reports, path: Path, peers: Path, relays: number, vote: Vote): Order => {
+const majority = (own: Order, relayed: readonly Order[]): Order =>
+  winnerOf([own, ...relayed]) ?? DEFAULT_ORDER;
+
+/** The order that a lieutenant ascribes to the sender of `path`, by OM(relays). */
+const obtain = (heard: Reports, path: Path, peers: Path, relays: number): Order => {
   const others = relays === 0 ? [] : peers.filter((id) => !path.includes(id));
-  const relayed = others.map((id) => obtain(heard, [...path, id], peers, relays - 1, vote));
-  return vote(receivedOrder(heard, path) ?? "retreat", relayed);
+  // The sender may have told the others something else, so their reports count too. They may lie
+  // in turn, so each report is itself obtained by a majority, with one relay less.
+  const relayed = others.map((id) => obtain(heard, [...path, id], peers, relays - 1));
+  return majority(receivedOrder(heard, path) ?? DEFAULT_ORDER, relayed);
 };
 
-type Rules = ReturnType<typeof rules.lieutenant>;
-type Fits = (path: Path, from: NodeId, commander: NodeId | undefined) => boolean;
+const commander = rules.commander({
+  Round: cite("3, OM(m), step 1", (node, { round }, { nodes }) =>
+    round === 0
+      ? become(node, to(nodes.lieutenant, "Report", { path: [], order: node.order }))
+      : null,
+  ),
+});
 
-/** Accepts the first report for each relay path, if its round and sender match that path. */
-const onReport = (fits: Fits): Rules["Report"] =>
-  cite("3, OM(m), step 2", (node, { from, round, path, order }, { self, nodes }) => {
-    const onTime = round === path.length + 1;
-    const possible = (): boolean => !path.some((id) => id === self || nodes.commander.includes(id));
-    if (!onTime || !fits(path, from, nodes.commander[0]) || !possible()) return null;
+const lieutenant = rules.lieutenant({
+  Report: cite("3, OM(m), step 2", (node, { from, round, path, order }, { self, nodes }) => {
+    if (round !== path.length + 1) return null;
+    // A general speaks only in its own name, or one liar could cast the votes of all the others.
+    if (from !== senderOf(path, nodes.commander)) return null;
+    if (path.some((id) => id === self || nodes.commander.includes(id))) return null;
     if (node.decision !== null || receivedOrder(node.heard, path) !== undefined) return null;
     return become({ ...node, heard: add(node.heard, { path, order }) });
-  });
+  }),
+  Round: cite("3, OM(m), steps 2 and 3", (node, { round }, { self, peers, parameters: { m } }) => {
+    if (round > m + 1) return null;
 
-/**
- * A lieutenant's round: defaults missing reports to retreat, then relays them or finally decides.
- */
-const relayOrDecide = (relaysOf: (m: number) => number, vote: Vote): Rules["Round"] =>
-  cite("3, OM(m), steps 2 and 3", (node, { round }, { self, peers, parameters }) => {
-    const relays = relaysOf(parameters.m);
-    if (round > relays + 1) return null;
+    // A missing report counts as the default order, so silence cannot prevent a decision.
     const paths = round === 0 ? [] : pathsOf(peers, round - 1);
     const heard = paths.reduce(withDefault, node.heard);
-    if (round > relays) return become({ heard, decision: obtain(heard, [], peers, relays, vote) });
+
+    // By now each order has passed m + 1 generals, of whom one is loyal if at most m lie.
+    if (round > m) return become({ heard, decision: obtain(heard, [], peers, m) });
+
     const sends = paths.map((path) => {
       const rest = peers.filter((id) => !path.includes(id));
-      const order = receivedOrder(heard, path) ?? "retreat";
+      const order = receivedOrder(heard, path) ?? DEFAULT_ORDER;
       return to(rest, "Report", { path: [...path, self], order });
     });
     return become({ ...node, heard }, ...sends);
-  });
-
-const withDefault = (heard: Reports, path: Path): Reports =>
-  receivedOrder(heard, path) === undefined ? add(heard, { path, order: "retreat" }) : heard;
-
-const isFromLastRelay: Fits = (path, from, commander) => from === (path.at(-1) ?? commander);
-
-const lieutenant = rules.lieutenant({
-  Report: onReport(isFromLastRelay),
-  Round: relayOrDecide((m) => m, majority),
+  }),
 });
-
-const ownOnTie: Vote = (own, relayed) => {
-  const attacks = [own, ...relayed].filter((order) => order === "attack").length;
-  return 2 * attacks === relayed.length + 1 ? own : majority(own, relayed);
-};
-const oneTooFew = (m: number): number => Math.max(0, m - 1);
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
@@ -151,8 +143,34 @@ const orders = observe({
   lieutenant: ({ decision }) => decision,
 });
 
-const wording = (path: Path, order: Order): string =>
-  path.reduce((relayed, id) => `${id} says: ${relayed}`, `commander: ${order}`);
+// ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
+
+type Rules = typeof lieutenant;
+
+const ownOnTie: typeof majority = (own, relayed) => winnerOf([own, ...relayed]) ?? own;
+const obtainOwnOnTie: typeof obtain = (heard, path, peers, relays) => {
+  const others = relays === 0 ? [] : peers.filter((id) => !path.includes(id));
+  const relayed = others.map((id) => obtainOwnOnTie(heard, [...path, id], peers, relays - 1));
+  return ownOnTie(receivedOrder(heard, path) ?? DEFAULT_ORDER, relayed);
+};
+const keepsOwnOrder: Rules["Round"] = cite("3, OM(m), steps 2 and 3", (node, event, context) => {
+  const { peers, parameters } = context;
+  const outcome = lieutenant.Round(node, event, context);
+  if (outcome === null || event.round <= parameters.m) return outcome;
+  const { heard } = outcome.state;
+  return become({ heard, decision: obtainOwnOnTie(heard, [], peers, parameters.m) });
+});
+
+const oneTooFew = (m: number): number => Math.max(0, m - 1);
+const decidesEarly: Rules["Round"] = cite("3, OM(m), steps 2 and 3", (node, event, context) => {
+  const parameters = { ...context.parameters, m: oneTooFew(context.parameters.m) };
+  return lieutenant.Round(node, event, { ...context, parameters });
+});
+
+const believesAnyRelayer: Rules["Report"] = cite("3, OM(m), step 2", (node, event, context) => {
+  const from = senderOf(event.path, context.nodes.commander);
+  return lieutenant.Report(node, { ...event, from }, context);
+});
 
 export default model({
   name: "oral-messages",
@@ -176,49 +194,6 @@ export default model({
     ic2: always(orders, obey),
     "all-attack": sometimes(orders, allDecide("attack")),
     "all-retreat": sometimes(orders, allDecide("retreat")),
-  },
-  recursion: {
-    commander: "commander",
-    lieutenants: "lieutenant",
-    orders: ["attack", "retreat"],
-    relays: ({ m }) => m,
-    vote: majority,
-    tells: (receiver, path, order) => to(receiver, "Report", { path, order }),
-    shows: {
-      commander: (order) => ({ order }),
-      lieutenant: (decision) => ({ heard: empty, decision }),
-    },
-    composedAbove: 1_000,
-  },
-  scenes: {
-    order: observe({ commander: ({ order }) => order }),
-    views: observe({
-      lieutenant: ({ heard }) => [...heard].map(({ path, order }) => wording(path, order)),
-    }),
-    vote: {
-      /** A lieutenant's majority inputs: the commander's order, and the value obtained per peer. */
-      counts: observe({
-        lieutenant: ({ heard }, { nodes, peers, parameters: { m } }) => {
-          const others = m === 0 ? [] : peers;
-          return Object.fromEntries([
-            ...nodes.commander.map((id) => [id, receivedOrder(heard, []) ?? "retreat"] as const),
-            ...others.map((id) => [id, obtain(heard, [id], peers, m - 1, majority)] as const),
-          ]);
-        },
-      }),
-      decides: observe({ lieutenant: ({ decision }) => decision }),
-    },
-  },
-  view: {
-    lieutenant: ({ decision, heard }) => ({
-      decision,
-      ...Object.fromEntries(
-        [...heard].map(({ path, order }) => [
-          path.length ? `via ${path.join(" ")}` : "told",
-          order,
-        ]),
-      ),
-    }),
   },
   scenarios: {
     "three-generals-one-traitor": {
@@ -248,21 +223,75 @@ export default model({
       breaks: "ic1",
       in: "five-generals-one-traitor",
       length: 16,
-      rules: { lieutenant: { Round: relayOrDecide((m) => m, ownOnTie) } },
+      rules: { lieutenant: { Round: keepsOwnOrder } },
       recursion: { vote: ownOnTie },
     },
     "one-round-too-few": {
       breaks: "ic1",
       in: "four-generals-one-traitor",
       length: 3,
-      rules: { lieutenant: { Round: relayOrDecide(oneTooFew, majority) } },
+      rules: { lieutenant: { Round: decidesEarly } },
       recursion: { relays: ({ m }) => oneTooFew(m) },
     },
     "believes-any-relayer": {
       breaks: "ic2",
       in: "four-generals-one-traitor",
       length: 7,
-      rules: { lieutenant: { Report: onReport(() => true) } },
+      rules: { lieutenant: { Report: believesAnyRelayer } },
     },
+  },
+
+  // ── Hints for engines: a first reader may skip the rest ───────────────────────────────────────
+
+  /** The shape of the recursion, by which composition decides sizes too large to search. */
+  recursion: {
+    commander: "commander",
+    lieutenants: "lieutenant",
+    orders: ["attack", "retreat"],
+    relays: ({ m }) => m,
+    vote: majority,
+    tells: (receiver, path, order) => to(receiver, "Report", { path, order }),
+    shows: {
+      commander: (order) => ({ order }),
+      lieutenant: (decision) => ({ heard: empty, decision }),
+    },
+    composedAbove: 1_000,
+  },
+  /** What `scenes` compares, to find runs that a loyal lieutenant cannot tell apart. */
+  scenes: {
+    order: observe({ commander: ({ order }) => order }),
+    views: observe({
+      lieutenant: ({ heard }) =>
+        [...heard].map(({ path, order }) =>
+          path.reduce((relayed, id) => `${id} says: ${relayed}`, `commander: ${order}`),
+        ),
+    }),
+    vote: {
+      /** A lieutenant's majority inputs: the commander's order, and the value obtained per peer. */
+      counts: observe({
+        lieutenant: ({ heard }, { nodes, peers, parameters: { m } }) => {
+          const others = m === 0 ? [] : peers;
+          return Object.fromEntries([
+            ...nodes.commander.map(
+              (id) => [id, receivedOrder(heard, []) ?? DEFAULT_ORDER] as const,
+            ),
+            ...others.map((id) => [id, obtain(heard, [id], peers, m - 1)] as const),
+          ]);
+        },
+      }),
+      decides: observe({ lieutenant: ({ decision }) => decision }),
+    },
+  },
+  /** How pages show a lieutenant. */
+  view: {
+    lieutenant: ({ decision, heard }) => ({
+      decision,
+      ...Object.fromEntries(
+        [...heard].map(({ path, order }) => [
+          path.length ? `via ${path.join(" ")}` : "told",
+          order,
+        ]),
+      ),
+    }),
   },
 });

@@ -26,7 +26,7 @@ import {
   type Send,
   sometimes,
 } from "../language/protocol.ts";
-import { restateThresholds } from "../language/restated-defaults.ts";
+import { callableThresholds } from "./shared/pbft-restated.ts";
 import {
   accept,
   hasVoted,
@@ -45,8 +45,14 @@ import {
   type Vote,
   without,
 } from "./shared/replica.ts";
-import { type Restore, restored, forgetting, settle, viewChange } from "./shared/view-changes.ts";
-import { BYZANTINE_QUORUM, quorumOf } from "./shared/views.ts";
+import {
+  adoptCheckpoint,
+  forgetting,
+  type Restore,
+  viewChange,
+  viewChangeRules,
+} from "./shared/view-changes.ts";
+import { BYZANTINE_QUORUM } from "./shared/views.ts";
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
@@ -58,10 +64,9 @@ const settleIfSigned = (
   node: Replica,
   stable: NonNullable<Replica["stable"]>,
   context: Place,
-  restore: Restore,
 ): Outcome<Replica> => {
   const isEnough = atLeast(context.parameters.quorum, node.checkpoints, stable);
-  return isEnough ? settle(node, stable, context, restore) : become(node);
+  return isEnough ? adoptCheckpoint(node, stable, context) : become(node);
 };
 
 /** Executes committed requests in slot order, up to the first gap, and takes checkpoints. */
@@ -70,16 +75,20 @@ const execute = (node: Replica, context: Place, ...sends: Send[]): Outcome<Repli
   const slot = node.executed.length + 1;
   const request = node.accepted.get(slot);
   const isCommitted = request !== undefined && node.committed.has(slot);
+  // A quorum of commits shares a loyal replica with the quorum of any later view change. That
+  // replica shows its certificate, so every later view keeps this request in this slot.
   if (!isCommitted || !atLeast(parameters.commit, node.commits, { slot, request }))
     return become(node, ...sends);
+
   const state = [...node.executed, request];
   const done = { ...node, executed: state, commits: without(node.commits, slot) };
   // The null request has no client, so it gets no reply.
   const replies = request === "null" ? [] : [to(nodes.client, "Reply", { slot, request })];
   if (slot % parameters.interval > 0) return execute(done, context, ...sends, ...replies);
+
   const vote = { slot, state, by: self };
   const noted = { ...done, checkpoints: add(node.checkpoints, vote) };
-  const next = settleIfSigned(noted, { slot, state }, context, restored);
+  const next = settleIfSigned(noted, { slot, state }, context);
   const announcement = to(peers, "Checkpoint", { vote });
   return execute(next.state, context, ...sends, ...replies, announcement, ...next.sends);
 };
@@ -96,9 +105,12 @@ const isObsolete = (node: Replica, { view, slot, request }: Order): boolean =>
 const commitIfPrepared = (node: Replica, slot: number, context: Place, ...sends: Send[]) => {
   const { view, accepted, prepares } = node;
   const request = accepted.get(slot);
+  // Any two quorums share a loyal replica, so a view prepares at most one request for a slot.
   const isPrepared =
     request !== undefined && atLeast(context.parameters.prepare, prepares, { view, slot, request });
   if (!isPrepared) return become(node, ...sends);
+
+  // It is too early to execute: the next view may hear from no replica that has this certificate.
   const order = { view, slot, request };
   const prepared: Replica = {
     ...node,
@@ -110,43 +122,6 @@ const commitIfPrepared = (node: Replica, slot: number, context: Place, ...sends:
   return execute(prepared, context, ...sends, to(context.peers, "Commit", order));
 };
 
-const prePrepare = (isAllowed: typeof isInWindow): Rules["PrePrepare"] =>
-  cite("4.2", (node, { from, ...order }, context) => {
-    const { view, slot } = order;
-    if (view !== node.view || node.phase !== "normal" || from !== primaryOf(view, context))
-      return null;
-    if (node.accepted.has(slot) || !isAllowed(node, slot, context)) return null;
-    const { state, sends } = accept(node, [order], context);
-    return commitIfPrepared(state, slot, context, ...sends);
-  });
-
-const Prepared: Rules["Prepare"] = cite("4.2", (node, { vote }, context) => {
-  const { view, slot } = vote;
-  if (view !== node.view || node.phase !== "normal" || isObsolete(node, vote)) return null;
-  if (!mayVote(vote, context)) return null;
-  if (node.committed.has(slot) || hasVoted(node.prepares, vote)) return null;
-  return commitIfPrepared({ ...node, prepares: add(node.prepares, vote) }, slot, context);
-});
-
-const Committed: Rules["Commit"] = cite("4.2", (node, { from, ...order }, context) => {
-  const { view, slot } = order;
-  const vote = { ...order, by: from };
-  if (view !== node.view || node.phase !== "normal" || isObsolete(node, order)) return null;
-  if (slot <= node.executed.length || !mayVote(vote, context)) return null;
-  if (hasVoted(node.commits, vote)) return null;
-  return execute({ ...node, commits: add(node.commits, vote) }, context);
-});
-
-const checkpoint = (restore: Restore): Rules["Checkpoint"] =>
-  cite("4.3", (node, { vote }, context) => {
-    const { by: _, ...stable } = vote;
-    if (isStable(node, vote.slot) || !mayVote(vote, context)) return null;
-    if (hasVoted(node.checkpoints, vote)) return null;
-    const noted = { ...node, checkpoints: add(node.checkpoints, vote) };
-    const next = settleIfSigned(noted, stable, context, restore);
-    return execute(next.state, context, ...next.sends);
-  });
-
 const replica = rules.replica({
   Request: cite("4.2", (node, { request }, context) => {
     const { view, phase, accepted, stable } = node;
@@ -157,16 +132,48 @@ const replica = rules.replica({
     const order = { view, slot, request };
     return accept(node, [order], context, to(context.peers, "PrePrepare", order));
   }),
-  PrePrepare: prePrepare(isInWindow),
-  Prepare: Prepared,
-  Commit: Committed,
-  Checkpoint: checkpoint(restored),
-  Stable: cite("4.3", (node, { stable }, context) => {
-    if (isStable(node, stable.slot)) return null;
-    const next = settle(node, stable, context, restored);
+  PrePrepare: cite("4.2", (node, { from, ...order }, context) => {
+    const { view, slot } = order;
+    if (view !== node.view || node.phase !== "normal" || from !== primaryOf(view, context))
+      return null;
+    // A faulty primary may assign two requests to one slot. A replica votes only for the first.
+    if (node.accepted.has(slot)) return null;
+    // The window keeps a faulty primary from using up the sequence numbers.
+    if (!isInWindow(node, slot, context)) return null;
+
+    const { state, sends } = accept(node, [order], context);
+    return commitIfPrepared(state, slot, context, ...sends);
+  }),
+  Prepare: cite("4.2", (node, { vote }, context) => {
+    const { view, slot } = vote;
+    if (view !== node.view || node.phase !== "normal" || isObsolete(node, vote)) return null;
+    if (!mayVote(vote, context)) return null;
+    if (node.committed.has(slot) || hasVoted(node.prepares, vote)) return null;
+    return commitIfPrepared({ ...node, prepares: add(node.prepares, vote) }, slot, context);
+  }),
+  Commit: cite("4.2", (node, { from, ...order }, context) => {
+    const { view, slot } = order;
+    const vote = { ...order, by: from };
+    if (view !== node.view || node.phase !== "normal" || isObsolete(node, order)) return null;
+    if (slot <= node.executed.length || !mayVote(vote, context)) return null;
+    if (hasVoted(node.commits, vote)) return null;
+    return execute({ ...node, commits: add(node.commits, vote) }, context);
+  }),
+  Checkpoint: cite("4.3", (node, { vote }, context) => {
+    const { by: _, ...stable } = vote;
+    if (isStable(node, vote.slot) || !mayVote(vote, context)) return null;
+    if (hasVoted(node.checkpoints, vote)) return null;
+    const noted = { ...node, checkpoints: add(node.checkpoints, vote) };
+    const next = settleIfSigned(noted, stable, context);
     return execute(next.state, context, ...next.sends);
   }),
-  ...viewChange(),
+  Stable: cite("4.3", (node, { stable }, context) => {
+    if (isStable(node, stable.slot)) return null;
+    const next = adoptCheckpoint(node, stable, context);
+    return execute(next.state, context, ...next.sends);
+  }),
+  // `Timeout`, `ViewChange` and `NewView` replace the primary, and keep the prepared requests.
+  ...viewChangeRules,
 });
 
 const client = rules.client({
@@ -174,6 +181,7 @@ const client = rules.client({
     const reply = { by: from, slot, request };
     if (node.told.has(slot) || hasVoted(node.replies, reply)) return null;
     const replies = add(node.replies, reply);
+    // Among t + 1 equal replies, at least one is from a loyal replica.
     if (!atLeast(parameters.replies, replies, { slot, request }))
       return become({ ...node, replies });
     return become({ told: put(node.told, slot, request), replies: without(replies, slot) });
@@ -219,6 +227,11 @@ const makesProgress: typeof haveAll = (seen) =>
 
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
 
+const ignoresWindow: Rules["PrePrepare"] = cite("4.2", (node, event, context) => {
+  const parameters = { ...context.parameters, window: context.parameters.slots };
+  return replica.PrePrepare(node, event, { ...context, parameters });
+});
+
 /** Faulty state transfer: fills every slot that the replica has missed with the null request. */
 const skip: Restore = ({ executed }, { slot }) =>
   Array.from({ length: slot }, (_, at) => executed[at] ?? "null");
@@ -234,21 +247,13 @@ export default model({
   source: "Castro & Liskov 1999",
   population: ({ nodes, clients }) => ({ replica: nodes, client: clients }),
   traitors: "traitors",
-  grid: { nodes: "3..4", traitors: "0..1" },
   predicts: ({ nodes, traitors }) => (nodes > 3 * traitors ? "holds" : "violated"),
   defaults: {
+    ...callableThresholds,
     clients: () => 0,
     requests: () => 2,
     window: ({ slots }) => slots,
     interval: ({ slots }) => slots + 1,
-    ...restateThresholds({
-      quorum: quorumOf,
-      prepare: ({ quorum }) => quorum,
-      commit: ({ quorum }) => quorum,
-      change: ({ quorum }) => quorum,
-      proof: ({ prepare }) => prepare,
-      replies: ({ traitors }) => traitors + 1,
-    }),
   },
   thresholds: {
     quorum: BYZANTINE_QUORUM,
@@ -257,36 +262,6 @@ export default model({
     change: "quorum",
     proof: "prepare",
     replies: "t + 1",
-  },
-  quorums: {
-    loyal: [
-      ["prepare", "prepare"], // A view prepares one request for a slot,
-      ["prepare", "proof"], // and no certificate shows another.
-      ["commit", "change"], // A new view learns of each committed request.
-      ["quorum"], // A stable checkpoint is genuine,
-      ["replies"], // and so is a client's result.
-    ],
-    assume: "n > 3t",
-  },
-  resilience: "n > 3t",
-  proof: { rounds: { views: 4 }, properties: ["agreement", "all-execute"] },
-  votes: {
-    replica: { Prepare: "prepares", Commit: "commits", Checkpoint: "checkpoints" },
-    client: { Reply: "replies" },
-  },
-  obsolete: {
-    replica: {
-      PrePrepare: (node, { view, slot }) =>
-        view < node.view || isStable(node, slot) || (view === node.view && node.accepted.has(slot)),
-      Prepare: (node, { vote }) =>
-        isObsolete(node, vote) || (vote.view === node.view && node.committed.has(vote.slot)),
-      Commit: (node, order) => isObsolete(node, order) || order.slot <= node.executed.length,
-      Checkpoint: (node, { vote }) => isStable(node, vote.slot),
-      Stable: (node, { stable }) => isStable(node, stable.slot),
-      ViewChange: (node, { vote }) => vote.view < node.view,
-      NewView: (node, { view }) => view < node.view,
-    },
-    client: (node, { slot }) => node.told.has(slot),
   },
   initial: {
     replica: () => [become(start)],
@@ -420,7 +395,7 @@ export default model({
       breaks: "window",
       in: "two-slots",
       length: 1,
-      rules: { replica: { PrePrepare: prePrepare((node, slot) => !isStable(node, slot)) } },
+      rules: { replica: { PrePrepare: ignoresWindow } },
     },
     "believes-one-reply": {
       breaks: "answers",
@@ -429,4 +404,43 @@ export default model({
       parameters: { replies: 1 },
     },
   },
+
+  // ── Hints for engines: a first reader may skip the rest ───────────────────────────────────────
+
+  /** Messages that can never have an effect again. A search drops them, and so has fewer states. */
+  obsolete: {
+    replica: {
+      PrePrepare: (node, { view, slot }) =>
+        view < node.view || isStable(node, slot) || (view === node.view && node.accepted.has(slot)),
+      Prepare: (node, { vote }) =>
+        isObsolete(node, vote) || (vote.view === node.view && node.committed.has(vote.slot)),
+      Commit: (node, order) => isObsolete(node, order) || order.slot <= node.executed.length,
+      Checkpoint: (node, { vote }) => isStable(node, vote.slot),
+      Stable: (node, { stable }) => isStable(node, stable.slot),
+      ViewChange: (node, { vote }) => vote.view < node.view,
+      NewView: (node, { view }) => view < node.view,
+    },
+    client: (node, { slot }) => node.told.has(slot),
+  },
+  /** The field that collects each kind of vote, so that `countsVotes` can deliver a whole quorum. */
+  votes: {
+    replica: { Prepare: "prepares", Commit: "commits", Checkpoint: "checkpoints" },
+    client: { Reply: "replies" },
+  },
+  /** The quorums that must share, or contain, a loyal replica. */
+  quorums: {
+    loyal: [
+      ["prepare", "prepare"], // A view prepares one request for a slot,
+      ["prepare", "proof"], // and no certificate shows another.
+      ["commit", "change"], // A new view learns of each committed request.
+      ["quorum"], // A stable checkpoint is genuine,
+      ["replies"], // and so is a client's result.
+    ],
+    assume: "n > 3t",
+  },
+  /** What `prove` assumes and proves by default. */
+  resilience: "n > 3t",
+  proof: { rounds: { views: 4 }, properties: ["agreement", "all-execute"] },
+  /** The sizes that `bounds` checks by default. */
+  grid: { nodes: "3..4", traitors: "0..1" },
 });
