@@ -28,6 +28,10 @@ describe("the files of commit 1d6136cc", () => {
 
   it.for([
     ["a model's trace", "trace/trace.json", "violates refunded"],
+    ["a trace of Oral Messages", "catalogue/oral-messages.json", "violates ic1"],
+    ["a trace of Paxos", "catalogue/paxos.json", "violates agreement"],
+    ["a trace of Raft", "catalogue/raft.json", "violates election-safety"],
+    ["a trace of PBFT", "catalogue/pbft.json", "violates window"],
     ["a token of version 3", "world/trace.json", 'still violates "early"'],
   ])("%s replays", async ([, file, text]) => {
     expect(await run(`replay ${file}`)).toMatchObject({

@@ -18,6 +18,7 @@ import {
 } from "../../io/modules/named-variables.ts";
 import { readEngine } from "../../io/modules/source-digest.ts";
 import type { Format1 } from "./format-1.ts";
+import { wordingsOf } from "./reworded-models.ts";
 
 interface CheckIdentity {
   /** The digest of the model's source files. */
@@ -56,7 +57,10 @@ export interface SavedCheck extends CheckIdentity {
 export const nonSourceReads = (reads: Reads, { files = [] }: CurrentCheck): Reads =>
   readsExcept(reads, (file) => files.includes(file) || readEngine().files.has(file));
 
-/** Whether the model's sources have the text that they had when a checkpoint was written. */
+/**
+ * Whether the model's sources have the text that they had when a checkpoint was written, or are a
+ * known rewording of that text.
+ */
 export const hasSameSources = (
   format: number,
   saved: SavedCheck,
@@ -64,7 +68,8 @@ export const hasSameSources = (
 ): boolean => {
   const former = format === 1 ? (current.format1?.sources ?? []) : [];
   return (
-    saved.sources === current.sources || former.some((prefix) => saved.sources.startsWith(prefix))
+    wordingsOf(current.sources).includes(saved.sources) ||
+    former.some((prefix) => saved.sources.startsWith(prefix))
   );
 };
 

@@ -11,12 +11,17 @@ import { COMPUTED, DESTRUCTURED, NAMED } from "./buffer.ts";
 
 const RESUME = ["--checkpoint", "saved", "--resume"];
 
+const copyOfBuild = (): string => {
+  const cwd = temporaryFolder();
+  for (const part of ["dist", "package.json"])
+    cpSync(join(root, part), join(cwd, part), { recursive: true });
+  symlinkSync(join(root, "node_modules"), join(cwd, "node_modules"));
+  return cwd;
+};
+
 describe("a checkpoint of a catalogue model", () => {
   it("survives comments and renamed chunks in the build, but no change of the model", async () => {
-    const cwd = temporaryFolder();
-    for (const part of ["dist", "package.json"])
-      cpSync(join(root, part), join(cwd, part), { recursive: true });
-    symlinkSync(join(root, "node_modules"), join(cwd, "node_modules"));
+    const cwd = copyOfBuild();
     const args = ["dist/checks/cli/main.js", "check", "two-phase-commit", ...RESUME];
     const run = (states: string) =>
       ended(start(process.execPath, [...args, "--max-states", states], { cwd }));
@@ -49,6 +54,39 @@ describe("a checkpoint of a catalogue model", () => {
       minifySync("a.js", text, { compress: false, mangle: false }).code;
     expect(chunks.length).toBeGreaterThan(50);
     for (const text of chunks) expect(printed(withoutComments(text))).toBe(printed(text));
+  });
+});
+
+describe("a checkpoint of an earlier wording of a catalogue model", () => {
+  /** Never write these again: users have such files. That of Oral Messages has format 1. */
+  const copyCheckpoint = (name: string, cwd: string): void =>
+    cpSync(new URL(`reworded/${name}`, import.meta.url), join(cwd, "saved"), { recursive: true });
+
+  it.each([
+    ["oral-messages", "--scenario=four-generals-one-traitor", { states: 222 }],
+    ["paxos", "--scenario=two-ballots", { states: 315 }],
+    ["pbft", "--scenario=one-view", { states: 382 }],
+    ["raft", "--bug=votes-twice", { verdict: "violated", counterexample: { length: 6 } }],
+  ])("is resumed at once for %s", async (name, choice, expected) => {
+    const cwd = temporaryFolder();
+    copyCheckpoint(name, cwd);
+    const { out, err } = await strategos(["check", name, choice, ...RESUME, "--json"], { cwd });
+
+    expect(err).toContain("resuming from 30 states");
+    expect(err).not.toContain("has changed");
+    expect(JSON.parse(out)).toMatchObject({ verdict: "holds-within-bounds", ...expected });
+  });
+
+  it("is refused if a rule has changed too", async () => {
+    const cwd = copyOfBuild();
+    copyCheckpoint("paxos", cwd);
+    const chunk = join(cwd, "dist/chunks/paxos.js");
+    writeFileSync(chunk, readFileSync(chunk, "utf8").replace("(parameters.prepare,", "(1,"));
+    const args = ["dist/checks/cli/main.js", "check", "paxos", "--scenario=two-ballots", ...RESUME];
+    const { err } = await ended(start(process.execPath, args, { cwd }));
+
+    expect(err).toContain("has changed");
+    expect(err).toContain("it now has other states");
   });
 });
 
