@@ -254,8 +254,6 @@ describe("the page of a model with Markdown in its names", () => {
       "",
       "### History variables",
       "",
-      "Ghost state that records the run so far. Properties may read it; rules cannot.",
-      "",
       "| field | type |",
       "| --- | --- |",
       "| `heard` | a set of nodes |",

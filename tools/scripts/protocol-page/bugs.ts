@@ -16,8 +16,6 @@ export const bugsText = (protocol: Protocol): readonly string[] =>
     ? []
     : [
         "## Bugs",
-        "Each bug is a mutant of the model: it has one seeded defect, which the checker must " +
-          "detect as a violation of the given property. Only that property is checked.",
         ...Object.entries(protocol.model.bugs).flatMap(([name, bug]) =>
           bugText(protocol, name, bug),
         ),

@@ -39,10 +39,8 @@ const sectionOf = ({ title, protocols }: Group): readonly string[] => {
 };
 
 const INTRODUCTION =
-  "The bundled models, and their model checking results. Each page gives a model's state " +
-  "variables, its rules (actions) and its properties; its [scenarios](../design/scenarios.md) (finite " +
-  "instances) with verdicts and state counts; and its bugs (seeded defects), each with a " +
-  "counterexample. A violated scenario shows a known limit or flaw of the protocol. Other pages " +
+  "These are the bundled models, with their rules, properties, verdicts and counterexamples. " +
+  "[Reading a protocol's page](../learn/protocol-pages.md) explains the tables. Other pages " +
   "compare [the agreement protocols](../generated/comparison.md), and [the elections in a network " +
   "partition](../generated/split-brain.md).";
 

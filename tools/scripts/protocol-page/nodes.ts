@@ -137,9 +137,5 @@ const historyText = (model: Model): readonly string[] => {
     nameCode(field),
     words,
   ]);
-  return [
-    "### History variables",
-    "Ghost state that records the run so far. Properties may read it; rules cannot.",
-    markdownTable(["field", "type"], rows).join("\n"),
-  ];
+  return ["### History variables", markdownTable(["field", "type"], rows).join("\n")];
 };

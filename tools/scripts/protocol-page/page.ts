@@ -45,8 +45,7 @@ const headerText = (protocol: Protocol): readonly string[] => {
     ...successText(protocol),
     ...labelled.map(([label, text]) => `**${prose(label)}:** ${prose(text)}`),
     ...rest.map(prose),
-    `The model is ${fileLink(file)}, written in [the model language](../design/models.md). ` +
-      "To check all its scenarios and bugs against their expected verdicts and state counts:",
+    `**Model:** ${fileLink(file)} ([how to read this page](../learn/protocol-pages.md))`,
     block("sh", commands.of("check", "--all", ...nightly, model.name)).join("\n"),
   ].filter((paragraph) => paragraph !== "");
 };

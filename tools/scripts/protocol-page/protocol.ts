@@ -53,12 +53,9 @@ interface Commands {
   readonly again: (trace: Counterexample, choices: readonly string[]) => readonly string[];
 }
 
-/**
- * Whether a model has a scenario that is checked only nightly, so that its page shows expected
- * results.
- */
-export const hasNightlyScenario = ({ scenarios }: Model): boolean =>
-  Object.values(scenarios).some(({ nightly }) => nightly);
+/** Returns a clause that excludes nightly scenarios from a table's column; empty if there are none. */
+export const nightlyCaveat = ({ scenarios }: Model): string =>
+  Object.values(scenarios).some(({ nightly }) => nightly) ? ", without `--nightly`" : "";
 
 /** Returns the parameters of each scenario, completed with defaults. */
 export const parametersOfScenarios = (model: Model): readonly Readonly<Record<string, unknown>>[] =>

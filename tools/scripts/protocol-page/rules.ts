@@ -9,7 +9,7 @@ import {
 } from "../../../checks/reports/render/markdown.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { definitionLink } from "./links.ts";
-import { hasNightlyScenario, type Protocol } from "./protocol.ts";
+import { nightlyCaveat, type Protocol } from "./protocol.ts";
 import { isStoreReply, storeNamed } from "./stores.ts";
 
 /** Returns the "Rules" section as Markdown paragraphs. */
@@ -22,10 +22,6 @@ export const rulesText = (protocol: Protocol): readonly string[] => {
   }));
   return [
     "## Rules",
-    `${INTRODUCTION}${nightlyCaveat(protocol.model)}.` +
-      (protocol.scenarios.some(({ report }) => report.method === "lemmas")
-        ? " Only searched scenarios count."
-        : ""),
     ...Object.entries(rules).flatMap(([role, table]) => {
       const written = Object.entries(table)
         .filter(([, rule]) => !("isGenerated" in rule))
@@ -39,14 +35,6 @@ export const rulesText = (protocol: Protocol): readonly string[] => {
   ];
 };
 
-const INTRODUCTION =
-  "A rule is a guarded atomic action: how a node handles one event. The tables give the section " +
-  "of the paper that a rule implements, and the scenarios in which it fires (action coverage)";
-
-/** Returns a clause that excludes nightly scenarios from a statement; empty if there are none. */
-export const nightlyCaveat = (model: Model): string =>
-  hasNightlyScenario(model) ? ", excluding `--nightly` scenarios" : "";
-
 interface RuleRow {
   readonly tag: string;
   readonly what: string;
@@ -55,7 +43,7 @@ interface RuleRow {
 
 const tableText = (protocol: Protocol, role: string, written: readonly RuleRow[]): string =>
   markdownTable(
-    ["event", "kind", "reference", "file", "fires"],
+    ["event", "kind", "reference", "file", `fires${nightlyCaveat(protocol.model)}`],
     written.map(({ tag, what, rule }) => [
       nameCode(tag),
       what,

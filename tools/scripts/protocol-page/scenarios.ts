@@ -17,7 +17,7 @@ import { commentAbove } from "../../../checks/reports/trace/source-comments.ts";
 import type { CheckReport } from "../../../checks/results/report.ts";
 import type { Scenario } from "../../../models/language/protocol.ts";
 import { amountText, counterexampleText, violationText } from "./counterexample.ts";
-import { hasNightlyScenario, type Protocol } from "./protocol.ts";
+import type { Protocol } from "./protocol.ts";
 
 /** Returns the "Scenarios" section as Markdown paragraphs. */
 export const scenariosText = (protocol: Protocol): readonly string[] => {
@@ -38,30 +38,11 @@ export const scenariosText = (protocol: Protocol): readonly string[] => {
   const heads = ["scenario", "bounds", "verdict", "distinct states", "transitions", "depth"];
   return [
     "## Scenarios",
-    [
-      HELD,
-      ...(reports.some(isViolated) ? [STOPPED] : []),
-      ...(hasNightlyScenario(model) ? [NIGHTLY] : []),
-      WORDS,
-    ].join(" "),
     markdownTable(heads, rows, 3).join("\n"),
     block("sh", lines.join("\n")).join("\n"),
     ...reports.flatMap((report) => violatedText(protocol, report)),
   ];
 };
-
-const HELD =
-  "A scenario is a finite instance of the model, like a TLC configuration: parameters, a network " +
-  "and a fault budget. If it holds, its whole state space was explored; larger instances are not " +
-  "covered.";
-const STOPPED =
-  "If it is violated, the search stopped there, and the counts cover the states explored so far.";
-const NIGHTLY =
-  "Slow searches run only in `check --all --nightly`; for those, the table shows the results " +
-  "recorded in the model.";
-const WORDS = "[Scenarios](../design/scenarios.md) defines the networks and faults.";
-
-const isViolated = ({ verdict }: CheckReport): boolean => verdict === "violated";
 
 const boundsText = ({ model, source }: Protocol, scenario: string): string => {
   const parameters = parametersOf(model, model.scenarios[scenario]?.parameters ?? {}, {});
