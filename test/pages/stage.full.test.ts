@@ -14,7 +14,7 @@ import { namesOf } from "../../checks/pages/stage/names.ts";
 import { wallOf, type Line } from "../../checks/pages/stage/wires.ts";
 import { stagingOf } from "../../checks/pages/trace/moments.ts";
 import { situationsOf } from "../../checks/pages/trace/situations.ts";
-import { inWords } from "../../checks/pages/trace/values.ts";
+import { withoutLongRecords } from "../../checks/pages/trace/values.ts";
 import { viewOf } from "./views.ts";
 
 const castOf = (count: number, rows = 4): Cast => ({
@@ -52,9 +52,9 @@ it("marks follow the kinds of fields, and hold no JSON", () => {
   ]);
 });
 
-it("a sentence has words for its records, and omits long ones", () => {
-  const sentence = "a gets X {path: [], to: {b: [1]}}, sends Y {term: 1, lastIndex: 0} to {c";
-  expect(inWords(sentence, 10)).toBe("a gets X (to b 1), sends Y to {c");
+it("a sentence keeps its short records whole, and omits long ones", () => {
+  const sentence = "a gets X {path: [], to: {b: [1]}}, sends Y {term: 1, lastIndex: 100} to {c";
+  expect(withoutLongRecords(sentence, 24)).toBe("a gets X {path: [], to: {b: [1]}}, sends Y to {c");
 });
 
 it("short names differ, and so do the colours of an enumeration", () => {

@@ -7,20 +7,12 @@ import { joinNameParts } from "../../analyses/play/moves.ts";
 import { isRecord } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
 import type { MoveView } from "../../reports/explore/document.ts";
-import { inWords } from "../trace/values.ts";
 import { Select } from "./select.tsx";
 
 type Play = (move: string) => void;
 
 /** With more options than this, a choice is a drop-down list. */
 const MAX_RADIOS = 5;
-
-/**
- * Formats a printed value as an option: `{term: 2}` becomes `term 2`, and `{}` becomes `none`.
- * `inWords` has already turned the braces into parentheses, so those are what the pattern strips;
- * for an empty record it returns the empty string.
- */
-const withoutBraces = (text: string): string => inWords(text).replace(/^\((.*)\)$/, "$1") || "none";
 
 export const ChoiceForm = ({ move, play }: { readonly move: MoveView; readonly play: Play }) => {
   const { head, label, kind, node, choices } = move;
@@ -31,18 +23,18 @@ export const ChoiceForm = ({ move, play }: { readonly move: MoveView; readonly p
     <div class="form">
       {choices.map((choice, index) => {
         const pick = (option: number): void => choose(chosen.with(index, option));
-        const texts = choice.options.map((option) => withoutBraces(option.label));
+        const texts = choice.options.map((option) => option.label);
         return texts.length > MAX_RADIOS ? (
           <Select
             key={index}
-            label={inWords(choice.label)}
+            label={choice.label}
             value={String(chosen[index])}
             options={texts.map((text, option) => [String(option), text])}
             pick={(value) => pick(Number(value))}
           />
         ) : (
           <fieldset key={index}>
-            <legend>{inWords(choice.label)}</legend>
+            <legend>{choice.label}</legend>
             {texts.map((text, option) => (
               <label key={option}>
                 <input
@@ -58,7 +50,7 @@ export const ChoiceForm = ({ move, play }: { readonly move: MoveView; readonly p
         );
       })}
       <button type="button" class="primary" onClick={() => play(joinNameParts([head, ...parts]))}>
-        {kind === "start" ? "Start" : kind === "turn" ? `Send to ${node}` : inWords(label)}
+        {kind === "start" ? "Start" : kind === "turn" ? `Send to ${node}` : label}
       </button>
     </div>
   );
@@ -109,7 +101,7 @@ export const LieForm = ({
           <Select
             key={index}
             {...{ label, value, pick }}
-            options={options.map((option) => [option, withoutBraces(option)])}
+            options={options.map((option) => [option, option])}
           />
         );
       })}

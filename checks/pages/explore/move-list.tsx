@@ -1,7 +1,6 @@
 /** Lists the playground's enabled moves as buttons. A move with further choices opens a form. */
 import { useState } from "preact/hooks";
 import type { MoveView } from "../../reports/explore/document.ts";
-import { inWords } from "../trace/values.ts";
 import { ChoiceForm, LieForm } from "./forms.tsx";
 
 interface Props {
@@ -34,7 +33,7 @@ export const MoveList = ({ moves, play, none }: Props) => {
                   open(move);
                 }}
               >
-                {move.kind === "turn" ? `Let ${move.node} take its turn` : inWords(move.label)}
+                {move.kind === "turn" ? `Let ${move.node} take its turn` : move.label}
               </button>
             )}
           </li>

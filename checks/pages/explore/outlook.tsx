@@ -9,7 +9,6 @@ import { fragmentOf, type PlayLink } from "../../analyses/play/link.ts";
 import { counted } from "../../base/text.ts";
 import type { ModelView, OutlookView, PositionView } from "../../reports/explore/document.ts";
 import { propertyMessageText } from "../../reports/trace/property-message.ts";
-import { inWords } from "../trace/values.ts";
 import { useAnswer, type Checker } from "./checker.ts";
 import { endingInTour, outlookInTour } from "./tour-words.ts";
 import type { Tour } from "./tours/tour.ts";
@@ -81,7 +80,7 @@ export const Outlook = ({ checker, link, model, tour, position, last, play, ...p
         <p class="refusal" role="alert">
           {tour
             ? `Step ${position.played.length + 1} of this link is not possible.`
-            : `The run stops before step ${position.played.length + 1}: ${inWords(position.refusal)}.`}
+            : `The run stops before step ${position.played.length + 1}: ${position.refusal}.`}
         </p>
       )}
     </section>

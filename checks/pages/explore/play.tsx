@@ -8,7 +8,6 @@ import { sanitize } from "../../base/text.ts";
 import type { ExplorePage } from "../../reports/explore/document.ts";
 import { Controls } from "../parts/controls.tsx";
 import { useKeys } from "../parts/keys.ts";
-import { inWords } from "../trace/values.ts";
 import { Board } from "./board.tsx";
 import { useBranches } from "./branches.ts";
 import { useAnswer, type Checker } from "./checker.ts";
@@ -43,8 +42,7 @@ export const Play = ({ page, checker, place, hash }: Props) => {
     () => (tour && latest ? positionInTour(tour, latest) : latest),
     [tour, latest],
   );
-  const labelOf = (move: string): string =>
-    tour ? moveInTour(tour, move) : inWords(sanitize(move));
+  const labelOf = (move: string): string => (tour ? moveInTour(tour, move) : sanitize(move));
   const hashAt = (moves: readonly string[]): string => hashOf({ visit, link: { ...link, moves } });
 
   // Moves replace the entry in the browser's history, so that the back button leads to the previous

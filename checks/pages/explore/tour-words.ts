@@ -6,7 +6,7 @@ import { nameParts } from "../../analyses/play/moves.ts";
 import { counted, sanitize } from "../../base/text.ts";
 import type { MoveView, OutlookView, PositionView } from "../../reports/explore/document.ts";
 import type { Step } from "../../results/report.ts";
-import { inWords } from "../trace/values.ts";
+import { replaceRecords } from "../trace/values.ts";
 import { stagedInTour } from "./tour-stage.ts";
 import type { Phrase, Tour } from "./tours/tour.ts";
 
@@ -24,13 +24,30 @@ const COMMON: readonly Phrase[] = [
   [/^(\w+) sends \w+ to (\w+)$/, "$1 tells $2"],
 ];
 
-const reword = ({ phrases }: Tour, text: string): string =>
-  [...phrases, ...COMMON].reduce((result, [from, to]) => result.replace(from, to), text);
+/** A caption leaves out the fields of a message above this many characters. The stage shows them. */
+const MAX_IN_CAPTION = 24;
+
+/** Applies a tour's phrases. A record that they leave, such as `{term: 2}`, becomes `(term 2)`. */
+const reword = ({ phrases }: Tour, text: string, maxRecord = Infinity): string => {
+  const phrased = [...phrases, ...COMMON].reduce(
+    (result, [from, to]) => result.replace(from, to),
+    text,
+  );
+
+  return replaceRecords(phrased, (record) => {
+    const words = record
+      .replace(/[\w-]+: (?:\[\]|\{\}|null)(?:, )?/g, "")
+      .replace(/[{}[\]"]|:(?= )/g, "")
+      .replace(/, $/, "");
+    if (record === phrased) return words || "none";
+    return words === "" || words.length > maxRecord ? "" : `(${words})`;
+  });
+};
 
 /** Turns the name of a move into a sentence: `crash server1` becomes `server1 crashes`. */
 export const moveInTour = (tour: Tour, name: string): string =>
   nameParts(sanitize(name))
-    .map((part) => inWords(reword(tour, part)))
+    .map((part) => reword(tour, part))
     .join("; ");
 
 /** Applies a tour's wording to the enabled moves, and to the caption of the move just played. */
@@ -75,9 +92,9 @@ const captionOf = (
 ): string => {
   const step = view.trace.steps.at(-1)!;
   if (!PHRASED_ACTIONS.has(step.action) || step.unsent !== null || step.fails)
-    return reword(tour, sentence);
+    return reword(tour, sentence, MAX_IN_CAPTION);
   const sends = lastSends.length === 0 ? "" : `, and ${lastSends.join(", ")}`;
-  return moveInTour(tour, played.at(-1)!) + reword(tour, sends);
+  return moveInTour(tour, played.at(-1)!) + reword(tour, sends, MAX_IN_CAPTION);
 };
 
 const rewordMove = (tour: Tour, move: MoveView): MoveView => ({

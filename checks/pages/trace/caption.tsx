@@ -1,7 +1,7 @@
 /** The sentence that describes a trace's current step, with its round or its place in a cycle. */
 import type { TraceView } from "../../reports/trace/page-data.ts";
 import { IDLE } from "./step-panel.tsx";
-import { inWords } from "./values.ts";
+import { withoutLongRecords } from "./values.ts";
 
 interface Props {
   readonly view: TraceView;
@@ -13,7 +13,7 @@ interface Props {
  * A step's caption omits message payloads of more characters than this. The drawing below the
  * caption still shows them.
  */
-const MAX_PAYLOAD = 24;
+const MAX_PAYLOAD = 28;
 
 export const Caption = ({ view, step, lap }: Props) => {
   const { trace, steps, end, isBad, heading } = view;
@@ -32,7 +32,7 @@ export const Caption = ({ view, step, lap }: Props) => {
           <strong class={isBad ? "badge bad" : "badge good"}>{end}</strong>
         ) : null}
         {when === undefined ? null : <span class="faint">{`${when}: `}</span>}
-        {sentence === null ? `${node} has ${IDLE}` : inWords(sentence, MAX_PAYLOAD)}
+        {sentence === null ? `${node} has ${IDLE}` : withoutLongRecords(sentence, MAX_PAYLOAD)}
         {liars.size > 0 && ` (lied to by ${[...liars].join(", ")})`}
       </p>
       {trace.loop === undefined ? null : (

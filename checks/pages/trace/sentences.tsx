@@ -5,7 +5,7 @@ import { isWorldStep } from "../../results/narrowing.ts";
 import type { Diagram } from "./diagram/geometry.ts";
 import type { Row } from "./diagram/places.ts";
 import { HEADING_HEIGHT } from "./diagram/rows.ts";
-import { inWords } from "./values.ts";
+import { withoutLongRecords } from "./values.ts";
 
 interface Props {
   readonly view: TraceView;
@@ -18,7 +18,7 @@ interface Props {
  * A sentence of the simulator omits records of more characters than this. That of a model omits all,
  * since the labels beside it have the fields of its messages.
  */
-const MAX_PAYLOAD = 16;
+const MAX_PAYLOAD = 20;
 
 /** Only the sentences that become or stop being current are re-rendered. */
 export const Sentences = ({ view, diagram, step, go }: Props) => (
@@ -58,7 +58,9 @@ const Sentence = memo(({ row, isNow, step, go }: SentenceProps) => (
       onClick={() => go(row.number)}
     >
       <b>{row.number}</b> {step.time === undefined ? null : <time>{`${step.time} `}</time>}
-      <span>{inWords(step.sentence ?? "…", isWorldStep(row.step!) ? MAX_PAYLOAD : 0)}</span>
+      <span>
+        {withoutLongRecords(step.sentence ?? "…", isWorldStep(row.step!) ? MAX_PAYLOAD : 0)}
+      </span>
       {step.time === undefined || step.details.length === 0 ? null : (
         <small>{step.details.join("; ")}</small>
       )}

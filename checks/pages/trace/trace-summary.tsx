@@ -5,7 +5,7 @@ import { propertyMessageText } from "../../reports/trace/property-message.ts";
 import { TimeAxis } from "../histories/time-axis.tsx";
 import { Source } from "../parts/source.tsx";
 import { UnmatchedStep } from "./refinement.tsx";
-import { inWords, printTraceValue } from "./values.ts";
+import { printTraceValue } from "./values.ts";
 
 interface Props {
   readonly view: TraceView;
@@ -25,7 +25,7 @@ export const TraceSummary = ({ view, status, excerpts = {} }: Props) => {
     <section class={isBad ? "story is-bad" : "story"} aria-label="what happens, and why">
       <p class="why">
         {status && <b class="verdict-word">{status} </b>}
-        <strong class={isBad ? "badge bad" : "badge good"}>{end}</strong> {inWords(why ?? "")}
+        <strong class={isBad ? "badge bad" : "badge good"}>{end}</strong> {why}
       </p>
       {view.error === undefined ? null : <p class="claim">{view.error}</p>}
       <PropertyMessage view={view} />

@@ -12,11 +12,12 @@ const MAX_LOGGED = 600;
 export const printTraceValue = ({ steps }: Counterexample, value: Json): string =>
   printShort(value, steps.some(isExcerptStep) ? MAX_LOGGED : Infinity);
 
-/**
- * Rewrites the printed records in a sentence: `Vote {term: 2}` becomes `Vote (term 2)`.
- * @param maxLength a record whose text is longer than this is omitted.
- */
-export const inWords = (sentence: string, maxLength = Infinity): string => {
+/** Leaves out the printed records of a sentence that have more than `maxLength` characters. */
+export const withoutLongRecords = (sentence: string, maxLength: number): string =>
+  replaceRecords(sentence, (record) => (record.length > maxLength ? "" : record));
+
+/** Replaces each outermost printed record of a sentence, such as `{term: 2}`. */
+export const replaceRecords = (sentence: string, replace: (record: string) => string): string => {
   let text = "";
   let record = "";
   let depth = 0;
@@ -29,11 +30,8 @@ export const inWords = (sentence: string, maxLength = Infinity): string => {
     depth--;
     if (depth > 0) continue;
 
-    const words = record
-      .replace(/[\w-]+: (?:\[\]|\{\}|null)(?:, )?/g, "")
-      .replace(/[{}[\]"]|:(?= )/g, "")
-      .replace(/, $/, "");
-    text = words === "" || words.length > maxLength ? text.trimEnd() : `${text}(${words})`;
+    const replacement = replace(record);
+    text = replacement === "" ? text.trimEnd() : text + replacement;
     record = "";
   }
 
