@@ -6,8 +6,13 @@ import { instanceOf } from "../../checks/model/instance.ts";
 import { CheckingSearch } from "../../checks/engine/search/checking-search.ts";
 import { limitsOf } from "../../checks/engine/search/limits.ts";
 import pbft from "../../models/traitors/pbft.ts";
-import { countOf } from "../../models/traitors/shared/replica.ts";
-import { type Choose, viewChange } from "../../models/traitors/shared/view-changes.ts";
+import { countOf, type Place, start } from "../../models/traitors/shared/replica.ts";
+import {
+  type Choose,
+  restored,
+  settle,
+  viewChange,
+} from "../../models/traitors/shared/view-changes.ts";
 import { leaderOf } from "../../models/traitors/shared/views.ts";
 
 /** The number of states in one PBFT view, keyed by the traitor's index; -1 means no traitor. */
@@ -42,6 +47,15 @@ describe("the shared modules, from which users derive models", () => {
     const votes = new Set([1, 2].map((slot) => ({ slot, request: "a" as const })));
     expect(countOf(votes, { slot: 2, request: "a" })).toBe(1);
     expect(leaderOf(5, instanceOf(pbft, {}).setting.everyone)).toBe("replica2");
+  });
+
+  it("let a lagging replica restore its state from a checkpoint in another way", () => {
+    const context = instanceOf(pbft, {}).nodes[0]!.context as unknown as Place;
+    const stable = { slot: 1, state: ["a" as const] };
+    const current = { ...start, executed: stable.state };
+    expect(settle(start, stable, context, restored).state.executed).toEqual(["a"]);
+    expect(settle(start, stable, context, () => ["b"]).state.executed).toEqual(["b"]);
+    expect(settle(current, stable, context, () => ["b"]).state.executed).toEqual(["a"]);
   });
 
   it("let a view change choose among certificates", async () => {
