@@ -292,7 +292,11 @@ export default model({
   history: everyVote,
   properties: {
     /** At most one value is ever chosen. */
-    agreement: provable(always(chosen, ({ history }) => history.length <= 1)),
+    agreement: provable(
+      always(chosen, ({ history: values }) => values.length <= 1, {
+        message: ({ history: values }) => `the values ${values.join(" and ")} are both chosen`,
+      }),
+    ),
     "learns-what-is-chosen": always(chosen, (seen) =>
       [...seen.learner, ...seen.client].every(
         (value) => value === null || seen.history.includes(value),

@@ -20,7 +20,7 @@ const copyWith = async (text: string, replacement: string, source = SOURCE): Pro
 };
 
 const ADOPTION = "    if (latest !== null) return propose(node, latest.value, nodes.acceptor);\n";
-const AGREEMENT = "({ history }) => history.length <= 1";
+const AGREEMENT = "({ history: values }) => values.length <= 1";
 const SMALL = { scenario: "two-ballots", properties: ["agreement"] };
 const PROOF = { ...SMALL, parameters: { ballots: 2 }, bounded: true };
 
@@ -39,6 +39,7 @@ it("chooses two values without the line that adopts an accepted one", async () =
   expect(await check(await copyWith(ADOPTION, ""))).toMatchObject({
     verdict: "violated",
     property: "agreement",
+    counterexample: { why: { message: "the values 1 and 2 are both chosen" } },
   });
 });
 
@@ -49,7 +50,7 @@ it("is still proved if agreement is only reworded", async () => {
 });
 
 it.for([
-  ["predicate", AGREEMENT, `${AGREEMENT} && history[0] !== 2`],
+  ["predicate", AGREEMENT, `${AGREEMENT} && values[0] !== 2`],
   ["observation", "history: chosenValues", "history: ({ votes }) => [...votes].map(() => 1)"],
   [
     "history",
@@ -70,14 +71,14 @@ it("is not proved if a fourth value violates agreement", async () => {
   const source = SOURCE.replace("Proposal, rank, Vote", "rank")
     .replace("const Value = int(1, 3);", schemas)
     .replace("propose(node, node.value,", "propose(node, 4,");
-  const copy = await copyWith(AGREEMENT, `${AGREEMENT} && history[0] !== 4`, source);
+  const copy = await copyWith(AGREEMENT, `${AGREEMENT} && values[0] !== 4`, source);
   expect(await verdictsOf(copy)).toEqual(NO_PASS);
 });
 
 it.for([
   ["reads a node", AGREEMENT, "({ history, learner }) => history.length <= 1 && !learner?.[0]"],
   ["throws", AGREEMENT, "({ history }) => history[0].toFixed() && history.length <= 1"],
-  ["is of another kind", "provable(always(", "provable(sometimes("],
+  ["is of another kind", `always(chosen, ${AGREEMENT}`, `sometimes(chosen, ${AGREEMENT}`],
 ] as const)("has no form over facts of a property that %s", async ([, text, replacement]) => {
   const copy = await copyWith(text, replacement);
   expect(restatementOf(copy, copy.properties["agreement"]!)).toBeUndefined();

@@ -24,11 +24,11 @@ const EARLIER_WORDINGS: Readonly<Record<string, readonly string[]>> = {
     "7a3d2820e5e98811f6d3bcf34746d18e5d2ecb4cfe824c166c52f97bfe695db8",
   ],
   // paxos
-  "919a16f58493b86f5ffaa2ae99fa9ef9eca4a4aad4368d326adfd4223e8da54d": [
+  "21291e783e262b14d3d1ffd36215ea9320cf7e06080e7a2a5c93ab7609136f21": [
     "0166e6da4949050a1bd39622e79fe448fb4384d23f5c5e10970225a5241383eb",
   ],
   // paxos-traitor
-  "6b13c153fe93445973d9b0d595c416ef955504f345f1dd005afe65213420d47a": [
+  "87e947bca1371a0f54882179d7a35ddced037f7efbbcbbdfa3d53a63e7590a8b": [
     "b59b9e197e2d5837963c0832136bbc545732eb536e5fe95d783e4c43cdcd6c99",
   ],
   // raft
@@ -40,7 +40,7 @@ const EARLIER_WORDINGS: Readonly<Record<string, readonly string[]>> = {
     "f3b06c97287e4718449a3c193bfef62dc3f52ed9f73b104da4ed13b23f0c4831",
   ],
   // paxos-refinement
-  "59cd350f86166225a2e27ce867cbcc10177b37e6fc32a35e9d1dc0216ebbc7a6": [
+  "8b2615fbe0011b75aaec2d5abf238f94bae27973d04b70f7c3606c1ff1583be8": [
     "5dca5f2a13950fdfbb7da1aa3d661498142b505aae12cb1ebe22ef844efeab3a",
   ],
   // raft-refinement
