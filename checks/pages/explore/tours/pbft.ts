@@ -140,9 +140,9 @@ export const pbft: Tour = {
     },
     {
       text:
-        "A quorum is three again: 2f + 1 of 3f + 1 replicas, for f = 1 traitor. You have proposed " +
-        "“a” to replica2, and “b” to replica3. Try to get both executed. Your vote is offered once " +
-        "it completes a quorum. You will fail: both requests need the Prepare of replica4, which " +
+        "A quorum is three again: 2t + 1 of 3t + 1 replicas, for t = 1 traitor. You have proposed " +
+        "“a” to replica2, and “b” to replica3. Try to get both executed. You can vote once a replica " +
+        "lacks only your vote. You will fail: both requests need the Prepare of replica4, which " +
         "votes only once.",
       setting: oneView,
       moves: equivocation,
@@ -153,7 +153,7 @@ export const pbft: Tour = {
         replica4: { accepted: [] },
       },
       lost:
-        "Only one request got a quorum. Any two quorums share f + 1 replicas, here two. At least " +
+        "Only one request got a quorum. Any two quorums share t + 1 replicas, here two. At least " +
         "one of those is loyal, and does not vote for both requests. Press Next.",
     },
     {
