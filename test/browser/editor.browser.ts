@@ -119,10 +119,10 @@ describe("the editor", () => {
     const { page } = await open(url, { hash: await linkTo("endless", endless) });
     const [message] = await Promise.all([page.waitForEvent("console"), press(page, "Check")]);
     expect(message.text()).toBe("looping");
+    expect(page.workers()).toHaveLength(1);
     await press(page, "Stop");
     expect(await page.locator(".ending").innerText()).toMatch(/^INCOMPLETE/);
-    const sandboxed = () => page.workers().length - 1;
-    await expect.poll(sandboxed, { timeout: WAIT_TIMEOUT_MS }).toBe(0);
+    await expect.poll(() => page.workers().length, { timeout: WAIT_TIMEOUT_MS }).toBe(0);
 
     const pin = 'parameters: {}, expect: { verdict: "holds-within-bounds", states: 99 }';
     const fixed = CLOCK.replace("hour < 3", "hour < 1").replace("parameters: {}", pin);

@@ -6,9 +6,6 @@ import { useEffect, useState } from "preact/hooks";
 import { scriptUrlOf } from "./script-url.ts";
 import type { Answer, GameQuestion, Question, Reply, Request } from "./worker.ts";
 
-/** The worker is restarted if it sends no heartbeat for this long while a request is pending. */
-const TIMEOUT_SECONDS = 20;
-
 /** Starts a worker, either directly or in the sandbox of the editor. */
 export type StartWorker = (
   onMessage: (message: unknown) => void,
@@ -38,13 +35,17 @@ export class Checker {
   #lastId = 0;
   #silentSeconds = 0;
 
-  constructor(start: StartWorker) {
+  /**
+   * @param timeoutSeconds the worker is restarted if it sends no heartbeat for this long while a
+   * request is pending.
+   */
+  constructor(start: StartWorker, timeoutSeconds = 20) {
     this.#start = start;
     this.#worker = this.#startWorker();
     this.#watchdog = setInterval(() => {
-      if (this.#pending.size > 0 && ++this.#silentSeconds > TIMEOUT_SECONDS)
+      if (this.#pending.size > 0 && ++this.#silentSeconds > timeoutSeconds)
         this.#restart(
-          `no answer for ${TIMEOUT_SECONDS} seconds; a rule of the model may never return`,
+          `no answer for ${timeoutSeconds} seconds; a rule of the model may never return`,
         );
     }, 1_000);
   }

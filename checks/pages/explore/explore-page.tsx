@@ -4,13 +4,13 @@
  * it selects the editor.
  */
 import type { ComponentChildren } from "preact";
-import { useEffect } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { fragmentOf } from "../../analyses/play/link.ts";
 import type { ExplorePage as Page } from "../../reports/explore/document.ts";
 import { useHash } from "../parts/hash.ts";
 import { SiteLink } from "../parts/site-link.tsx";
 import { ThemeChoice } from "../parts/theme-choice.tsx";
-import type { Checker } from "./checker.ts";
+import { Checker, trustedWorker } from "./checker.ts";
 import { hashOf, isShortHash, placeOf, stopHash, type Place } from "./place.ts";
 import { Play } from "./play.tsx";
 import { TOURS } from "./tours/index.ts";
@@ -20,10 +20,9 @@ import { useLiveReload } from "./live-reload.ts";
 
 interface Props {
   readonly page: Page;
-  readonly checker: Checker;
 }
 
-export const ExplorePage = ({ page, checker }: Props) => {
+export const ExplorePage = ({ page }: Props) => {
   const hash = useHash();
   const failure = useLiveReload();
   const notice = failure !== null && (
@@ -31,7 +30,7 @@ export const ExplorePage = ({ page, checker }: Props) => {
       {failure}
     </p>
   );
-  if (!isEditLink(hash)) return <GamePage {...{ page, checker, hash, notice }} />;
+  if (!isEditLink(hash)) return <GamePage {...{ page, hash, notice }} />;
 
   return (
     <>
@@ -46,10 +45,12 @@ export const ExplorePage = ({ page, checker }: Props) => {
 
 const GamePage = ({
   page,
-  checker,
   hash,
   notice,
 }: Props & { readonly hash: string; readonly notice: ComponentChildren }) => {
+  const [checker] = useState(() => new Checker(trustedWorker(page.checker)));
+  useEffect(() => () => checker.close(), [checker]);
+
   const place = placeOrProblem(hash, page);
   const visit = typeof place === "string" ? null : place.visit;
   const title = typeof place === "string" ? page.title : (visit?.tour.title ?? place.link.model);
@@ -70,7 +71,7 @@ const GamePage = ({
 
   return (
     <>
-      <Header page={page} link={typeof place === "string" ? null : place.link} />
+      <Header page={page} link={typeof place === "string" ? null : editLinkOf(place)} />
       {page.module === null && <Tours place={typeof place === "string" ? null : place} />}
       <main>
         {notice}
@@ -109,6 +110,10 @@ const Header = ({ page, link }: { readonly page: Page; readonly link: EditLink |
     </span>
   </header>
 );
+
+/** The reader of a tour has not chosen its bug, and would be puzzled if correct rules failed. */
+const editLinkOf = ({ link, visit }: Place): EditLink =>
+  visit === null ? link : { ...link, bug: undefined };
 
 const placeOrProblem = (hash: string, page: Page): Place | string => {
   try {

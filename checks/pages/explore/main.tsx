@@ -2,14 +2,10 @@
 import { render } from "preact";
 import type { ExplorePage as Page } from "../../reports/explore/document.ts";
 import { readEmbedded } from "../parts/embedded.ts";
-import { Checker, trustedWorker } from "./checker.ts";
 import { ExplorePage } from "./explore-page.tsx";
 import "../style.css";
 import "../trace/trace.css";
 import "./explore.css";
 
 const page = await readEmbedded<Page>();
-render(
-  <ExplorePage page={page} checker={new Checker(trustedWorker(page.checker))} />,
-  document.getElementById("page")!,
-);
+render(<ExplorePage page={page} />, document.getElementById("page")!);

@@ -27,7 +27,10 @@ export const createCodeView = (
   const extensions = [
     lineNumbers(),
     history(),
-    search({ top: true }),
+    search({
+      top: true,
+      scrollToMatch: (range) => EditorView.scrollIntoView(range, { y: "center" }),
+    }),
     highlightSpecialChars(),
     // The page starts a check on Mod-Enter.
     keymap.of([

@@ -35,6 +35,8 @@ export const useDraftRun = (script: string) => {
     current.current?.close();
     const checker = new Checker(
       sandboxedWorker(`self.${DRAFT_GLOBAL} = ${JSON.stringify(draft)};\n${script}`),
+      // The user decides when to stop.
+      Infinity,
     );
     current.current = checker;
 
