@@ -110,13 +110,19 @@ describe("the built program", () => {
       "preact",
       "@dagrejs/graphlib",
     ];
-    expect(new Set(names)).toEqual(new Set([...bundled, ...unnamed]));
+    const ofEditor = `
+      @codemirror/commands @codemirror/language @codemirror/search @codemirror/state @codemirror/view
+      @lezer/common @lezer/highlight @marijn/find-cluster-break crelt style-mod w3c-keyname
+      sucrase lines-and-columns ts-interface-checker @jridgewell/gen-mapping @jridgewell/resolve-uri
+      @jridgewell/sourcemap-codec @jridgewell/trace-mapping`.match(/\S+/g)!;
+    expect(new Set(names)).toEqual(new Set([...bundled, ...unnamed, ...ofEditor]));
   });
 
   it.for([
     ["index.html", "preact"],
     ["explore/index.html", "preact"],
     ["explore/index.html", "ts-pattern"],
+    ["explore/index.html", "@codemirror/view"],
     ["explore/checker.js", "@effect/schema"],
   ])("has in %s the licence of %s", ([page, library]) => {
     const licence = readFileSync(join(root, "node_modules", library!, "LICENSE"), "utf8").trim();
