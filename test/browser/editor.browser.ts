@@ -136,6 +136,10 @@ describe("the editor", () => {
     const link = await page.locator(".shared input").inputValue();
     await type(page, "// mine");
     await check(page);
+    const stored = await page.evaluate(() =>
+      localStorage.getItem('strategos-draft:1:[null,"raft",""]'),
+    );
+    expect(JSON.parse(stored!)).toEqual({ text: "// mine", original: expect.any(String) });
 
     await goTo(page, link);
     await shows(page, "theirs");

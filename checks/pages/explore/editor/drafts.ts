@@ -2,6 +2,9 @@
 import { orNull } from "../../../base/values.ts";
 import type { EditLink } from "./edit-link.ts";
 
+/** The version is part of the key, so a page neither reads nor replaces a draft of another format. */
+const VERSION = 1;
+
 interface StoredDraft {
   readonly text: string;
   /** The text before the first edit, which shows whether the model has changed since. */
@@ -15,7 +18,7 @@ const unstored = new Map<string, StoredDraft>();
  * The end of a link's code has the checksum and the length of its text.
  */
 export const draftKeyOf = ({ model, code = "" }: EditLink, module: string | null): string =>
-  `strategos-draft:${JSON.stringify([module, model, code.slice(-16)])}`;
+  `strategos-draft:${VERSION}:${JSON.stringify([module, model, code.slice(-16)])}`;
 
 export const readDraft = (key: string): StoredDraft | null => {
   const stored: unknown = unstored.get(key) ?? orNull(() => JSON.parse(localStorage.getItem(key)!));
