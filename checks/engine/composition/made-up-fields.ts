@@ -43,7 +43,12 @@ export const madeUpFieldsOf = (setup: Setup): readonly MadeUpField[] => {
 
   const roles = rolesOf(instance);
   const sampled = { instance, roles, starts: commanderStartsOf(instance, roles) };
-  return [...undeclaredFields(setup), ...wrongOfLieutenants(sampled), ...wrongOfCommander(sampled)];
+  return [
+    ...undeclaredFields(setup),
+    ...wrongOfLieutenants(sampled),
+    ...wrongOfCommander(sampled),
+    ...(setup.instance.traitors > 0 ? forgeableFields(sampled) : []),
+  ];
 };
 
 const initialStatesOf = (instance: Instance, nodes: readonly Node[]): readonly object[] => {
@@ -123,6 +128,32 @@ const wrongOfLieutenants = (setup: Setup): readonly MadeUpField[] => {
         { role, field, reason: "changes outside the round of the decision", isRightAtEnd: true },
       ];
     });
+  });
+};
+
+/**
+ * Composition lets a traitor lie only in its own messages. So a lieutenant that hears a single peer
+ * must end in the same state if that peer also sends the messages of all the others.
+ */
+const forgeableFields = (setup: Setup): readonly MadeUpField[] => {
+  const { instance, roles } = setup;
+  const unanimous = lieutenantSamplesOf(instance, roles).slice(0, roles.recursion.orders.length);
+  return unanimous.flatMap(({ node, initial, messages: all }) => {
+    const forger = roles.lieutenants.find((peer) => peer !== node)?.index;
+    if (forger === undefined) return [];
+
+    const own = all.filter(({ from }) => from === forger);
+    const forged = all.map((message) => ({ ...message, from: forger }));
+    const ends = attempt(() =>
+      [own, forged].map((messages) =>
+        runSingleNode(instance, roles, { node, initial, messages }).states.at(-1)!,
+      ),
+    );
+    return allFieldsOf(
+      setup,
+      node,
+      "a traitor can affect by sending another node's message",
+    ).filter(({ field }) => ends instanceof InvalidModel || !agreeIn(field, ends));
   });
 };
 

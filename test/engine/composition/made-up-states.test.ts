@@ -244,3 +244,15 @@ it("validity is unknown if the commander sends a round late", async () => {
   const late: Model = { ...oral, rules: { ...oral.rules, commander: { ...rules, Round } } };
   expect((await checkWith(ic2, late)).verdict).toBe("budget-exceeded");
 });
+
+it("gives no pass to rules that believe a report from any sender", async () => {
+  const { rules } = oral.bugs["believes-any-relayer"] as Any;
+  const lieutenant = { ...oral.rules["lieutenant"], ...rules.lieutenant };
+  const credulous = { ...oral, rules: { ...oral.rules, lieutenant } };
+  expect((await checkWith(ic2, credulous, {}, "search")).verdict).toBe("violated");
+
+  for (const size of [{}, { nodes: 7, traitors: 2 }])
+    expect((await checkWith(ic2, credulous, size)).properties).toMatchObject([
+      { status: "unknown", reason: expect.stringContaining("another node's message") },
+    ]);
+});
