@@ -8,6 +8,7 @@ import { shortMessageText } from "../../checks/reports/trace/message-text.ts";
 import { type Flight, ORDINARY_FLIGHT } from "../../checks/semantics/explanation/in-flight.ts";
 import paxos from "../../models/consensus/paxos.ts";
 import raft from "../../models/consensus/raft.ts";
+import kafka from "../../models/gallery/kafka-high-watermark.ts";
 import { pageOf, viewOf } from "./views.ts";
 
 it("a phone shows the accepted value that a proposer ignores, and both chosen values", async () => {
@@ -23,6 +24,13 @@ it("a phone shows the accepted value that a proposer ignores, and both chosen va
 it("a note shows the vote that a restart loses, which the property does not observe", async () => {
   const notes = stateNotesOf(await viewOf(raft, { bug: "forgets-its-vote" })).flat();
   expect(notes.find(({ kind }) => kind === "faulty")?.texts).toContain("votedFor: server1 → null");
+});
+
+it("a note tells what a Restart rule changes from what a crash loses", async () => {
+  const notes = stateNotesOf(await viewOf(kafka, { bug: "truncates-to-the-high-watermark" }));
+  expect(notes.flat().filter(({ kind }) => kind === "faulty")).toMatchObject([
+    { texts: ["its Restart rule sets", "end: 1 → 0", "and keeps highWatermark: 0"] },
+  ]);
 });
 
 it("a very long message keeps the fields after its long list", () => {

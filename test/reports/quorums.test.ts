@@ -1,4 +1,5 @@
 /** Tests that every picture of a trace shows the votes and signatures on which its steps depend. */
+import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { instanceOf } from "../../checks/model/instance.ts";
 import { toJson } from "../../checks/model/schema/to-json.ts";
@@ -19,7 +20,16 @@ import type { RecordedStep } from "../../checks/semantics/traces/recorded.ts";
 import { endOf } from "../../checks/semantics/traces/replay.ts";
 import paxos from "../../models/consensus/paxos.ts";
 import raft from "../../models/consensus/raft.ts";
-import type { Model } from "../../models/language/protocol.ts";
+import {
+  add,
+  always,
+  become,
+  empty,
+  int,
+  type Model,
+  NodeId,
+  vocabulary,
+} from "../../models/language/protocol.ts";
 import pbft from "../../models/traitors/pbft.ts";
 import reliableBroadcast from "../../models/traitors/reliable-broadcast.ts";
 import { start } from "../../models/traitors/shared/replica.ts";
@@ -87,6 +97,12 @@ describe("a view change of PBFT, led by a traitor", () => {
     expect(labels.filter((text) => text.includes("Prepare"))).toEqual([
       expect.stringContaining("3 × Prepare {vote: {view: 0, slot: 1, request: a}}"),
     ]);
+  });
+
+  it("says where the signatures of the traitor's certificate come from", () => {
+    expect(diagramOf(view).rows[7]!.crossings[0]!.routes[0]!.remark).toBe(
+      "with signatures from replica1 (step 4) and replica3 (step 5)",
+    );
   });
 
   it("draws the votes and the view changes in Mermaid", () => {
@@ -157,6 +173,45 @@ describe("the voters of a quorum", () => {
       "3 counts relay1 and source, then adds its own vote",
       "5 counts relay2 and source",
     ]);
+  });
+
+  it("are left out if the rule loops in the unreachable state that lacks a vote", async () => {
+    const { model, observe, rules, to } = vocabulary({
+      parameters: S.Struct({}),
+      roles: {
+        voter: { state: S.Struct({}) },
+        chair: {
+          state: S.Struct({ votes: S.ReadonlySet(NodeId), count: int(0, 2) }),
+          receives: { Vote: {} },
+        },
+      },
+    });
+    const counts = observe({ chair: ({ count }) => count });
+    const poll = model({
+      name: "poll",
+      source: "this test",
+      population: () => ({ voter: 2, chair: 1 }),
+      initial: {
+        voter: ({ nodes }) => [become({}, to(nodes.chair, "Vote", {}))],
+        chair: () => [become({ votes: empty, count: 0 })],
+      },
+      rules: {
+        voter: rules.voter({}),
+        chair: rules.chair({
+          Vote: ({ votes, count }, { from }) => {
+            while (votes.size !== count);
+            return votes.has(from) ? null : become({ votes: add(votes, from), count: count + 1 });
+          },
+        }),
+      },
+      properties: { open: always(counts, ({ chair }) => !chair.includes(2)) },
+      scenarios: { two: { parameters: {} } },
+    });
+
+    const { random } = Math;
+    const { steps } = await viewOf(poll, { scenario: "two" });
+    expect(steps.map(({ quorum }) => quorum)).toEqual([undefined, undefined]);
+    expect(Math.random).toBe(random);
   });
 
   it("include a candidate's own vote", async () => {

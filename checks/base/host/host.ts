@@ -9,7 +9,12 @@ export { fileOf, inheritFile, locateProperty } from "./locate-model.ts";
 export { throwLocation } from "./stack.ts";
 export { loadParser } from "./syntax.ts";
 export { borrowThread, type Thread } from "./threads.ts";
-export { captureUserFrames, runAtMost, type UserFrames } from "./user-code.ts";
+export {
+  captureUserFrames,
+  runAtMost,
+  runAtMost as runLimitedIfPossible,
+  type UserFrames,
+} from "./user-code.ts";
 export { loadZ3, type Z3 } from "./z3.ts";
 export { beginCall, callUser, endCall, onTermination } from "./watchdog/calls.ts";
 export {

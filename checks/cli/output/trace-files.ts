@@ -146,7 +146,9 @@ export const witnessFiles = (
 ): OutFiles["texts"] => {
   const instance = instanceOfTrace(model, subject, trace);
   const view = traceView(trace, instance, { ...captions, isBad: false });
-  const html = htmlOf(pageOfTraces(subject, instance, "passed", [view]));
+  // A replayed path that meets no goal decides no property, so its page must not say `PASS`.
+  const conclusion = trace.why === null ? null : "passed";
+  const html = htmlOf(pageOfTraces(subject, instance, conclusion, [view]));
   return { ...exportFormatsOf(instance, trace, end), html };
 };
 

@@ -15,8 +15,8 @@ interface Props {
 }
 
 /**
- * A sentence of the simulator omits records of more characters than this. That of a model omits all,
- * since the labels beside it have the fields of its messages.
+ * In a trace of the simulator, sentences omit records of more characters than this. In a trace of a
+ * model they omit all records, since the diagram's labels have the fields of the messages.
  */
 const MAX_PAYLOAD = 20;
 
@@ -59,7 +59,10 @@ const Sentence = memo(({ row, isNow, step, go }: SentenceProps) => (
     >
       <b>{row.number}</b> {step.time === undefined ? null : <time>{`${step.time} `}</time>}
       <span>
-        {withoutLongRecords(step.sentence ?? "…", isWorldStep(row.step!) ? MAX_PAYLOAD : 0)}
+        {withoutLongRecords(
+          step.sentence ?? `${row.step!.node} is idle`,
+          isWorldStep(row.step!) ? MAX_PAYLOAD : 0,
+        )}
       </span>
       {step.time === undefined || step.details.length === 0 ? null : (
         <small>{step.details.join("; ")}</small>

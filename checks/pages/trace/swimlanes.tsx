@@ -3,6 +3,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { TraceView } from "../../reports/trace/page-data.ts";
 import type { Size } from "../stage/boxes.ts";
 import { ArrowMark } from "./diagram/arrow-mark.tsx";
+import { DiagramKey } from "./diagram/diagram-key.tsx";
 import { DiagramLabels, DiagramPicture } from "./diagram/diagram.tsx";
 import { type Diagram, diagramOf } from "./diagram/geometry.ts";
 import { MAX_NAME_WIDTH, MIN_SENTENCE_WIDTH } from "./diagram/lanes.ts";
@@ -71,11 +72,13 @@ export const Swimlanes = ({ view, step, go, room }: Props) => {
       {view.end !== "" && (
         <p class={`run-end ${tone}`}>
           {view.end}
+          {view.propertyDoc && <q>{view.propertyDoc}</q>}
           {view.endValues?.map((text) => (
             <code>{text}</code>
           ))}
         </p>
       )}
+      <DiagramKey diagram={diagram} involved={involvedNodesOf(view)} />
     </div>
   );
 };
@@ -123,9 +126,12 @@ const scrollToRow = (box: HTMLElement, row: Row, diagram: Diagram): void => {
     box.scrollLeft = Math.min(x + box.clientWidth / 2, diagram.width) - box.clientWidth;
 };
 
+const involvedNodesOf = ({ isBad, trace }: TraceView): readonly string[] =>
+  isBad ? (trace.why?.nodes ?? []) : [];
+
 const NodeNames = ({ view, diagram }: Pick<Props, "view"> & { readonly diagram: Diagram }) => {
   const { lanes, nameLines } = diagram;
-  const involved = view.isBad ? (view.trace.why?.nodes ?? []) : [];
+  const involved = involvedNodesOf(view);
   return (
     <div class="lanes" style={{ "--count": String(nameLines), "--room": `${MAX_NAME_WIDTH}px` }}>
       {lanes.map(({ node, x, isTraitor }, index) => (

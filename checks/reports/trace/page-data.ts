@@ -11,7 +11,7 @@ import type { CustomView } from "./stage/own-view.ts";
 /** The page of one or more traces: counterexamples, a witness, or a replayed path. */
 export interface TracePage extends Page {
   readonly kind: "trace";
-  /** The word for the verdict, such as `FAIL`. */
+  /** The word for the verdict, such as `FAIL`; empty if the trace decides nothing. */
   readonly status: string;
   /** The main trace, followed by others that the reader can select. */
   readonly traces: readonly [TraceView, ...TraceView[]];
@@ -34,6 +34,8 @@ export interface TraceView {
   readonly flights: readonly Flight[];
   /** With `countsVotes`, the messages that are votes, and the fields in which nodes count them. */
   readonly tallies?: readonly Readonly<Record<"node" | "tag" | "field", string>>[];
+  /** For each node of a model, the fields that survive a restart. */
+  readonly durable?: Readonly<Record<string, readonly string[]>>;
   readonly steps: readonly TraceStepView[];
   /** One sentence on why the trace ends as it does; null if the trace has no explanation. */
   readonly why: string | null;

@@ -36,7 +36,7 @@ export const pageOfCheck = (
 export const pageOfTraces = (
   subject: TraceSubject,
   instance: Instance,
-  conclusion: Conclusion,
+  conclusion: Conclusion | null,
   traces: readonly [TraceView, ...TraceView[]],
 ): TracePage => ({
   kind: "trace",
@@ -48,7 +48,7 @@ export const pageOfTraces = (
   ].map(sanitize),
   excerpts: excerptsIn(traces),
   traces,
-  status: plainStatusOf(conclusion)[0],
+  status: conclusion === null ? "" : plainStatusOf(conclusion)[0],
 });
 
 export type TraceSubject = CheckSubject & Caveats;

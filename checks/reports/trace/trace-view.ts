@@ -72,6 +72,9 @@ export const traceView = (
     trace,
     flights: sanitizeReport(flightsOf(rawTrace, circumstances)),
     tallies: sanitizeReport(talliesOf(instance)),
+    durable: Object.fromEntries(
+      instance.nodes.map(({ id, durable }) => [sanitize(id), durable.map(sanitize)]),
+    ),
     steps: stepsOf(trace, inRounds, sanitizeReport(quorumsAlong(instance, rawTrace))),
     why: why && unformatted([whyText(why, trace), ...liveness].join(" ")),
     propertyDoc: rawTrace.why && propertyComment(rawTrace.why.source ?? "", rawTrace.why.property),

@@ -27,7 +27,7 @@ export const learntFrom = (
   );
 };
 
-/** Returns signed values, and all others that the signatures of one of them suffice for. */
+/** Returns the given signed values, and those that can be built by reusing their signatures. */
 export const derivableFrom = (
   signatures: Signatures,
   values: readonly SignedValue[],

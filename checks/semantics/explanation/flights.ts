@@ -42,8 +42,9 @@ const readInNextRound = (toTraitors: readonly Ended[], steps: readonly Step[]): 
   });
 
 /**
- * Without rounds, traitors know a message as soon as it is sent. Returns only those whose signatures
- * they present later, since they could have sent everything else without receiving anything.
+ * Returns the messages to traitors whose signatures a traitor later presents to a loyal node. The
+ * others explain nothing, since a traitor can make up any unsigned content. Without rounds, traitors
+ * know a message as soon as it is sent, so each flight ends in the step that starts it.
  */
 const reusedByTraitors = (
   toTraitors: readonly Ended[],

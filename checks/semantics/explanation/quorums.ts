@@ -6,13 +6,15 @@
  * a1, receives that of a2, and sends `Accept`. Without a1's promise in its state, the same rule only
  * stores that of a2. So the step counts both.
  */
+import { alternativesOf } from "../../../models/language/one-of.ts";
 import { equal, type Outcome } from "../../../models/language/protocol.ts";
+import { runLimitedIfPossible } from "../../base/host/host.ts";
 import { type Fields, isRecord } from "../../base/values.ts";
 import type { Instance, MessageType, Node } from "../../model/instance.ts";
 import { castBy, holdsVote, type Votes } from "../../model/instance/votes.ts";
-import { outcomesOfRule } from "../../model/apply.ts";
 import { revive } from "../../model/schema/json.ts";
 import { isList, sameJson, toJson } from "../../model/schema/to-json.ts";
+import { callAllInTime } from "../../model/timed-calls.ts";
 import type { Counterexample, Json, Step } from "../../results/trace.ts";
 import { signerOfVote, withVoteSigner } from "./counted-votes.ts";
 import { statesAlong } from "./step-effects.ts";
@@ -40,13 +42,26 @@ interface Delivery {
   readonly payload: object;
 }
 
+/** For each entry of a node's sets and maps, by `entryKey`, the step since which the node has it. */
+type EntryOrigins = ReadonlyMap<string, number>;
+
+/** A set or map with more entries is not searched for votes, since each costs a call of the rule. */
+const MAX_TALLY = 100;
+
 /** Returns the quorum that each step acts on; null for a step without one. */
 export const quorumsAlong = (
   { nodes, indexOf }: Instance,
   trace: Pick<Counterexample, "initial" | "steps">,
 ): readonly (StepQuorum | null)[] => {
   const states = statesAlong(trace);
+  const origins = new Map<string, EntryOrigins>();
+  const stuckRules = new Set<string>();
+
   return trace.steps.map((step, index) => {
+    for (const [id, state] of Object.entries(states[index]!))
+      if (state !== states[index - 1]?.[id])
+        origins.set(id, originsAfter(index, state, origins.get(id)));
+
     const node = nodes[indexOf.get(step.node ?? "") ?? -1];
     const type = node?.receives.find(({ tag }) => tag === step.message?.tag);
     if (step.action !== "deliver" || step.notice || step.fails || !node || !type) return null;
@@ -56,8 +71,11 @@ export const quorumsAlong = (
     const delivery = { step, node, type, state, payload };
     if (type.votes !== null) return countedQuorum(delivery, type.votes);
 
-    const history = states.slice(0, index + 1).map((all) => all[node.id]!);
-    return collectedQuorum(delivery, trace.steps, history);
+    if (stuckRules.has(type.name)) return null;
+    const quorum = collectedQuorum(delivery, trace.steps, origins.get(node.id)!);
+    if (quorum !== "stuck") return quorum;
+    stuckRules.add(type.name);
+    return null;
   });
 };
 
@@ -76,19 +94,21 @@ const countedQuorum = ({ step, node, state, payload }: Delivery, votes: Votes): 
   };
 };
 
-/** @param history the node's state initially, and after each step before this one. */
+/** Finds a quorum whose votes arrive one by one. Returns `stuck` if the rule does not return. */
 const collectedQuorum = (
   delivery: Delivery,
   steps: readonly Step[],
-  history: readonly Json[],
-): StepQuorum | null => {
+  origins: EntryOrigins,
+): StepQuorum | "stuck" | null => {
   const { step, node, type, state } = delivery;
   for (const [field, tally] of Object.entries(state)) {
     const entries = entriesOf(tally);
-    const voters = entries.flatMap((entry) => {
-      // A vote was stored by a delivery of the same type of message, or is the node's own.
-      const json = toJson(entry);
-      const since = history.findLastIndex((earlier) => !hasEntry(earlier, field, json)) + 1;
+    if (entries.length > MAX_TALLY) continue;
+
+    const candidates = entries.flatMap((entry) => {
+      // An entry can be a vote only if it names the node itself, or if a message of this step's type
+      // has added it and it names that message's sender.
+      const since = origins.get(entryKey(field, toJson(entry))) ?? 0;
       const origin = steps[since - 1];
       const sender = origin?.message?.tag === type.tag ? origin.from : null;
       const voter = [sender, node.id].find((id) => id !== null && namesNode(entry, id));
@@ -97,8 +117,18 @@ const collectedQuorum = (
       const others = entries.filter((other) => other !== entry);
       const fewer =
         tally instanceof Map ? new Map(others as [unknown, unknown][]) : new Set(others);
-      return wouldOnlyStore(delivery, field, fewer) ? [{ node: voter, since }] : [];
+      return [{ voter: { node: voter, since }, without: { ...state, [field]: fewer } }];
     });
+    if (candidates.length === 0) continue;
+
+    const outcomes = outcomesIn([state, ...candidates.map(({ without }) => without)], delivery);
+    if (outcomes === null) return "stuck";
+    const [actual, ...supposed] = outcomes;
+    const voters = candidates
+      .filter(
+        (_, at) => actual && supposed[at] && onlyStores(supposed[at], actual, field, delivery),
+      )
+      .map(({ voter }) => voter);
     if (voters.length === 0) continue;
 
     const all = [...voters, { node: step.from! }];
@@ -108,33 +138,33 @@ const collectedQuorum = (
   return null;
 };
 
-/** Whether a rule that acts on a vote would only store it, if `field` had `fewer` votes. */
-const wouldOnlyStore = (delivery: Delivery, field: string, fewer: unknown): boolean => {
-  const { step, state } = delivery;
-  const actual = outcomeIn(state, delivery);
-  const supposed = outcomeIn({ ...state, [field]: fewer }, delivery);
-  if (actual === null || supposed === null || supposed.sends.length > 0) return false;
-
-  const isNew = (entry: unknown): boolean =>
-    !entriesOf(state[field]).some((old) => equal(old, entry));
-  const isStored = entriesOf(supposed.state[field]).some(
-    (entry) => namesNode(entry, step.from!) && isNew(entry),
-  );
+/** Whether the `supposed` outcome only stores the new vote in `field`, and the `actual` does more. */
+const onlyStores = (
+  supposed: Outcome<Fields>,
+  actual: Outcome<Fields>,
+  field: string,
+  { step, state }: Delivery,
+): boolean => {
   const restOf = (outcome: Outcome<Fields>): Fields => ({ ...outcome.state, [field]: null });
-  return isStored && (actual.sends.length > 0 || !equal(restOf(actual), restOf(supposed)));
+  if (supposed.sends.length > 0) return false;
+  if (actual.sends.length === 0 && equal(restOf(actual), restOf(supposed))) return false;
+
+  const held = entriesOf(state[field]);
+  return entriesOf(supposed.state[field]).some(
+    (entry) => namesNode(entry, step.from!) && !held.some((old) => equal(old, entry)),
+  );
 };
 
-const outcomeIn = (state: Fields, delivery: Delivery): Outcome<Fields> | null => {
-  const { step, node, type, payload } = delivery;
+/** Repeats a delivery in each state. An outcome is null if the rule is disabled there, or fails. */
+const outcomesIn = (states: readonly Fields[], { step, node, type, payload }: Delivery) => {
   const event = { ...payload, from: step.from };
-  try {
-    const outcomes = outcomesOfRule(type.rule, state, event, node.context, { rule: type.name });
-    const taken = outcomes.find(({ label }) => label === undefined || label === step.outcome);
-    return (taken?.outcome as Outcome<Fields> | undefined) ?? null;
-  } catch {
-    // The state may be unreachable, so a rule that fails in it is no error of the model.
-    return null;
-  }
+  const outcomeIn = (state: Fields): Outcome<Fields> | null => {
+    const taken = alternativesOf(type.rule(state, event, node.context)).find(
+      ({ label }) => label === undefined || label === step.outcome,
+    )?.outcome as Outcome<Fields> | undefined;
+    return taken && isRecord(taken.state) && Array.isArray(taken.sends) ? taken : null;
+  };
+  return callAllInTime(type.name, states, outcomeIn, runLimitedIfPossible);
 };
 
 const sendsVote = ({ sends, message }: Step, vote: object): boolean =>
@@ -143,9 +173,13 @@ const sendsVote = ({ sends, message }: Step, vote: object): boolean =>
 const entriesOf = (tally: unknown): readonly unknown[] =>
   tally instanceof Set || tally instanceof Map ? [...tally] : [];
 
-const hasEntry = (state: Json, field: string, entry: Json): boolean => {
-  const tally = isRecord(state) ? (state[field] ?? null) : null;
-  return isList(tally) && tally.some((other) => sameJson(other, entry));
+const entryKey = (field: string, entry: Json): string => JSON.stringify([field, entry]);
+
+const originsAfter = (step: number, state: Json, before?: EntryOrigins): EntryOrigins => {
+  const keys = Object.entries(isRecord(state) ? state : {}).flatMap(([field, value]) =>
+    isList(value) ? value.map((entry) => entryKey(field, entry)) : [],
+  );
+  return new Map(keys.map((key) => [key, before?.get(key) ?? step]));
 };
 
 /** Whether an entry is a node's id, or has the id as its key in a map, or as a field. */

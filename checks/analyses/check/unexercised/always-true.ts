@@ -9,11 +9,11 @@
  * from each pool.
  */
 import { range } from "../../../base/collections.ts";
-import { runAtMost } from "../../../base/host/host.ts";
 import { Random } from "../../../base/random.ts";
 import { orNull } from "../../../base/values.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { asModelCode } from "../../../model/apply.ts";
+import { callAllInTime } from "../../../model/timed-calls.ts";
 import { seemsToHaveSideEffects } from "../../../model/functions/syntax/effects-guess.ts";
 import { canonicalNodeState, type Node } from "../../../model/instance.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
@@ -31,8 +31,6 @@ const ROUNDS = [
   { locals: 64, states: 256 },
   { locals: 256, states: 1_024 },
 ];
-/** The time limit for a batch of calls, since a property may loop forever on unreachable states. */
-const MAX_SECONDS = 0.5;
 
 /**
  * Whether a safety property is never false on randomly generated states. It may throw on some of
@@ -66,7 +64,7 @@ export const seemsAlwaysTrue = (tables: Tables, property: CheckedProperty): bool
     const drawState = (): object =>
       Object.fromEntries(roles.map((role) => [role, drawValues(role)]));
     const inputs = range(states).map(() => range(arity).map(drawState));
-    const results = callAll(name, inputs, (seen) => definition.holds(...seen));
+    const results = callAllInTime(`property ${name}`, inputs, (seen) => definition.holds(...seen));
 
     const returned = results?.filter((result) => result !== null) ?? [];
     return returned.length > states / 2 && returned.every(Boolean);
@@ -93,7 +91,9 @@ const observedPools = (
     })),
   );
   // Each observed value is wrapped in a list, since a bare null stands for a call that has thrown.
-  const results = callAll(name, inputs, ({ look, state, context }) => [look(state, context)]);
+  const results = callAllInTime(`property ${name}`, inputs, ({ look, state, context }) => [
+    look(state, context),
+  ]);
   if (results === null) return null;
 
   const canonical = (result: unknown) =>
@@ -103,28 +103,6 @@ const observedPools = (
     nodes.map((_, at) => results.slice(at * size, (at + 1) * size).flatMap(canonical)),
   );
   return pools.every((pool) => pool.length > 0) ? pools : null;
-};
-
-/**
- * Calls a function on each input, and returns the results, with null for a call that throws.
- * Returns null if the calls take too long. A timeout terminates `call` at an arbitrary point, so it
- * must run only the model's code and change no data of the checker.
- */
-const callAll = <Input, Result>(
-  property: string,
-  inputs: readonly Input[],
-  call: (input: Input) => Result,
-): readonly (Result | null)[] | null => {
-  const results: (Result | null)[] = [];
-  const callRest = (): void => {
-    while (results.length < inputs.length)
-      results.push(orNull(() => call(inputs[results.length]!)));
-  };
-
-  // A timeout gets one retry, to distinguish an endless loop from a briefly stalled machine.
-  for (let attempt = 0; attempt < 2 && results.length < inputs.length; attempt++)
-    asModelCode(`property ${property}`, () => runAtMost(MAX_SECONDS, callRest));
-  return results.length === inputs.length ? results : null;
 };
 
 const madeUpState = ({ instance, steps }: Tables, node: Node, random: Random): object => {

@@ -34,6 +34,8 @@ export const locateWithin: typeof node.locateWithin = () => null;
  * function that loops, so here the function is not run at all.
  */
 export const runAtMost: typeof node.runAtMost = () => {};
+/** Runs the function without a time limit. If it loops, the user has to stop the worker. */
+export const runLimitedIfPossible: typeof node.runLimitedIfPossible = (_, run) => run();
 export const throwLocation: typeof node.throwLocation = locateByStack;
 
 export const GRACE_SECONDS = 0;

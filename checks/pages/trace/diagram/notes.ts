@@ -16,7 +16,7 @@ import { changedBy, statesAlong } from "../../../semantics/explanation/step-effe
 
 export interface StateNote {
   readonly node: string;
-  /** Whether the property observes the fields, a fault has changed them, or neither. */
+  /** `faulty` if the step is a fault; otherwise `observed` if the property reads the fields. */
   readonly kind: "observed" | "faulty" | "plain";
   /** A text for each field, such as `votedFor: server1`. */
   readonly texts: readonly string[];
@@ -41,17 +41,34 @@ export const stateNotesOf = (view: TraceView): readonly (readonly StateNote[])[]
       const observed = finalValues.find((value) => value.node === node)?.fields ?? [];
       const isFault = isFaultAction(step.action);
       const textsByKind = new Map<StateNote["kind"], string[]>();
-      for (const change of changedFields(before, state, kinds)) {
+      const changes = changedFields(before, state, kinds);
+      // A restart preserves the durable fields, so only the `Restart` rule can have changed one.
+      const hasRestartRule = step.action === "restart" && step.rule !== null && !step.interrupted;
+      const durable = hasRestartRule ? (view.durable?.[node] ?? []) : [];
+      for (const change of changes.filter(({ name }) => !durable.includes(name))) {
         const isObserved = observed.some(({ name }) => name === change.name);
-        const kind = isObserved ? "observed" : isFault ? "faulty" : "plain";
+        const kind = isFault ? "faulty" : isObserved ? "observed" : "plain";
         // A tally of counted votes holds only the node's own vote, which the quorum's label names.
         const isTally = view.tallies?.some(
           (tally) => tally.node === node && tally.field === change.name,
         );
         if (isTally && kind === "plain") continue;
-        getOrCreate(textsByKind, kind, () => []).push(fieldText(change, kinds, isFault));
+        const texts = getOrCreate(textsByKind, kind, (): string[] => []);
+        // A long note is cut at its end, which must not hide a field that the property reads.
+        texts.splice(
+          isFault && isObserved ? 0 : texts.length,
+          0,
+          fieldText(change, kinds, isFault),
+        );
       }
-      return [...textsByKind].map(([kind, texts]) => ({ node, kind, texts: abridge(texts) }));
+
+      const notes = [...textsByKind].map(([kind, texts]) => ({
+        node,
+        kind,
+        texts: abridge(texts),
+      }));
+      const texts = recoveryTexts(changes, state, durable, kinds);
+      return texts.length === 0 ? notes : [...notes, { node, kind: "faulty" as const, texts }];
     }),
   );
 };
@@ -72,6 +89,28 @@ const changedFields = (before: Fields, after: Fields, kinds: ArrayKinds): FieldC
     .map((name) => ({ name, before: before[name] ?? null, after: after[name] ?? null }))
     .filter((change) => !sameJson(change.before, change.after))
     .toSorted((a, b) => rankOf(a) - rankOf(b));
+};
+
+/** Lists the durable fields that a `Restart` rule changes, and the others, which it may have read. */
+const recoveryTexts = (
+  changes: readonly FieldChange[],
+  state: Fields,
+  durable: readonly string[],
+  kinds: ArrayKinds,
+): readonly string[] => {
+  const written = changes.filter(({ name }) => durable.includes(name));
+  if (written.length === 0) return [];
+
+  const kept = durable.filter(
+    (field) => field in state && !written.some(({ name }) => name === field),
+  );
+  return [
+    "its Restart rule sets",
+    ...abridge([
+      ...written.map((change) => fieldText(change, kinds, true)),
+      ...kept.map((field) => `and keeps ${field}: ${valueText(state[field])}`),
+    ]),
+  ];
 };
 
 /** Prints a field's new value. After a fault, the old value precedes it, to show what was lost. */

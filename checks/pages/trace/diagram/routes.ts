@@ -4,6 +4,7 @@
  * height that is reserved for it. Symbols lie only on lanes, so no arrow meets a bystander's symbol.
  */
 import { getOrCreate } from "../../../base/collections.ts";
+import { listed } from "../../../base/text.ts";
 import { shortMessageText } from "../../../reports/trace/message-text.ts";
 import type { TraceView } from "../../../reports/trace/page-data.ts";
 import { reuseRemark, votersText } from "../../../reports/trace/quorum-text.ts";
@@ -38,6 +39,7 @@ export const routesOf = (view: TraceView): readonly Route[] => {
   const { trace } = view;
   const flights = view.flights.filter((flight) => !isSpareVote(flight, view));
   const nodes = Object.keys(trace.initial);
+  const reused = flights.filter(({ usedIn }) => usedIn !== undefined);
   const routes = flights.map((flight) => {
     const { from, to, ended, since, lie } = flight;
     const lane = nodes.indexOf(from);
@@ -50,7 +52,9 @@ export const routesOf = (view: TraceView): readonly Route[] => {
       side: Math.sign(nodes.indexOf(to) - lane) || loopSide,
       track: 0,
       text: ended !== null && rivals.length > MAX_LABELLED ? "" : arrowLabelOf(flight, flights),
-      remark: reuseRemark(flight),
+      remark: trace.traitors.includes(flight.from)
+        ? signaturesRemark(flight, reused)
+        : reuseRemark(flight),
       isVote: false,
       ...quorumLabelOf(flight, view),
     };
@@ -68,6 +72,18 @@ const isSpareVote = ({ to, tag, ended }: Flight, { trace, tallies = [] }: TraceV
   ended === null &&
   trace.why?.kind === "always" &&
   tallies.some((tally) => tally.node === to && tally.tag === tag);
+
+/**
+ * Says where a traitor got the signatures in its message. A certificate prints equal votes only
+ * once, so its label alone looks like a single vote.
+ */
+const signaturesRemark = ({ ended, fate }: Flight, reused: readonly Flight[]): string => {
+  if (fate !== "delivered") return "";
+  const sources = reused
+    .filter(({ usedIn }) => usedIn!.includes(ended!))
+    .map(({ from, sent }) => (sent ? `${from} (step ${sent})` : from));
+  return sources.length === 0 ? "" : `with signatures from ${listed([...new Set(sources)])}`;
+};
 
 /** Labels a message that completes a quorum. Votes that arrive at once read `3 × Echo`. */
 const quorumLabelOf = ({ to, ended, fate }: Flight, { trace, steps }: TraceView) => {
