@@ -1,4 +1,4 @@
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { unwrapped } from "../support/unwrapped.ts";
@@ -39,6 +39,7 @@ describe("replay --path", () => {
     await strategos(["replay", "two-phase-commit", "--path", "0.0", "--out", out]);
     const names = ["html", "itf.json", "json", "mmd", "shiviz.log"];
     expect(readdirSync(out).toSorted()).toEqual(names.map((name) => `trace.${name}`));
+    expect(/"status":"(.*?)"/.exec(readFileSync(join(out, "trace.html"), "utf8"))?.[1]).toBe("");
     const { status, err } = await strategos(["replay", join(out, "trace.json")]);
     expect(status).toBe(2);
     expect(err).toMatch(/trace\.json: contains no counterexample \(its outcome is holds\)\n$/);

@@ -18,6 +18,11 @@ it("a phone shows the accepted value that a proposer ignores, and both chosen va
     " accepted: {ballot: 1, value: 1}}",
   ]);
   expect(traces[0].endValues?.join()).toContain("observed as [1, 2]");
+  const marked = diagramOf(traces[0]).labels.filter(({ kind }) => kind === "note witness");
+  expect(marked.flatMap(({ lines }) => lines)).toEqual([
+    "meets chooses-the-first",
+    "meets chooses-the-second",
+  ]);
   expect(status).toBe("FAIL");
 });
 

@@ -63,7 +63,7 @@ const Property = ({ truth, view, step, go }: Props & { readonly truth: Truth }) 
         <span class={`now ${statusClassOf(holdsNow, kind)}`}>
           {statusLabelOf(holdsNow, wasMet, kind)}
         </span>
-        {` at step ${step}`}
+        {` at step ${isWitnessKind(kind) && wasMet ? holds.indexOf(true) : step}`}
       </span>
       <div class="cells" onClick={choose}>
         <Cells holds={holds} kind={kind} label={`${property}: ${view.timelines[property] ?? ""}`} />

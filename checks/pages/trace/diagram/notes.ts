@@ -4,6 +4,7 @@
  */
 import { getOrCreate } from "../../../base/collections.ts";
 import { isRecord } from "../../../base/values.ts";
+import { isWitnessKind } from "../../../model/kinds.ts";
 import { print } from "../../../model/schema/print.ts";
 import { isList, sameJson } from "../../../model/schema/to-json.ts";
 import { printShort } from "../../../model/schema/truncate.ts";
@@ -16,8 +17,8 @@ import { changedBy, statesAlong } from "../../../semantics/explanation/step-effe
 
 export interface StateNote {
   readonly node: string;
-  /** `faulty` if the step is a fault; otherwise `observed` if the property reads the fields. */
-  readonly kind: "observed" | "faulty" | "plain";
+  /** Changed fields are `faulty` in a fault, and otherwise `observed` if the property reads them. */
+  readonly kind: "observed" | "faulty" | "plain" | "witness";
   /** A text for each field, such as `votedFor: server1`. */
   readonly texts: readonly string[];
 }
@@ -71,6 +72,15 @@ export const stateNotesOf = (view: TraceView): readonly (readonly StateNote[])[]
       return texts.length === 0 ? notes : [...notes, { node, kind: "faulty" as const, texts }];
     }),
   );
+};
+
+/** Names the witnesses that a step meets for the first time, such as that Paxos chooses a value. */
+export const witnessNotesAt = ({ trace }: TraceView, number: number): readonly StateNote[] => {
+  const node = trace.steps[number - 1]?.node;
+  const texts = (trace.why?.truths ?? [])
+    .filter(({ kind, holds }) => isWitnessKind(kind) && holds.indexOf(true) === number)
+    .map(({ property }) => `meets ${property}`);
+  return node && texts.length > 0 ? [{ node, kind: "witness", texts: abridge(texts) }] : [];
 };
 
 interface FieldChange {

@@ -9,7 +9,7 @@ import type { TraceView } from "../../../reports/trace/page-data.ts";
 import type { Step } from "../../../results/trace.ts";
 import { isCutShort, LABEL_WIDTH, type TextBlock, textBlockOf, textWidth } from "./label.ts";
 import { CLEARANCE, GUTTER, type LaneLayout } from "./lanes.ts";
-import { type StateNote, stateNotesOf } from "./notes.ts";
+import { type StateNote, stateNotesOf, witnessNotesAt } from "./notes.ts";
 import { type Row, xOf } from "./places.ts";
 import type { Route } from "./routes.ts";
 import { spansLanes, symbolOf } from "./symbols.ts";
@@ -66,8 +66,9 @@ export const layOutRows = (
     const isIdle = view.steps[number - 1]?.sentence === null;
     const ending = routes.filter(({ row }) => row === number);
     const votes = view.steps[number - 1]?.quorum?.voters.length ?? 0;
+    const stepNotes = [...notes[number]!, ...witnessNotesAt(view, number)];
     const stackFrom = (y: number) =>
-      stackBands({ step, isIdle, votes }, ending, notes[number]!, layout, y);
+      stackBands({ step, isIdle, votes }, ending, stepNotes, layout, y);
 
     const top = bottom;
     const start = top + (heading === null ? 0 : HEADING_HEIGHT);
