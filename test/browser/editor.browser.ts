@@ -102,6 +102,7 @@ describe("the editor", () => {
       ["const clock", 'import "node:fs"; const clock', 6, "node:fs cannot be imported"],
       ["int(0, 3)", "integer(0, 3)", 4, "integer is not defined"],
       ["parameters: {}", 'parameters: {}, network: "pigeon"', 21, "pigeon"],
+      ["hour < 3", "hour < self", 8, "self is not defined"],
       ["hour + 1", "hour + 9", 7, "actual 9"],
       ["hour + 1", "hour.next.hour", 8, "undefined"],
     ] as const) {
@@ -112,6 +113,21 @@ describe("the editor", () => {
       expect(await page.locator(".cm-line.error").getAttribute("data-error")).toContain(message);
     }
     expect(await page.locator(".swimlanes").innerText()).toContain("fails in step 1 (errors.ts:8)");
+  });
+
+  it("qualifies a doubtful pass", async () => {
+    const { page } = await open(url, { hash: await linkTo("doubts", "") });
+    const expected = 'expect: { verdict: "violated", property: "early" }';
+    const text = CLOCK.replace("! < 2", ' !== "2"')
+      .replace("return hour", "become({ hour: 3 }); return hour")
+      .replace("day: {", `night: { parameters: {}, ${expected} }, day: {`);
+
+    const ending = await check(page, text);
+    expect(ending).toMatch(/^PASS, 3 warnings[^]*1 other scenario/);
+    expect(ending).toContain("doubts.ts:8: clock.Tick calls become(...) here but never returns");
+    expect(ending).toContain("early may be unable to fail");
+    expect(ending).toContain("a failure is expected of scenario night");
+    expect(await check(page, `${text} while (false);`)).toContain("whether each property can fail");
   });
 
   it("stops an endless loop, and then checks a model whose pinned count is wrong", async () => {
@@ -161,6 +177,15 @@ describe("the editor", () => {
     await shows(page, "Change a rule");
     await press(page, "Undo");
     await shows(page, "// mine");
+
+    await page.evaluate(
+      (draft) => {
+        localStorage.setItem('strategos-draft:1:[null,"raft",""]', draft);
+        dispatchEvent(new Event("focus"));
+      },
+      stored!.replace("// mine", "// of another tab"),
+    );
+    await shows(page, "// of another tab");
 
     await page.evaluate(() => void Object.defineProperty(window, "localStorage", { value: null }));
     await type(page, "// unstored");
@@ -240,7 +265,7 @@ describe("the editor's sandbox", () => {
       export const then = async (_, reject) => {
         const allowed = [];
         for (const name in attempts) try { await attempts[name](); allowed.push(name); } catch {}
-        reject(\`origin \${origin} may do \${allowed}\`);
+        reject(\`origin \${new URL(URL.createObjectURL(new Blob())).origin} may do \${allowed}\`);
       };`;
     const { page } = await open(site, { hash: await linkTo("probe", probe) });
     expect(await check(page)).toBe("ERROR origin null may do nothing");
@@ -251,7 +276,7 @@ describe("the editor's sandbox", () => {
   it("cannot break the page with its replies", async () => {
     const { page } = await open(url, { hash: await linkTo("forged", "") });
     const replying = (answer: string): string =>
-      `const post = postMessage; self.postMessage = (reply) => post(reply && { id: reply.id, answer: ${answer} });\n${CLOCK}`;
+      `const post = postMessage; globalThis.postMessage = (reply) => post(reply && { id: reply.id, answer: ${answer} });\n${CLOCK}`;
     const elements =
       '[undefined, null].map((constructor) => ({ constructor, type: "img", props: {} }))';
 

@@ -1,11 +1,13 @@
 /**
  * Checks a draft, which is a model as it stands in the playground's editor, and words the result.
- * The verdict is not compared with the model's `expect`, whose counts any edit would make wrong.
+ * The counts in the model's `expect` are ignored, since any edit would make them wrong.
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { check } from "../../analyses/check/check.ts";
 import type { PlaySetting } from "../../analyses/play/link.ts";
-import { commandLine, sanitize } from "../../base/text.ts";
+import { expectationOfResult } from "../../analyses/suite/expectation.ts";
+import { canRunUntimed } from "../../base/host/browser/edited-file.ts";
+import { commandLine, counted, nonEmptyTexts, sanitize } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
 import { instanceOf } from "../../model/instance.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
@@ -24,23 +26,26 @@ import { lineOfPart, lineOfPlace } from "./error-lines.ts";
 
 /** A browser does not say how much memory is left. There is no time limit, since the user can stop. */
 const LIMITS = { maxStates: 3_000_000 };
+const MAX_STATES_WITHOUT_HINTS = 200_000;
 
 /** @throws UsageError if the scenario or the bug is unknown or malformed. */
 export const checkDraft = async (
-  model: Model,
+  written: Model,
   draft: DraftFile,
   setting: PlaySetting,
   observers: Pick<CheckOptions, "signal" | "onProgress">,
 ): Promise<DraftResult> => {
   const selection = picked(setting, "scenario", "bug");
-  const report = await check(model, { ...selection, ...observers, ...LIMITS });
+  const options = { ...selection, ...observers, ...LIMITS, probeProperties: true };
+  const { model, report, details } = await checkDespiteHints(written, options);
   const { problem, scenario, bug } = report;
   const bugWords = bug === null ? [] : ["--bug", bug];
   const command = commandLine("check", draft.file, "--scenario", scenario, ...bugWords);
   const nodes = report.adversary === null ? 0 : instanceOf(model, selection).nodes.length;
+  const ending = extendEnding(endingOf(model, report, nodes, command), { details });
 
   return {
-    ending: endingView(conclusionOf(report.verdict), endingOf(model, report, nodes, command)),
+    ending: endingView(conclusionOf(report.verdict), ending),
     page: pageOf(model, report, command),
     error: problem && {
       message: sanitize(problemLine({ ...problem, source: null })),
@@ -48,6 +53,36 @@ export const checkDraft = async (
         lineOfPlace(draft, `${problem.thrownAt} ${problem.source} ${problem.message}`) ??
         lineOfPart(draft, problem.rule),
     },
+  };
+};
+
+/**
+ * Deleting a rule's guard often makes the model's `obsolete` wrong, and that error would hide what
+ * the guard was for. So a violation that a short search finds without `obsolete` is shown instead.
+ */
+const checkDespiteHints = async (model: Model, options: CheckOptions) => {
+  const asWritten = { model, report: await check(model, options), details: [] };
+  const rule = asWritten.report.problem?.rule;
+  if (!rule?.startsWith("obsolete.")) return asWritten;
+
+  const plain = { ...model, obsolete: {} };
+  const report = await check(plain, { ...options, maxStates: MAX_STATES_WITHOUT_HINTS });
+  const detail = `This search ignored obsolete, since ${rule} does not fit the rules. Correct or delete obsolete before you check the file in a terminal.`;
+  return report.verdict === "violated" ? { model: plain, report, details: [detail] } : asWritten;
+};
+
+/** Names what a pass in a browser leaves open, and warns if the model expects a failure. */
+const doubtsOfPass = (model: Model, report: CheckReport): Partial<Ending> => {
+  const others = Object.keys(model.scenarios).length - 1;
+  const { verdict, of } = expectationOfResult(model, report);
+  return {
+    notCovered: nonEmptyTexts([
+      others > 0 && counted(others, "other scenario"),
+      !canRunUntimed() && "whether each property can fail at all (a terminal tests that)",
+    ]),
+    warnings: nonEmptyTexts([
+      verdict !== report.verdict && `a failure is expected${of}, so this check fails in a terminal`,
+    ]),
   };
 };
 
@@ -65,7 +100,10 @@ const endingOf = (model: Model, report: CheckReport, nodes: number, command: str
     wanted: { counterexamples: 1, samples: false },
     hints: [],
     again: [],
-    ...(verdict === "holds-within-bounds" && { beyondPass: beyondBounds(model, report, []) }),
+    ...(verdict === "holds-within-bounds" && {
+      beyondPass: beyondBounds(model, report),
+      leftOut: doubtsOfPass(model, report),
+    }),
   });
   if (verdict === "budget-exceeded") {
     const text = "choose a smaller scenario, or save the file and check it in a terminal:";

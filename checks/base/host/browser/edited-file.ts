@@ -21,6 +21,15 @@ export const setEditedFile = (file: EditedFile): void => {
 export const editedText = (name: string): string | null =>
   edited?.name === name ? edited.text : null;
 
+/** Matches the loops that may not end, unlike `for (const item of list)`. */
+const OPEN_LOOP = /\bwhile\s*\(|\bfor\s*\((?!const\b)/;
+
+/**
+ * Whether the edited model may be called on made-up states without a time limit. If it loops in an
+ * imported function nevertheless, the user can stop the check.
+ */
+export const canRunUntimed = (): boolean => edited !== null && !OPEN_LOOP.test(edited.code);
+
 /** Finds a function by its text, since a browser has no inspector. A repeated text has no location. */
 export const locateByText = (given: unknown): string | null => {
   const callable: unknown = Object(given).written ?? given;
@@ -30,8 +39,12 @@ export const locateByText = (given: unknown): string | null => {
   return after.length === 1 ? `${edited.name}:${before!.split("\n").length}` : null;
 };
 
-export const locateByStack: typeof node.throwLocation = ({ stack }) => {
-  if (edited === null) return null;
-  const [, position] = String(stack).split(`${edited.url}:`);
-  return position === undefined ? null : `${edited.name}:${Number.parseInt(position)}`;
+/** The frames of an error's stack that lie in the edited file, innermost first. */
+export const editedFramesOf = ({ stack }: Error): node.UserFrames => {
+  const positions = edited === null ? [] : String(stack).split(`${edited.url}:`).slice(1);
+  const keys = positions.map((position) => /^[\d:]*/.exec(position)![0]);
+  return { keys, locate: () => keys.map((key) => `${edited!.name}:${Number.parseInt(key)}`) };
 };
+
+export const locateByStack: typeof node.throwLocation = (error) =>
+  editedFramesOf(error).locate()[0] ?? null;

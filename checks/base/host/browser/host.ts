@@ -1,6 +1,6 @@
 /** Replaces `../host.ts` in the browser bundle. What needs Node, such as threads, does nothing. */
 import type * as node from "../host.ts";
-import { locateByStack, locateByText } from "./edited-file.ts";
+import { canRunUntimed, editedFramesOf, locateByStack, locateByText } from "./edited-file.ts";
 
 export const host: node.Platform = {
   now: () => performance.now() / 1000,
@@ -13,10 +13,8 @@ export const host: node.Platform = {
 
 export const borrowThread: typeof node.borrowThread = () => null;
 export const captureCallee: typeof node.captureCallee = () => () => null;
-export const captureUserFrames: typeof node.captureUserFrames = () => ({
-  keys: [],
-  locate: () => [],
-});
+export const captureUserFrames: typeof node.captureUserFrames = () =>
+  editedFramesOf(new Error("called here"));
 export const closedOver: typeof node.closedOver = () => new Map();
 export const collectGarbage: typeof node.collectGarbage = () => {};
 export const digestOf: typeof node.digestOf = () => "";
@@ -31,9 +29,11 @@ export const locateRules: typeof node.locateRules = (rules) => rules.map(locateB
 export const locateWithin: typeof node.locateWithin = () => null;
 /**
  * In Node, this runs a function and terminates it after a time limit. A browser cannot terminate a
- * function that loops, so here the function is not run at all.
+ * function that loops, so here it is run only if that is unlikely.
  */
-export const runAtMost: typeof node.runAtMost = () => {};
+export const runAtMost: typeof node.runAtMost = (_, run) => {
+  if (canRunUntimed()) run();
+};
 /** Runs the function without a time limit. If it loops, the user has to stop the worker. */
 export const runLimitedIfPossible: typeof node.runLimitedIfPossible = (_, run) => run();
 export const throwLocation: typeof node.throwLocation = locateByStack;

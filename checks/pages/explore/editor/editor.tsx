@@ -34,6 +34,15 @@ export const Editor = ({ page, link, model, original, draftKey }: Props) => {
   useLayoutEffect(() => {
     document.title = `Edit ${link.model} · Strategos`;
   }, []);
+  // Another tab may have changed the draft, and the next key here would overwrite that work.
+  useLayoutEffect(() => {
+    const catchUp = (): void => {
+      const stored = readDraft(draftKey);
+      if (stored !== null && stored.text !== text) view?.replace(stored.text);
+    };
+    addEventListener("focus", catchUp);
+    return () => removeEventListener("focus", catchUp);
+  }, [view, text]);
   const { run, names, start, stop } = useDraftRun(page.checker);
 
   const draft = { file: `${link.model.replaceAll(/[^\w-]/g, "") || "model"}.ts`, text };

@@ -31,10 +31,21 @@ export const loadDraft = async (
   // The user's line may lie below many frames of the schema library.
   Reflect.set(Error, "stackTraceLimit", 50);
   parseScript(url);
+  removeMisleadingGlobals();
 
   const [original, ...others] = linked;
-  const run = Reflect.get(self, RUN_GLOBAL) as LinkedModule["run"];
+  const run = Reflect.get(globalThis, RUN_GLOBAL) as LinkedModule["run"];
   return evaluate([{ imports: { ...original?.imports, ...imports }, run }, ...others], provided);
+};
+
+/**
+ * A worker has globals with names that models give to variables. A rule that forgot to take `self`
+ * from its context would compare nodes with the worker, and might pass. In Node it throws.
+ */
+const removeMisleadingGlobals = (): void => {
+  for (let scope: object | null = globalThis; scope !== null; scope = Reflect.getPrototypeOf(scope))
+    for (const name of ["self", "name", "origin", "location", "close", "scheduler"])
+      Reflect.deleteProperty(scope, name);
 };
 
 /**
