@@ -1,6 +1,6 @@
 /**
- * Second forms of the quorums and properties of Paxos. An edited copy of the model imports this file
- * too, so a second form must never stand in for something that says otherwise.
+ * Restates the quorums of Paxos as functions, and its properties over facts. An edited copy of the
+ * model imports this file too, so a restatement is attached only if it equals the edited property.
  */
 import { consistent, facts, type Property, sometimesHeld } from "../../language/protocol.ts";
 import { restateThresholds } from "../../language/restated-defaults.ts";

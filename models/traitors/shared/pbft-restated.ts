@@ -1,4 +1,4 @@
-/** A second form of the thresholds of PBFT. */
+/** PBFT's thresholds as functions, beside the formulas that the model states. */
 import { restateThresholds } from "../../language/restated-defaults.ts";
 import { quorumOf } from "./views.ts";
 

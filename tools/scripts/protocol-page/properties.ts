@@ -1,6 +1,6 @@
 /** Renders the properties of a protocol, with their status in each scenario. */
 import { groupedBy } from "../../../checks/base/collections.ts";
-import { nameCode, prose, markdownTable } from "../../../checks/reports/render/markdown.ts";
+import { prose, markdownTable } from "../../../checks/reports/render/markdown.ts";
 import { commentAbove } from "../../../checks/reports/trace/source-comments.ts";
 import type { PropertyReport } from "../../../checks/results/report.ts";
 import { propertyLink } from "./links.ts";

@@ -120,6 +120,6 @@ export const Editor = ({ page, link, model, original, draftKey }: Props) => {
 };
 
 const UNCHANGED = "Change a rule, and press Check.";
-const STORED = "Edited. This browser keeps your draft.";
+const STORED = "Edited. This browser keeps your draft, for this host and port.";
 const UNSTORED = "This browser cannot keep your draft. Save or share it before you leave.";
 const OUTDATED = "The model has changed since you made this draft. Reset shows its new text.";
