@@ -9,6 +9,7 @@ import { type Flight, ORDINARY_FLIGHT } from "../../checks/semantics/explanation
 import paxos from "../../models/consensus/paxos.ts";
 import raft from "../../models/consensus/raft.ts";
 import kafka from "../../models/gallery/kafka-high-watermark.ts";
+import oral from "../../models/traitors/oral-messages.ts";
 import { pageOf, viewOf } from "./views.ts";
 
 it("a phone shows the accepted value that a proposer ignores, and both chosen values", async () => {
@@ -24,6 +25,11 @@ it("a phone shows the accepted value that a proposer ignores, and both chosen va
     "meets chooses-the-second",
   ]);
   expect(status).toBe("FAIL");
+});
+
+it("a property's comment is found although its predicate is in another file", async () => {
+  const { propertyDoc } = await viewOf(oral, { scenario: "three-generals-one-traitor" });
+  expect(propertyDoc).toContain("if the commander is loyal");
 });
 
 it("a note shows the vote that a restart loses, which the property does not observe", async () => {

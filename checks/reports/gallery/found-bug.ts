@@ -45,7 +45,7 @@ export const foundBug = (
     famous,
     instance: instanceOf(model, choice, counterexample),
     property,
-    propertyDoc: propertyComment(counterexample.why?.source ?? "", property),
+    propertyDoc: propertyComment(model, counterexample.why?.source ?? "", property),
     changes: changesOf(model, famous.shown, sound),
     counterexample,
     command: commandLine("check", model.name, ...choiceWords(choice)),

@@ -1,5 +1,7 @@
 /** Reads source excerpts for HTML reports: the code of a rule, with the comment above it. */
+import type { Model } from "../../../models/language/protocol.ts";
 import { cached } from "../../base/collections.ts";
+import { locateRules } from "../../base/host/host.ts";
 import { sourceShownAs } from "../../base/host/sources.ts";
 import { sanitize } from "../../base/text.ts";
 import type { Excerpt, Excerpts } from "../render/page.ts";
@@ -42,11 +44,16 @@ export const excerptsAround = (places: Iterable<string>): Excerpts =>
 
 /**
  * Returns the comment above a property in its model, or null.
- * @param place source location of the property's predicate.
+ * @param place source location of the property's predicate, which may be a helper in another file.
  */
-export const propertyComment = (place: string, property: string): string | null => {
-  const text = sourceShownAs(parseLocation(place).path);
-  const comment = text === null ? null : commentAbove(text, "properties", property);
+export const propertyComment = (model: Model, place: string, property: string): string | null => {
+  const commentInFileOf = (location: string): string | null => {
+    const text = sourceShownAs(parseLocation(location).path);
+    return text === null ? null : commentAbove(text, "properties", property);
+  };
+
+  const comment =
+    commentInFileOf(place) ?? commentInFileOf(locateRules([model.population])[0] ?? "");
   return comment === null ? null : sanitize(comment);
 };
 

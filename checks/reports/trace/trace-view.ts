@@ -77,7 +77,9 @@ export const traceView = (
     ),
     steps: stepsOf(trace, inRounds, sanitizeReport(quorumsAlong(instance, rawTrace))),
     why: why && unformatted([whyText(why, trace), ...liveness].join(" ")),
-    propertyDoc: rawTrace.why && propertyComment(rawTrace.why.source ?? "", rawTrace.why.property),
+    propertyDoc:
+      rawTrace.why &&
+      propertyComment(instance.model, rawTrace.why.source ?? "", rawTrace.why.property),
     timelines: timelinesOf(trace),
     faults: faultTexts(trace.steps).map(unformatted),
     lies: inRounds ? lieTexts(trace.steps).map(unformatted) : [],

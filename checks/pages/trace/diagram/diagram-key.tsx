@@ -20,6 +20,7 @@ export const DiagramKey = ({ diagram: { rows, lanes }, involved }: Props) => {
         <span class="key-note key-observed">changed, and the property reads it</span>
       )}
       {hasNote("faulty") && <span class="key-note key-faulty">changed by a fault or restart</span>}
+      {hasNote("witness") && <span class="key-note key-witness">a witness becomes true</span>}
       {rows.some(({ votes }) => votes > 0) && (
         <span>
           <b>n</b> quorum of n votes
