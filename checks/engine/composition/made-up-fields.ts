@@ -132,29 +132,31 @@ const wrongOfLieutenants = (setup: Setup): readonly MadeUpField[] => {
 };
 
 /**
- * Composition lets a traitor lie only in its own messages. So a lieutenant that hears a single peer
- * must end in the same state if that peer also sends the messages of all the others.
+ * Returns all fields of the lieutenants if one of them heeds a message that a node sends in another's
+ * name. Composition lets a traitor lie only in its own messages. Any effect counts, since a forged
+ * vote that is outvoted in a sample may be decisive in another run.
  */
 const forgeableFields = (setup: Setup): readonly MadeUpField[] => {
   const { instance, roles } = setup;
   const unanimous = lieutenantSamplesOf(instance, roles).slice(0, roles.recursion.orders.length);
-  return unanimous.flatMap(({ node, initial, messages: all }) => {
-    const forger = roles.lieutenants.find((peer) => peer !== node)?.index;
-    if (forger === undefined) return [];
+  const fooled = unanimous.find(({ node, initial, messages: genuine }) => {
+    const runWith = (messages: readonly StrategyMessage[]) =>
+      attempt(() => runSingleNode(instance, roles, { node, initial, messages }).states);
+    const inSilence = runWith([]);
 
-    const own = all.filter(({ from }) => from === forger);
-    const forged = all.map((message) => ({ ...message, from: forger }));
-    const ends = attempt(() =>
-      [own, forged].map((messages) =>
-        runSingleNode(instance, roles, { node, initial, messages }).states.at(-1)!,
-      ),
-    );
-    return allFieldsOf(
-      setup,
-      node,
-      "a traitor can affect by sending another node's message",
-    ).filter(({ field }) => ends instanceof InvalidModel || !agreeIn(field, ends));
+    const forgers = [roles.commander, ...roles.lieutenants].filter((peer) => peer !== node);
+    return forgers.some(({ index: from }) => {
+      const own = genuine.filter((message) => message.from === from);
+      const forged = genuine
+        .map((message) => ({ ...message, from }))
+        .filter((message) => !own.some((allowed) => equal(allowed, message)));
+      const states = runWith(forged);
+      return states instanceof InvalidModel || !equal(states, inSilence);
+    });
   });
+
+  const reason = "a traitor may affect by sending another node's message";
+  return fooled === undefined ? [] : allFieldsOf(setup, fooled.node, reason);
 };
 
 const wrongOfCommander = (setup: Setup): readonly MadeUpField[] => {

@@ -256,3 +256,20 @@ it("gives no pass to rules that believe a report from any sender", async () => {
       { status: "unknown", reason: expect.stringContaining("another node's message") },
     ]);
 });
+
+it.each<[string, (event: Any) => boolean]>([
+  ["the commander", ({ from }) => from === "commander"],
+  ["the last lieutenant", ({ from }) => from === "lieutenant6"],
+  ["an earlier relay on its path", ({ from, path }) => path.includes(from)],
+])("gives no pass to rules that believe a forged report from %s", async (_, isTrusted) => {
+  const rules: Any = oral.rules["lieutenant"];
+  const Report = (node: Any, event: Any, context: Any) => {
+    const from = isTrusted(event) ? (event.path.at(-1) ?? "commander") : event.from;
+    return rules.Report(node, { ...event, from }, context);
+  };
+  const credulous = { ...oral, rules: { ...oral.rules, lieutenant: { ...rules, Report } } };
+
+  expect((await checkWith(ic1, credulous, { nodes: 7, traitors: 2 })).properties).toMatchObject([
+    { status: "unknown", reason: expect.stringContaining("another node's message") },
+  ]);
+});
