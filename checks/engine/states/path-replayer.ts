@@ -9,6 +9,7 @@ import type {
   StrategyPrefix,
 } from "../../semantics/adversary/strategy.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import { Impossible } from "../../semantics/interpreter/world.ts";
 import { RoundRun } from "../../semantics/rounds/run.ts";
 import {
   actionReplayer,
@@ -49,8 +50,8 @@ export const replayerOf = (
     const interpreter = new Interpreter(instance, readsHistory(instance, properties), envelopes);
     const { traceOf, snapshots } = actionReplayer(interpreter);
     return {
-      traceOf: (path) => ({ ...traceOf(withoutShadows(tables, path)), path: pathOf(path) }),
-      snapshots: (path) => snapshots(withoutShadows(tables, path)),
+      traceOf: (path) => ({ ...replayPath(tables, path, traceOf), path: pathOf(path) }),
+      snapshots: (path) => replayPath(tables, path, snapshots),
       withFewestLies: (path) => withFewestLies(tables, path),
     };
   }
@@ -60,6 +61,20 @@ export const replayerOf = (
     traceOf: (path) => ({ ...traceOf(strategyOf(tables, path)), path: pathOf(path) }),
     snapshots: (path) => snapshots(strategyOf(tables, path)),
   };
+};
+
+/**
+ * The engine delivers a message that is wrongly declared obsolete, but the interpreter drops it. So
+ * a path that does not replay may be the model's fault.
+ * @throws InvalidModel in that case.
+ */
+const replayPath = <Result>(tables: Tables, path: Path, replay: (path: Path) => Result): Result => {
+  try {
+    return replay(withoutShadows(tables, path));
+  } catch (error) {
+    if (error instanceof Impossible) tables.obsolete.verify(null);
+    throw error;
+  }
 };
 
 /**

@@ -1,6 +1,7 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { check } from "../../../checks/index.ts";
+import { check, simulate } from "../../../checks/index.ts";
+import paxos from "../../../models/consensus/paxos.ts";
 import {
   always,
   become,
@@ -9,6 +10,7 @@ import {
   vocabulary,
   type Model,
 } from "../../../models/language/protocol.ts";
+import type { Any } from "../../laws/table-models.ts";
 
 const Term = int(0, 3);
 const { model, observe, rules, to } = vocabulary({
@@ -134,4 +136,25 @@ describe("an incorrect `obsolete` declaration", () => {
       await expect(check({ ...terming, obsolete } as unknown as Model)).rejects.toThrow(message);
     },
   );
+});
+
+describe("a counterexample that needs a message which is wrongly declared obsolete", () => {
+  const acceptor = paxos.rules["acceptor"] as Any;
+  // The history records this answer to a stale proposal as a vote, so agreement is violated.
+  const Accept = (state: Any, event: Any, context: Any) =>
+    event.ballot < state.promised ? become(state) : acceptor.Accept(state, event, context);
+  const faulty = { ...paxos, rules: { ...paxos.rules, acceptor: { ...acceptor, Accept } } };
+  const options = { scenario: "two-ballots", properties: ["agreement"] };
+
+  it.each([
+    ["a search", () => check(faulty, options)],
+    ["lemmas", () => check(faulty, { ...options, method: "lemmas" })],
+    ["random schedules", () => simulate(faulty, { ...options, seed: 1 })],
+    ["guided schedules", () => simulate(faulty, { ...options, seed: 1, guided: true })],
+  ])("is reported as an error of the model by %s", async (_, run) => {
+    expect(await run()).toMatchObject({
+      verdict: "invalid-model",
+      problem: { rule: "obsolete.acceptor.Accept" },
+    });
+  });
 });
