@@ -20,6 +20,7 @@ import type { RecordedStep } from "../../checks/semantics/traces/recorded.ts";
 import { endOf } from "../../checks/semantics/traces/replay.ts";
 import paxos from "../../models/consensus/paxos.ts";
 import raft from "../../models/consensus/raft.ts";
+import mongodb from "../../models/elections/mongodb-pv0.ts";
 import {
   add,
   always,
@@ -165,6 +166,12 @@ describe("the voters of a quorum", () => {
       "8 counts acceptor1 (step 7) and acceptor2",
       "10 counts acceptor1 (step 9) and acceptor2",
     ]);
+  });
+
+  it("show the fields in which an earlier vote differs, since it may be a refusal", async () => {
+    expect(await quorumsIn(mongodb, "votes-again")).toContain(
+      "8 counts server2 (step 7, vote: no) and server3",
+    );
   });
 
   it("are followed by the vote that the step itself casts", async () => {

@@ -23,7 +23,7 @@ export interface StepQuorum {
   readonly voters: readonly QuorumVoter[];
   /** If the step receives all votes at once, their common message, without a signer; else null. */
   readonly vote: Step["message"];
-  /** Whether the node casts the same vote in this step, which may complete a larger quorum. */
+  /** Whether the counting node, which is not among the voters, sends the same vote in this step. */
   readonly joinsIn: boolean;
 }
 
@@ -31,6 +31,8 @@ interface QuorumVoter {
   readonly node: string;
   /** The earlier step in which the counting node has received this vote, or cast it. */
   readonly since?: number;
+  /** The fields in which this vote differs from the step's own message. It may be a refusal. */
+  readonly differences?: Readonly<Record<string, Json>>;
 }
 
 /** A step that delivers a message, with the arguments of its rule. */
@@ -117,7 +119,9 @@ const collectedQuorum = (
       const others = entries.filter((other) => other !== entry);
       const fewer =
         tally instanceof Map ? new Map(others as [unknown, unknown][]) : new Set(others);
-      return [{ voter: { node: voter, since }, without: { ...state, [field]: fewer } }];
+      const differences = voter === sender ? differingFields(origin!, step) : {};
+      const without = { ...state, [field]: fewer };
+      return [{ voter: { node: voter, since, differences }, without }];
     });
     if (candidates.length === 0) continue;
 
@@ -165,6 +169,15 @@ const outcomesIn = (states: readonly Fields[], { step, node, type, payload }: De
     return taken && isRecord(taken.state) && Array.isArray(taken.sends) ? taken : null;
   };
   return callAllInTime(type.name, states, outcomeIn, runLimitedIfPossible);
+};
+
+const differingFields = (earlier: Step, last: Step): Readonly<Record<string, Json>> => {
+  const fieldsOf = ({ message }: Step) => (isRecord(message?.payload) ? message.payload : {});
+  return Object.fromEntries(
+    Object.entries(fieldsOf(earlier)).filter(
+      ([name, value]) => !sameJson(value, fieldsOf(last)[name] ?? null),
+    ),
+  );
 };
 
 const sendsVote = ({ sends, message }: Step, vote: object): boolean =>

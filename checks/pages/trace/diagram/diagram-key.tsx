@@ -23,7 +23,7 @@ export const DiagramKey = ({ diagram: { rows, lanes }, involved }: Props) => {
       {hasNote("witness") && <span class="key-note key-witness">a witness becomes true</span>}
       {rows.some(({ votes }) => votes > 0) && (
         <span>
-          <b>n</b> quorum of n votes
+          <b>n</b> acts on n collected votes
         </span>
       )}
       {lanes.some(({ isTraitor }) => isTraitor) && (
