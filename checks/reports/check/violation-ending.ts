@@ -1,5 +1,6 @@
 /** Words a violated property for the ending of any report that shows a counterexample. */
 import { counted, listed, nonEmptyTexts } from "../../base/text.ts";
+import { isWitnessKind } from "../../model/kinds.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { Ending } from "../render/ending.ts";
 import { lengthUnit, liesText } from "../render/numbers.ts";
@@ -13,8 +14,14 @@ export const violationEnding = (
 ): Ending => ({
   subject,
   result: `${property} is violated${trace === null ? "" : ` ${whenText(trace, inRounds)}`}`,
-  details: trace === null ? [] : violationDetails(trace),
+  details: trace === null ? [] : [...outOfReachTexts(trace), ...violationDetails(trace)],
 });
+
+/** A witness is normally good news, so its violation needs a reason. */
+const outOfReachTexts = ({ why }: Counterexample): readonly string[] =>
+  why !== null && isWitnessKind(why.kind)
+    ? ["This run meets the witness, although the scenario lists it in outOfReach."]
+    : [];
 
 const whenText = ({ length, faults, lies, loop }: Counterexample, inRounds: boolean): string => {
   const steps = counted(length, lengthUnit(inRounds));

@@ -24,7 +24,10 @@ import { instanceOfTrace, pageOfCheck } from "../trace/trace-page.ts";
 import type { DraftFile, DraftResult } from "./document.ts";
 import { lineOfPart, lineOfPlace } from "./error-lines.ts";
 
-/** A browser does not say how much memory is left. There is no time limit, since the user can stop. */
+/**
+ * The number of states is limited in place of memory, which a browser does not report. There is no
+ * time limit, since the user can stop the check.
+ */
 const LIMITS = { maxStates: 3_000_000 };
 const MAX_STATES_WITHOUT_HINTS = 200_000;
 
@@ -67,8 +70,15 @@ const checkDespiteHints = async (model: Model, options: CheckOptions) => {
 
   const plain = { ...model, obsolete: {} };
   const report = await check(plain, { ...options, maxStates: MAX_STATES_WITHOUT_HINTS });
+  if (report.problem !== null) return asWritten;
+  if (report.verdict !== "violated") {
+    const searched = `A short search without obsolete found no violation in ${counted(report.states, "state")}.`;
+    const remedy = "The edit may still be wrong: delete obsolete, and check the larger scenarios.";
+    return { ...asWritten, details: [`${searched} ${remedy}`] };
+  }
+
   const detail = `This search ignored obsolete, since ${rule} does not fit the rules. Correct or delete obsolete before you check the file in a terminal.`;
-  return report.verdict === "violated" ? { model: plain, report, details: [detail] } : asWritten;
+  return { model: plain, report, details: [detail] };
 };
 
 /** Names what a pass in a browser leaves open, and warns if the model expects a failure. */
@@ -88,23 +98,28 @@ const doubtsOfPass = (model: Model, report: CheckReport): Partial<Ending> => {
 
 const endingOf = (model: Model, report: CheckReport, nodes: number, command: string): Ending => {
   const { verdict, scenario, property, bug, problem } = report;
-  const ending = checkEnding(report, {
-    bounds: problem === null ? boundsOf(model, report) : [],
-    nodes,
-    inRounds: model.vocabulary.synchronous === true,
-    limits: LIMITS,
-    verbose: false,
-    decidesAll: false,
-    hasAllCoverage: false,
-    continuesTrace: false,
-    wanted: { counterexamples: 1, samples: false },
-    hints: [],
-    again: [],
-    ...(verdict === "holds-within-bounds" && {
-      beyondPass: beyondBounds(model, report),
-      leftOut: doubtsOfPass(model, report),
-    }),
-  });
+  // The editor marks the line that throws, so the ending names that line and not the rule's first.
+  const located = problem && { ...problem, source: problem.thrownAt ?? problem.source };
+  const ending = checkEnding(
+    { ...report, problem: located },
+    {
+      bounds: problem === null ? boundsOf(model, report) : [],
+      nodes,
+      inRounds: model.vocabulary.synchronous === true,
+      limits: LIMITS,
+      verbose: false,
+      decidesAll: false,
+      hasAllCoverage: false,
+      continuesTrace: false,
+      wanted: { counterexamples: 1, samples: false },
+      hints: [],
+      again: [],
+      ...(verdict === "holds-within-bounds" && {
+        beyondPass: beyondBounds(model, report),
+        leftOut: doubtsOfPass(model, report),
+      }),
+    },
+  );
   if (verdict === "budget-exceeded") {
     const text = "choose a smaller scenario, or save the file and check it in a terminal:";
     return { ...ending, next: { text, lines: [command] } };
