@@ -262,7 +262,9 @@ describe("package.json", () => {
     expect(out).toContain(
       'package.json lacks "type": "module", so the file names end in mjs or mts',
     );
-    expect(out).toContain("\nnext:\n  npm install --save-dev strategos vitest\n  npx strategos");
+    expect(out).toMatch(
+      /\nnext:\n {2}npm install --save-dev path\/to\/strategos-[\d.]+\.tgz vitest\n/,
+    );
     mkdirSync(join(folder, "node_modules"));
     symlinkSync(root, join(folder, "node_modules/strategos"));
     const below = join(folder, "below");

@@ -1,6 +1,7 @@
 /** `strategos init`: adds a starter, an adapter or a CI workflow to the user's project. */
 import { existsSync } from "node:fs";
 import { UsageError } from "../../base/errors.ts";
+import { readManifest } from "../../base/host/paths.ts";
 import { initText } from "../../reports/catalogue/init-text.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandOutcome } from "../execute.ts";
@@ -60,6 +61,10 @@ const additionOf = async (name: string | undefined, flags: Flags<"init">, projec
   return starterOf(kind, name, extension, project);
 };
 
+/** Strategos is not on npm, where its name could install someone else's package. */
+const specifierOf = (name: string): string =>
+  name === "strategos" ? `path/to/strategos-${readManifest().version}.tgz` : name;
+
 const applyAddition = (addition: ProjectAddition, project: Project): CommandOutcome => {
   const { script = null, dependencies = [], devDependencies, advice } = addition;
   const files = addition.files.map(({ file }) => file);
@@ -73,7 +78,7 @@ const applyAddition = (addition: ProjectAddition, project: Project): CommandOutc
 
   const { manifest, folder, isModule, manager } = project;
   const installing = (command: string, packages: readonly string[]): readonly string[] => {
-    const missing = packages.filter((name) => isPackageMissing(name, project));
+    const missing = packages.filter((name) => isPackageMissing(name, project)).map(specifierOf);
     return missing.length === 0 ? [] : [`${command} ${missing.join(" ")}`];
   };
   const next = [
