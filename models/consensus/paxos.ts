@@ -160,7 +160,8 @@ const acceptor = rules.acceptor({
       : null,
   ),
   Accept: cite("2.2, phase 2 (b)", (node, { ballot, value }, { nodes, parameters }) => {
-    // The proposer of the promised ballot relies on the report, which a late vote would falsify.
+    // The proposer of the promised ballot picks its value by what this acceptor has reported.
+    // It would never hear of a proposal with a lower ballot that the acceptor accepted now.
     if (ballot < node.promised) return null;
     if (isSame(node.accepted, { ballot, value })) return null;
 
@@ -425,7 +426,7 @@ export default model({
   /** Messages that can never have an effect again. A search drops them, and so has fewer states. */
   obsolete: {
     proposer: {
-      Request: ({ value }) => value !== 0,
+      Request: ({ value }) => value !== NONE,
       Promise: (node, { ballot }) =>
         ballot < node.ballot || (ballot === node.ballot && node.phase !== "preparing"),
     },

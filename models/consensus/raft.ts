@@ -104,7 +104,10 @@ const initLeader = (node: Server, { peers }: Context): Server => ({
 /** The index of the entry before those that the leader sends to a peer next. */
 const prevIndexFor = (node: Server, peer: NodeId): number => (node.next.get(peer) ?? 1) - 1;
 
-/** Whether a response about an index is no news. Only a leader has a `match`, and needs any. */
+/**
+ * Whether the leader already knows that a peer's log matches its own up to an index. It is always
+ * true for other servers, so that they ignore responses to `AppendEntries`.
+ */
 const isMatched = (node: Server, peer: NodeId, index: number): boolean =>
   index <= (node.match.get(peer) ?? MAX_INDEX);
 
@@ -117,6 +120,7 @@ const advanceCommit = (node: Server, { self, everyone, quorum }: Context): Serve
 
   // Only an entry of the leader's own term counts. An older one may be on a quorum and still be
   // overwritten, since a server whose last entry has a later term can win without it (figure 8).
+  // That takes the scenario `four-terms`.
   const last = node.log.findLastIndex((term, at) => term === node.term && isOnQuorum(at + 1));
   return { ...node, commit: Math.max(node.commit, last + 1) };
 };
@@ -144,7 +148,8 @@ const server = rules.server({
     if (term !== node.term) return null;
     // Any two quorums share a server, so one vote per term allows only one leader per term.
     if (node.votedFor !== null && node.votedFor !== from) return null;
-    // Every quorum has a server that stores a committed entry, and refuses a candidate without it.
+    // A leader must have all committed entries. Each of them is on some server of every quorum,
+    // and a log that lacks the entry is less up to date than that server's, which refuses its vote.
     if (!isUpToDate(lastEntry, node.log)) return null;
     return become({ ...node, votedFor: from }, to(from, "Vote", { term }));
   }),
@@ -217,7 +222,7 @@ const upTo = (elections: number, commands: number) => ({
   Command: commands,
   Heartbeat: 0,
 });
-/** Bounds with one command, so no leader can commit an entry of an earlier term. */
+/** Bounds with one command. A leader needs a second one to commit an entry of an earlier term. */
 const one = { ...three, limits: upTo(2, 1), outOfReach: ["commits-for-another"] } as const;
 
 type Rules = typeof server;

@@ -124,7 +124,8 @@ const lieutenant = rules.lieutenant({
     const paths = round === 0 ? [] : pathsOf(peers, round - 1);
     const heard = paths.reduce(withDefault, node.heard);
 
-    // By now each order has passed m + 1 generals, of whom one is loyal if at most m lie.
+    // The longest paths now have m + 1 generals. With at most m traitors, each such path has a
+    // loyal general, who has passed the same order to everyone. So no further round is needed.
     if (round > m) return become({ heard, decision: obtain(heard, [], peers, m) });
 
     const sends = paths.map((path) => {

@@ -74,6 +74,7 @@ const execute = (node: Replica, context: Place, ...sends: Send[]): Outcome<Repli
   const { self, peers, nodes, parameters } = context;
   const slot = node.executed.length + 1;
   const request = node.accepted.get(slot);
+  // `committed` has the slots for which this replica has sent its own `Commit`.
   const isCommitted = request !== undefined && node.committed.has(slot);
   // A quorum of commits shares a loyal replica with the quorum of any later view change. That
   // replica shows its certificate, so every later view keeps this request in this slot.

@@ -141,8 +141,8 @@ export const pbft: Tour = {
     {
       text:
         "A quorum is three again: 2t + 1 of 3t + 1 replicas, for t = 1 traitor. You have proposed " +
-        "“a” to replica2, and “b” to replica3. Try to get both executed. You can vote once a replica " +
-        "lacks only your vote. You will fail: both requests need the Prepare of replica4, which " +
+        "“a” to replica2, and “b” to replica3. Try to get both executed. Your vote is offered when " +
+        "it completes a quorum. You will fail: both requests need the Prepare of replica4, which " +
         "votes only once.",
       setting: oneView,
       moves: equivocation,
@@ -204,7 +204,7 @@ export const pbft: Tour = {
         "Now you are replica2, the new primary. In view 0, only replica1 executed “a”. That took " +
         "three Commits, so two loyal replicas hold a prepared certificate: three signed Prepares " +
         "for “a”. Their ViewChanges carry it. Try to get “b” executed. You cannot: your NewView " +
-        "needs three ViewChanges, so it shows the certificate.",
+        "needs three ViewChanges. Some may be empty, but at least one shows the certificate.",
       setting: twoViews,
       moves: onlyOneHasExecuted,
       claim: "unreachable",
