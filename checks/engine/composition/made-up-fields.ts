@@ -18,6 +18,7 @@ import {
   lieutenantSamplesOf,
   runSingleNode,
   type SampleSend,
+  unanimousMessagesOf,
 } from "./sample-runs.ts";
 import { type ComposedInstance, toModelMessage } from "./strategy.ts";
 
@@ -132,32 +133,53 @@ const wrongOfLieutenants = (setup: Setup): readonly MadeUpField[] => {
 };
 
 /**
- * Returns all fields of the lieutenants if one of them heeds a message that a node sends in another's
- * name. Composition lets a traitor lie only in its own messages. Any effect counts, since a forged
- * vote that is outvoted in a sample may be decisive in another run.
+ * Returns the fields that a traitor may affect by sending a message in another node's name.
+ * Composition lets a traitor lie only in its own messages.
  */
 const forgeableFields = (setup: Setup): readonly MadeUpField[] => {
   const { instance, roles } = setup;
-  const unanimous = lieutenantSamplesOf(instance, roles).slice(0, roles.recursion.orders.length);
-  const fooled = unanimous.find(({ node, initial, messages: genuine }) => {
-    const runWith = (messages: readonly StrategyMessage[]) =>
+  const orders = roles.recursion.orders.length;
+
+  return roles.lieutenants.slice(0, orders).flatMap((node, order) => {
+    const initial = initialStatesOf(instance, [node])[0]!;
+    const statesWith = (messages: readonly StrategyMessage[]) =>
       attempt(() => runSingleNode(instance, roles, { node, initial, messages }).states);
-    const inSilence = runWith([]);
+    const changedBy = (added: readonly StrategyMessage[], given: readonly StrategyMessage[]) => {
+      const runs = [statesWith(given), statesWith([...added, ...given, ...added])] as const;
+      return fieldsOf(setup, node).filter((field) => !runsAgreeIn(field, ...runs));
+    };
 
-    const forgers = [roles.commander, ...roles.lieutenants].filter((peer) => peer !== node);
-    return forgers.some(({ index: from }) => {
-      const own = genuine.filter((message) => message.from === from);
-      const forged = genuine
-        .map((message) => ({ ...message, from }))
-        .filter((message) => !own.some((allowed) => equal(allowed, message)));
-      const states = runWith(forged);
-      return states instanceof InvalidModel || !equal(states, inSilence);
-    });
+    // A forged default order looks like silence, so forgeries also compete with another order.
+    const genuine = unanimousMessagesOf(setup, node, order);
+    const rivals = unanimousMessagesOf(setup, node, (order + 1) % orders);
+    const changed = [roles.commander, ...roles.lieutenants]
+      .filter((forger) => forger !== node)
+      .map((forger) => forgeriesOf(genuine, forger))
+      .flatMap((forged) => [...changedBy(forged, []), ...changedBy(forged, rivals)]);
+
+    // A forged vote that is outvoted in these runs may be decisive in another. So if forgeries reach
+    // a field that genuine votes change, all fields are in doubt.
+    const ofVotes = [...changedBy(genuine, []), ...changedBy(rivals, [])];
+    const isVote = changed.some((field) => ofVotes.includes(field));
+    const reason = "a traitor may affect by sending another node's message";
+    return allFieldsOf(setup, node, reason).filter(
+      ({ field }) => isVote || changed.includes(field),
+    );
   });
-
-  const reason = "a traitor may affect by sending another node's message";
-  return fooled === undefined ? [] : allFieldsOf(setup, fooled.node, reason);
 };
+
+/** The messages as a forger would send them, without those that it may send in its own name. */
+const forgeriesOf = (messages: readonly StrategyMessage[], { index: from }: Node) =>
+  messages
+    .map((message) => ({ ...message, from }))
+    .filter((forged) => !messages.some((genuine) => equal(genuine, forged)));
+
+type SampleStates = readonly object[] | InvalidModel;
+
+const runsAgreeIn = (field: string, left: SampleStates, right: SampleStates): boolean =>
+  !(left instanceof InvalidModel || right instanceof InvalidModel) &&
+  left.length === right.length &&
+  left.every((state, round) => agreeIn(field, [state, right[round]!]));
 
 const wrongOfCommander = (setup: Setup): readonly MadeUpField[] => {
   const { instance, roles, starts } = setup;

@@ -100,6 +100,22 @@ export const lieutenantSamplesOf = (
   });
 };
 
+/** All messages that a lieutenant receives if every general passes on the same order. */
+export const unanimousMessagesOf = (
+  setup: { readonly instance: Instance; readonly roles: Roles },
+  { index: to }: Node,
+  order: number,
+): readonly StrategyMessage[] => {
+  const { lieutenants, relays } = setup.roles;
+  const along = (path: readonly number[]): readonly StrategyMessage[] => [
+    toModelMessage(setup, { path, to, order }),
+    ...(path.length < relays ? lieutenants : [])
+      .filter(({ index }) => index !== to && !path.includes(index))
+      .flatMap(({ index }) => along([...path, index])),
+  ];
+  return along([]);
+};
+
 export interface SampleSend {
   readonly send: Send;
   /** The round in which the message arrives. */

@@ -257,19 +257,44 @@ it("gives no pass to rules that believe a report from any sender", async () => {
     ]);
 });
 
-it.each<[string, (event: Any) => boolean]>([
-  ["the commander", ({ from }) => from === "commander"],
-  ["the last lieutenant", ({ from }) => from === "lieutenant6"],
-  ["an earlier relay on its path", ({ from, path }) => path.includes(from)],
-])("gives no pass to rules that believe a forged report from %s", async (_, isTrusted) => {
+/** Oral Messages, with another rule for a report that does not come from the last relay. */
+const onForgery = (handle: (node: Any, event: Any, believe: () => Any) => Any): Model => {
   const rules: Any = oral.rules["lieutenant"];
   const Report = (node: Any, event: Any, context: Any) => {
-    const from = isTrusted(event) ? (event.path.at(-1) ?? "commander") : event.from;
-    return rules.Report(node, { ...event, from }, context);
+    const from = event.path.at(-1) ?? "commander";
+    const believe = () => rules.Report(node, { ...event, from }, context);
+    return from === event.from ? believe() : handle(node, event, believe);
   };
-  const credulous = { ...oral, rules: { ...oral.rules, lieutenant: { ...rules, Report } } };
+  return { ...oral, rules: { ...oral.rules, lieutenant: { ...rules, Report } } };
+};
 
+it.each<[string, (event: Any) => boolean]>([
+  ["from the commander", ({ from }) => from === "commander"],
+  ["from the last lieutenant", ({ from }) => from === "lieutenant6"],
+  ["from an earlier relay on its path", ({ from, path }) => path.includes(from)],
+  ["of the default order", ({ order }) => order === "retreat"],
+  ["of the other order", ({ order }) => order === "attack"],
+])("gives no pass to rules that believe a forged report %s", async (_, isTrusted) => {
+  const credulous = onForgery((_node, event, believe) => (isTrusted(event) ? believe() : null));
   expect((await checkWith(ic1, credulous, { nodes: 7, traitors: 2 })).properties).toMatchObject([
     { status: "unknown", reason: expect.stringContaining("another node's message") },
+  ]);
+});
+
+it("passes rules that only take note of a forgery, but does not trust the note", async () => {
+  const noting = onForgery((node) => become({ ...node, isWarned: true }));
+  const { roles } = oral.vocabulary as Any;
+  const state = S.Struct({ ...roles.lieutenant.state.fields, isWarned: S.optional(S.Boolean) });
+  const vocabulary = {
+    ...oral.vocabulary,
+    roles: { ...roles, lieutenant: { ...roles.lieutenant, state } },
+  };
+  const wary = { ...noting, vocabulary };
+  const size = { nodes: 7, traitors: 2 };
+
+  expect((await checkWith(ic1, wary, size)).verdict).toBe("holds-within-bounds");
+  const isUnwarned = each(({ isWarned }) => isWarned !== true);
+  expect((await checkWith(isUnwarned, wary, size)).properties).toMatchObject([
+    { status: "unknown" },
   ]);
 });
