@@ -105,8 +105,8 @@ const initLeader = (node: Server, { peers }: Context): Server => ({
 const prevIndexFor = (node: Server, peer: NodeId): number => (node.next.get(peer) ?? 1) - 1;
 
 /**
- * Whether the leader already knows that a peer's log matches its own up to an index. It is always
- * true for other servers, so that they ignore responses to `AppendEntries`.
+ * Whether the leader already knows that a peer's log matches its own up to an index. It is true
+ * for servers that do not lead, which have no use for a response to `AppendEntries`.
  */
 const isMatched = (node: Server, peer: NodeId, index: number): boolean =>
   index <= (node.match.get(peer) ?? MAX_INDEX);
@@ -120,7 +120,7 @@ const advanceCommit = (node: Server, { self, everyone, quorum }: Context): Serve
 
   // Only an entry of the leader's own term counts. An older one may be on a quorum and still be
   // overwritten, since a server whose last entry has a later term can win without it (figure 8).
-  // That takes the scenario `four-terms`.
+  // The bug `figure-8` shows such a run, which needs four terms.
   const last = node.log.findLastIndex((term, at) => term === node.term && isOnQuorum(at + 1));
   return { ...node, commit: Math.max(node.commit, last + 1) };
 };

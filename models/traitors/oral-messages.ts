@@ -124,8 +124,8 @@ const lieutenant = rules.lieutenant({
     const paths = round === 0 ? [] : pathsOf(peers, round - 1);
     const heard = paths.reduce(withDefault, node.heard);
 
-    // The longest paths now have m + 1 generals. With at most m traitors, each such path has a
-    // loyal general, who has passed the same order to everyone. So no further round is needed.
+    // The longest paths now have m relays after the commander. With at most m traitors, one of
+    // these generals is loyal, and has passed the same order to everyone. So the relays can end.
     if (round > m) return become({ heard, decision: obtain(heard, [], peers, m) });
 
     const sends = paths.map((path) => {
