@@ -159,8 +159,8 @@ const forgeableFields = (setup: Setup): readonly MadeUpField[] => {
 
     // A forged vote that is outvoted in these runs may be decisive in another. So if forgeries reach
     // a field that genuine votes change, all fields are in doubt.
-    const ofVotes = [...changedBy(genuine, []), ...changedBy(rivals, [])];
-    const isVote = changed.some((field) => ofVotes.includes(field));
+    const ofVotes = new Set([...changedBy(genuine, []), ...changedBy(rivals, [])]);
+    const isVote = changed.some((field) => ofVotes.has(field));
     const reason = "a traitor may affect by sending another node's message";
     return allFieldsOf(setup, node, reason).filter(
       ({ field }) => isVote || changed.includes(field),
