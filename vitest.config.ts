@@ -1,20 +1,27 @@
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
+import { WAIT_TIMEOUT_MS } from "./test/browser/timeouts.ts";
 import { NATIVE_SOURCE } from "./test/support/node-flags.mjs";
 import { TEST_TIMEOUT_MS } from "./test/support/processes.ts";
-import { SlowFirst } from "./test/support/sequencer.ts";
+import { needsOnlyNode } from "./tools/queue/test-files.ts";
+import { readBatch } from "./tools/queue/vitest/batch.ts";
+import { BATCH_RUNNER, optionsOfBatch } from "./tools/queue/vitest/options.ts";
 
 const HOUR_MS = 3_600_000;
 
-const FULL_FILES = "test/**/*.full.test.ts";
+const FULL_FILES = ["test/**/*.full.test.ts", "test/browser/*.browser.ts"];
 
-/** The nightly stages divide the tests with `--exclude=GLOB`, which Vitest hides from projects. */
+/** `test:full` and `test:browser` pass `--exclude=GLOB`, which Vitest hides from projects. */
 const EXCLUDED = process.argv.flatMap((argument) => /^--exclude=(.+)/.exec(argument)?.[1] ?? []);
 
+/** `npm test`, `npm run verify` and `.ci/run` choose their files in `tools/queue`. */
+const batch = readBatch();
+
 /**
- * There are two sets of tests, chosen by file name. `npm test` runs `fast`, and `.ci/run` runs both.
- * `--mode nightly` enlarges them: see `test/support/tiers.ts`.
+ * The files that need only Node are the project `fast`, and all others are `full`. Projects never
+ * share a worker, so a test of `fast` cannot find a server that another test has started.
+ * `--mode nightly` enlarges the tests: see `test/support/tiers.ts`.
  */
 export default defineConfig(({ mode }) => {
   const shared = {
@@ -24,6 +31,7 @@ export default defineConfig(({ mode }) => {
     pool: "forks",
     isolate: false,
     ...NATIVE_SOURCE,
+    ...(batch && { runner: BATCH_RUNNER }),
     setupFiles: ["test/support/announce-scripts.ts"],
     env: {
       // Output is compared without colours, whatever the terminal supports.
@@ -36,9 +44,10 @@ export default defineConfig(({ mode }) => {
     },
     // Long enough to catch only hangs, even on a busy machine.
     testTimeout: mode === "nightly" ? HOUR_MS : TEST_TIMEOUT_MS,
+    hookTimeout: TEST_TIMEOUT_MS,
+    expect: { poll: { timeout: WAIT_TIMEOUT_MS } },
     // Concurrent tests start processes. More of them would starve the tests of the other workers.
     maxConcurrency: 2,
-    hookTimeout: TEST_TIMEOUT_MS,
   };
 
   return {
@@ -48,22 +57,29 @@ export default defineConfig(({ mode }) => {
           test: {
             ...shared,
             name: "fast",
-            setupFiles: [...shared.setupFiles, "test/support/fast-setup.ts"],
-            include: ["test/**/*.test.ts"],
-            exclude: [FULL_FILES, ...EXCLUDED],
+            setupFiles: [...shared.setupFiles, "test/support/hide-programs.ts"],
+            include: batch?.files.filter(needsOnlyNode) ?? ["test/**/*.test.ts"],
+            exclude: [...FULL_FILES, ...EXCLUDED],
           },
         },
-        { test: { ...shared, name: "full", include: [FULL_FILES], exclude: EXCLUDED } },
+        {
+          test: {
+            ...shared,
+            name: "full",
+            include: batch?.files.filter((file) => !needsOnlyNode(file)) ?? FULL_FILES,
+            exclude: EXCLUDED,
+          },
+        },
       ],
       globalSetup: "test/support/folders.ts",
       // Tests of clusters, queues and servers mostly wait, and one more worker uses that time.
       maxWorkers: availableParallelism() + 1,
-      sequence: { sequencer: SlowFirst },
       coverage: {
         include: ["models/**/*.ts", "checks/**/*.ts"],
         exclude: ["checks/pages/**", "checks/templates/**"],
         reporter: ["text-summary", "html"],
       },
+      ...(batch && optionsOfBatch(batch)),
     },
   };
 });

@@ -14,30 +14,30 @@ concurrency:
 
 jobs:
   check:
-    name: ${{ matrix.part }}, Node ${{ matrix.node }} on ${{ matrix.os }}
+    name: Part ${{ matrix.part }}, Node ${{ matrix.node }} on ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        part: [static, fast, engine, impl, models, analyses, sim, rest, browser]
+        part: [1/6, 2/6, 3/6, 4/6, 5/6, 6/6]
         os: [ubuntu-latest, macos-latest]
         node: [20, 22, 24]
         exclude:
           - { os: macos-latest, node: 22 }
           - { os: macos-latest, node: 24 }
-          # The static checks have the same results on every platform.
-          - { part: static, os: macos-latest }
-          - { part: static, node: 22 }
-          - { part: static, node: 24 }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - name: Install the programs that the full tests need
-        if: ${{ runner.os == 'macOS' && matrix.part != 'fast' }}
+      - uses: actions/setup-go@v6
+        with:
+          go-version: ${{ matrix.node == 22 && '1.25' || '1.26' }}
+          cache: false
+      - name: Install the programs that some tests need
+        if: ${{ runner.os == 'macOS' }}
         run: |
           brew install spin redis etcd nats-server postgresql@17
           brew link --force postgresql@17
@@ -47,7 +47,7 @@ jobs:
           echo "18e0bd283d44f720f72bf80175169ef63e985628b7ba1502aaf812f57f981461  cvc5-macOS-arm64-static.zip" | shasum -a 256 -c
           unzip -q cvc5-macOS-arm64-static.zip
           echo "$PWD/cvc5-macOS-arm64-static/bin" >> "$GITHUB_PATH"
-      - run: bash .ci/run ${{ matrix.part }}
+      - run: bash .ci/run --all --shard ${{ matrix.part }}
 
   package:
     name: The package, installed

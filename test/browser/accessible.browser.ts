@@ -68,7 +68,7 @@ const PAGES: readonly (readonly [what: string, command: string, ways: Interactio
   ["split brain", "split-brain zen-discovery", COMPARISON],
 ];
 
-/** Each colour scheme and each width once; the nightly run adds the other two combinations. */
+/** Each colour scheme and each width once; the soak adds the other two combinations. */
 const APPEARANCES = (
   [
     ["light", DESKTOP],

@@ -230,8 +230,8 @@ describe("every page", () => {
   it("of prose fits a phone, and draws its diagrams", async () => {
     const page = await open("", { viewport: PHONE });
     const prose = pages().filter((path) => /^(?:docs\/|[^/]*$)/.test(path));
-    // One template generates all pages of protocols, so only the nightly run opens them all.
-    const stride = runs({ usual: 30, nightly: 1 });
+    // One template generates all pages of protocols, so only the soak opens them all.
+    const stride = runs({ usual: 10, nightly: 1 });
     const sample = prose.filter((path, at) => !path.includes("/protocols/") || at % stride === 0);
     const tooWide: string[] = [];
     for (const path of sample) {

@@ -1,4 +1,4 @@
-// Imitates a machine that has only Node, npm and the base tools of a Unix system. The fast tests run
+// Imitates a machine that has only Node, npm and the base tools of a Unix system. `npm test` runs
 // there, so that a test which needs another program fails on every machine.
 //
 //     node test/support/bare-machine.mjs FOLDER    creates a folder to use as the whole PATH

@@ -15,11 +15,8 @@ import { isInThisRun, isNightly } from "./tiers.ts";
 
 const PAUSE_MS = 20;
 
-/** `.ci/run` names an empty folder, so that the full set of tests reuses the reports of the fast set. */
-const SHARED_FOLDER = process.env["STRATEGOS_CHECK_REPORTS"];
-
 /**
- * Returns a cached check report. Throws for a nightly scenario or bug outside the nightly run:
+ * Returns a cached check report. Throws for a nightly scenario or bug outside `--mode nightly`:
  * tests must filter those with `isInThisRun`.
  */
 export const cachedCheck = async (
@@ -41,7 +38,7 @@ const fileOf = (model: Model, options: CheckOptions): string => {
   const name = createHash("sha256")
     .update(JSON.stringify([model.name, key]))
     .digest("hex");
-  return join(SHARED_FOLDER ?? inject("folders"), `${name}.json`);
+  return join(inject("folders"), `${name}.json`);
 };
 
 /** Computes and caches a report. Returns false if it exists or another process is computing it. */

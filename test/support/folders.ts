@@ -23,7 +23,7 @@ declare module "vitest" {
     folders: string;
     /** The path of the installed package, in a `node_modules` with its dependencies. */
     installed: string;
-    /** The only folder on the `PATH` of the fast tests. */
+    /** The only folder on the `PATH` of the tests that need only Node. */
     baseTools: string;
   }
 }

@@ -1,4 +1,4 @@
-/** Tests which scenarios and bugs are left to the nightly run. */
+/** Tests which scenarios and bugs are left to the soak. */
 import { describe, expect, it } from "vitest";
 import { avoids, graph } from "./toys.ts";
 import { cachedCheck } from "./cached-check.ts";

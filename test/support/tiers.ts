@@ -1,5 +1,5 @@
 /**
- * What the nightly run adds to the usual tests: larger random samples, larger sizes, and the
+ * The nightly size of the tests, which the soak runs: larger random samples, larger inputs, and the
  * catalogue's checks that are marked `nightly`. A table of known answers is never shortened.
  */
 import type { Model } from "../../models/language/protocol.ts";
@@ -7,7 +7,10 @@ import type { Model } from "../../models/language/protocol.ts";
 /** Set by `vitest.config.ts`, from `--mode nightly`. */
 export const IS_NIGHTLY = process.env["STRATEGOS_TIER"] === "nightly";
 
-/** The size of a random sample or of a generated input. The nightly run takes a larger one. */
+/** A seed for a random sample. The soak passes its own, which differs from commit to commit. */
+export const SEED = Number(process.env["STRATEGOS_SEED"] ?? 1);
+
+/** The size of a random sample or of a generated input. The soak takes the larger one. */
 export const runs = <Size>({ usual, nightly }: { usual: Size; nightly: Size }): Size =>
   IS_NIGHTLY ? nightly : usual;
 

@@ -106,7 +106,10 @@ function forbidden(from: string, to: string, node: BabelNode): string | null {
   // Nor does it export how a store is expanded.
   if (to.startsWith("models/language/store-") && folder === "checks") return null;
   // Nor how the checker reads a choice, or finds the messages and properties built in vain.
-  if (/^models\/language\/(?:built|one-of|unlisted)\.ts$/.test(to) && folder === "checks")
+  if (
+    /^models\/language\/(?:built|declared-parts|one-of|unlisted)\.ts$/.test(to) &&
+    folder === "checks"
+  )
     return null;
   // Nor how the catalogue restates thresholds as defaults, and properties over facts.
   if (to.startsWith("models/language/restated-") && folder !== "impl") return null;
@@ -117,6 +120,9 @@ function forbidden(from: string, to: string, node: BabelNode): string | null {
   if (to === "models/language/votes.ts" && from.startsWith("checks/proofs/")) return null;
   // Checking histories must not load the schema library, which the rest of the language imports.
   if (to === "models/language/objects.ts" && from.startsWith("checks/histories/")) return null;
+  // Composition passes without an assumption only the rules for which its argument is written.
+  if (to === "models/traitors/oral-messages.ts" && from.endsWith("/catalogue-recursion.ts"))
+    return null;
   if (from === CATALOGUE) return target === "models" ? null : "the catalogue imports models only";
   if (from === GALLERY && SHARED.test(to)) return null;
   // A refinement imports the two models that it relates, and a variant the one whose rules it

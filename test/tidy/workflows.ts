@@ -3,6 +3,7 @@ import { at, type Source } from "./source.ts";
 /** The first major version of each action that runs on Node 24: runners drop older ones. */
 const FIRST: Readonly<Record<string, number>> = {
   "actions/checkout": 5,
+  "actions/setup-go": 6,
   "actions/setup-node": 5,
   "actions/cache/restore": 5,
   "actions/cache/save": 5,

@@ -51,6 +51,7 @@ if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
   ];
   if (![COMPILER, PAGES, "node_modules/rolldown"].every((tool) => existsSync(tool)))
     exitWithoutTools();
+  console.error("building strategos");
   rmSync("dist", { recursive: true, force: true });
   const [, programs, checker, report, playground] = await Promise.all([
     run(COMPILER, "-p", "tsconfig.build.json"),

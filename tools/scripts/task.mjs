@@ -6,9 +6,11 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { isatty } from "node:tty";
 import { fileURLToPath } from "node:url";
+import { NODE_FLAGS } from "../../test/support/node-flags.mjs";
 
 const VITEST = "node_modules/vitest/vitest.mjs run";
 const TSX = "node_modules/tsx/dist/cli.mjs";
+const NATIVE = NODE_FLAGS.join(" ");
 const TSC = "node_modules/typescript/bin/tsc";
 const OXFMT = "node_modules/oxfmt/bin/oxfmt";
 const ATTW =
@@ -28,21 +30,21 @@ const API_REFERENCE = [`${READY} --site`, `${TSX} tools/site/api/main.ts`];
 const TASKS = {
   start: [READY, "tools/scripts/start.mjs"],
 
-  test: [READY, `${VITEST} --project fast`],
-  "test:full": [`${READY} --examples`, VITEST],
-  "test:near": [`${READY} --examples`, "tools/scripts/nearest-tests.mjs"],
+  test: [READY, "--import tsx tools/queue/test.ts"],
+  verify: [READY_FOR_ALL, "--import tsx tools/queue/verify.ts"],
+  "test:full": [`${READY} --examples`, `${VITEST} --exclude=**/*.browser.ts`],
   "test:browser": [
     `${READY} --site`,
     "tools/scripts/chromium.mjs",
-    `${VITEST} --config test/browser/vitest.config.ts`,
+    `${VITEST} --exclude=**/*.test.ts`,
   ],
-  fuzz: [READY, `${TSX} test/fuzz/main.ts`],
-  laws: [READY, `${TSX} test/laws/main.ts`],
+  fuzz: [READY, `${NATIVE} test/fuzz/main.ts`],
+  laws: [READY, `${NATIVE} test/laws/main.ts`],
   mutants: [READY, "--import tsx test/mutants/main.ts"],
+  recheck: [READY, `${NATIVE} test/proofs/recheck/main.ts`],
   histories: [READY, `${TSX} tools/scripts/public-histories.ts`],
   logs: [READY, `${TSX} tools/scripts/public-logs.ts`],
   bench: [READY, "--import tsx tools/bench/main.ts"],
-  nightly: [READY_FOR_ALL, "tools/scripts/nightly.mjs"],
 
   typecheck: [READY_FOR_ALL, ...PROJECTS.map((project) => `${TSC} -p ${project} --checkers 1`)],
   lint: [READY_FOR_ALL, `node_modules/oxlint/bin/oxlint --type-aware --deny-warnings ${SOURCES}`],

@@ -11,7 +11,8 @@ const WAIT = 'console.log("waiting"); setInterval(() => {}, 1_000);';
 
 const startTask = (preparation: string, command: string, ...args: readonly string[]) => {
   const folder = temporaryFolder();
-  cpSync(join(root, RUNNER), join(folder, RUNNER));
+  for (const file of [RUNNER, "test/support/node-flags.mjs"])
+    cpSync(join(root, file), join(folder, file));
   write(folder, "tools/scripts/ready.mjs", preparation);
   write(folder, "tools/scripts/start.mjs", command);
   return start(process.execPath, [join(folder, RUNNER), "start", ...args]);

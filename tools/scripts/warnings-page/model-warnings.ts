@@ -102,14 +102,13 @@ export const EXPLAINED_MODEL_WARNINGS: {
   },
   "inferred-counts": {
     title: "An ambiguous size of a certificate",
-    example: [true],
+    example: [],
     meaning:
-      "A rule counts votes in a `mixedCertificate`, and the rules also use `size`, `length`, " +
-      "`equal` or `remove`. On a certificate, their results depend on whether it keeps one member " +
-      "for each signer, and the checker had to guess.",
+      "A rule counts votes in a `mixedCertificate`, and a result also depends on the certificate's " +
+      "size or members. The model was run with both meanings, and their verdicts did not conflict.",
     remedy:
-      "Set `countsInCertificates: true`. To test that all signers agree, count the distinct " +
-      "values: `new Set([...proof].map(({ value }) => value)).size === 1`.",
+      "Set [`countsInCertificates`](../reference/signatures.md#counts-over-certificates), which " +
+      "also saves the second search.",
   },
   "extra-argument": {
     title: "A predicate with too many arguments",
@@ -241,6 +240,15 @@ export const EXPLAINED_MODEL_WARNINGS: {
     remedy:
       "Treat it as a violation. Run the command at the end of the report to see the run, and " +
       "ask for that many rounds from now on.",
+  },
+  "outdated-pin-of-rounds": {
+    title: "Counts from before traitors repeated themselves",
+    example: ["states: expected 258, actual 268"],
+    meaning:
+      "In this model's rounds, it matters that a traitor can repeat and reorder its messages. The " +
+      "[pinned counts](../code/ci.md#pinned-counts) have no `roundsVersion`, so they may be from " +
+      "a release that did not try that.",
+    remedy: "Run `check --all --update` on the model once, to make the pin strict again.",
   },
   "outdated-pin": {
     title: "Counts from an older store",

@@ -1,4 +1,4 @@
-/** Runs before each file of the fast set, which must need no program but Node. */
+/** Runs before each test file that must need no program but Node. */
 import { inject } from "vitest";
 import { hideOtherPrograms } from "./bare-machine.mjs";
 
