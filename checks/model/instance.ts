@@ -4,6 +4,7 @@
  * the possible partitions, connections and joint steps. Every search starts from `instanceOf`. The
  * parts are built by the files in `instance`, `faults` and `byzantine`.
  */
+import type { SizeMeaning } from "../../models/language/merged-votes.ts";
 import type { Bug, Context, Model, Scenario, Setting } from "../../models/language/protocol.ts";
 import { storesOf } from "../../models/language/store-names.ts";
 import { type DefectLocation, rewordUsageError, UsageError } from "../base/errors.ts";
@@ -14,7 +15,7 @@ import { REDUCTIONS, type Reduction } from "../results/constants.ts";
 import type { ArrayKinds, Json, TraceTiming } from "../results/trace.ts";
 import { modelWarning } from "../results/warnings.ts";
 import { type AnyRule, withSchemaErrors } from "./apply.ts";
-import { countsInCertificates } from "./byzantine/certificate-counts.ts";
+import { seemsToCountInCertificates } from "./byzantine/certificate-counts.ts";
 import { withForgeryChecks } from "./byzantine/forgery.ts";
 import { flawsOf } from "./byzantine/signature-flaws.ts";
 import { Signatures } from "./byzantine/signatures.ts";
@@ -121,6 +122,15 @@ export interface Instance extends Traitors {
   readonly signatures: Signatures;
   /** If set, stores offer the actions of revision 1, so that old replay paths can be decoded. */
   readonly storeRevision?: 1;
+  /** Set by a search that verifies a pass in synchronous rounds. */
+  readonly turnLimits?: {
+    /** How many copies of one message the search distinguishes. */
+    readonly copies?: number;
+    /** How many partial results of turns it may compute for sequences of messages. */
+    readonly readings?: number;
+  };
+  /** What the size of a certificate means, if the model counts in certificates and does not say. */
+  readonly impliedSize: SizeMeaning;
 }
 
 export type { MessageType, Node };
@@ -145,6 +155,11 @@ export interface Choice {
   readonly parameters?: Readonly<Record<string, unknown>>;
   readonly without?: readonly Reduction[] | undefined;
   readonly timing?: TraceTiming | undefined;
+  /**
+   * By default it is `undecided`, so that no verdict rests on one meaning. A run that is only
+   * replayed or shown counts `signers`, as the runs of all reports do.
+   */
+  readonly impliedSize?: SizeMeaning | undefined;
 }
 
 /**
@@ -157,7 +172,7 @@ export interface Choice {
 export const instanceOf = (
   writtenModel: Model,
   choice: Choice,
-  trace: Pick<Choice, "without" | "timing"> = choice,
+  trace?: Pick<Choice, "without" | "timing">,
 ): Instance => {
   validateModel(writtenModel);
   const model = inheritFile(withStoreClients(withFactRecords(writtenModel)), writtenModel);
@@ -179,7 +194,9 @@ export const instanceOf = (
     parametersOf(model, scenario.parameters, choice.parameters ?? {}),
   ) as Record<string, unknown>;
   const chosen = { model, scenarioName, bugName: choice.bug ?? null, bug, parameters };
-  return instanceWithout({ ...chosen, timing: trace.timing ?? {} }, trace.without ?? []);
+  const { timing, without } = trace ?? choice;
+  const impliedSize = choice.impliedSize ?? (trace === undefined ? "undecided" : "signers");
+  return instanceWithout({ ...chosen, impliedSize, timing: timing ?? {} }, without ?? []);
 };
 
 /**
@@ -189,7 +206,14 @@ export const instanceOf = (
 export const instanceWithout = (
   chosen: Pick<
     Instance,
-    "model" | "scenarioName" | "bugName" | "bug" | "parameters" | "timing" | "storeRevision"
+    | "model"
+    | "scenarioName"
+    | "bugName"
+    | "bug"
+    | "parameters"
+    | "timing"
+    | "storeRevision"
+    | "impliedSize"
   >,
   reductions: readonly Reduction[],
 ): Instance => {
@@ -216,11 +240,11 @@ export const instanceWithout = (
   const setting = settingOf(model, parameters, bug);
   const ids = setting.everyone;
   const budgets = withErrorPrefix(() => budgetsOf(model, scenario));
-  const nodesWith = (keepsCounts: boolean) =>
-    withErrorPrefix(() => nodesOf({ ...chosen, setting, budgets, scenario, scale, keepsCounts }));
-  const plainNodes = nodesWith(false);
-  const keepsCounts = countsInCertificates(model, bug, plainNodes, parameters);
-  const uncheckedNodes = keepsCounts ? nodesWith(true) : plainNodes;
+  const nodesWith = (sizeMeaning: SizeMeaning | null) =>
+    withErrorPrefix(() => nodesOf({ ...chosen, setting, budgets, scenario, scale, sizeMeaning }));
+  const plainNodes = nodesWith(null);
+  const sizeMeaning = sizeMeaningOf(chosen, plainNodes);
+  const uncheckedNodes = sizeMeaning === null ? plainNodes : nodesWith(sizeMeaning);
   const indexOf = new Map(uncheckedNodes.map(({ id, index }) => [id, index]));
 
   const shapes = uncheckedNodes
@@ -228,7 +252,7 @@ export const instanceWithout = (
     .map(({ shape }) => shape);
   const messages = uncheckedNodes.flatMap(({ receives }) => receives);
   const flaws = flawsOf(`bug ${bugName}`, bug?.signatures ?? [], { parameters, ids, messages });
-  const signatures = new Signatures(shapes, ids, flaws, keepsCounts);
+  const signatures = new Signatures(shapes, ids, flaws, sizeMeaning);
   for (const fields of findCertificateCopies(shapes))
     warn(parameters, null, modelWarning("certificate-copy", fields));
 
@@ -264,9 +288,25 @@ export const instanceWithout = (
   return instance;
 };
 
+/** Returns null if the instance's certificates keep no counts. */
+const sizeMeaningOf = (
+  { model, bug, impliedSize }: Pick<Instance, "model" | "bug" | "impliedSize">,
+  nodes: readonly Node[],
+): SizeMeaning | null => {
+  if (model.countsInCertificates !== undefined)
+    return model.countsInCertificates ? "signers" : null;
+  return seemsToCountInCertificates(model, bug, nodes) ? impliedSize : null;
+};
+
 /** Rebuilds an instance with other settings for time, such as a finer resolution. */
 export const withTimeOverrides = (instance: Instance, timing: TimeOverrides): Instance =>
   instanceWithout({ ...instance, timing: { ...instance.timing, ...timing } }, instance.without);
+
+/** Rebuilds an instance with another meaning for the size of its certificates. */
+export const withImpliedSize = (instance: Instance, impliedSize: SizeMeaning): Instance =>
+  impliedSize === instance.impliedSize
+    ? instance
+    : instanceWithout({ ...instance, impliedSize }, instance.without);
 
 const withParametersOf = (bug: Bug | null, scenario: Scenario): Scenario =>
   bug?.parameters === undefined
@@ -282,7 +322,7 @@ type NodeSources = Pick<
   "model" | "bug" | "parameters" | "setting" | "budgets" | "scenario" | "storeRevision"
 > &
   Pick<Time, "scale"> &
-  Pick<Signatures, "keepsCounts">;
+  Pick<Signatures, "sizeMeaning">;
 
 const nodesOf = (sources: NodeSources): readonly Node[] => {
   const { model, scenario, setting } = sources;
@@ -316,14 +356,17 @@ const storePartsOf = ({ model, scenario, parameters, scale }: NodeSources, role:
 
 /** The parts of a `Node` that all nodes of one role share. */
 const rolePartsOf = (sources: NodeSources, role: string) => {
-  const { model, bug, parameters, setting, budgets, scenario } = sources;
+  const { model, bug, parameters, setting, budgets, scenario, scale, sizeMeaning } = sources;
   const declared = model.vocabulary.roles[role]!;
   const bugRules = withoutUndefined(bug?.rules?.[role] ?? {});
   const rules = { ...model.rules[role], ...bugRules } as Record<string, AnyRule>;
   const ids = setting.everyone;
 
   const adapt = (shape: Shape): Shape =>
-    withFractions(sources.keepsCounts ? withCopyField(shape, ids.length) : shape, sources.scale);
+    withFractions(
+      sizeMeaning === null ? shape : withCopyField(shape, ids.length, sizeMeaning),
+      scale,
+    );
   const state = adapt(shapeOf(declared.state, parameters));
   const durable = bug?.durable?.[role] ?? declared.durable ?? [];
   refuseUnknownFields(role, state, durable, declared.unsynced ?? {});
@@ -442,4 +485,15 @@ export const withScenarioChange = (instance: Instance, change: Partial<Scenario>
     { ...instance, model: inheritFile({ ...model, scenarios }, model) },
     without,
   );
+};
+
+/** Builds an instance again, with some roles in another order, in the places that they had. */
+export const withRoleOrder = (instance: Instance, order: readonly string[]): Instance => {
+  const { model, without } = instance;
+  const declared = model.vocabulary.roles;
+  const left = [...order];
+  const names = Object.keys(declared).map((name) => (order.includes(name) ? left.shift()! : name));
+  const roles = Object.fromEntries(names.map((name) => [name, declared[name]!]));
+  const reordered = { ...model, vocabulary: { ...model.vocabulary, roles } };
+  return instanceWithout({ ...instance, model: inheritFile(reordered, model) }, without);
 };

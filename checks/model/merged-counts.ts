@@ -8,13 +8,13 @@
  * sends it gets a warning, since a comparison in a later step cannot be detected.
  */
 import {
-  distinctIn,
   mayBeMerged,
   MergedCount,
   type MergedVotes,
   type MergeProbe,
   mergeWatch,
   nativeAdd,
+  storedIn,
   surplusOf,
 } from "../../models/language/merged-votes.ts";
 import { alternativesOf } from "../../models/language/one-of.ts";
@@ -98,7 +98,7 @@ export const refuseMergedCounts = (call: Call, sizes: SizeHandling = {}): void =
 const MAX_DISTRIBUTIONS = 200;
 
 const refuseTally = (call: Call, expected: unknown, votes: MergedVotes): void => {
-  const distinct = [...distinctIn(votes)];
+  const distinct = [...storedIn(votes)];
   const distributions = distinct.map((member) => [member]);
   for (const members of distributions) {
     const copies = members.length;
@@ -121,7 +121,7 @@ const refuseSizeThreshold = (
   { larger = [], onReturnedSize }: SizeHandling,
   votes: MergedVotes,
 ): void => {
-  const distinct = [...distinctIn(votes)];
+  const distinct = [...storedIn(votes)];
   const members = distinct.slice(0, 1);
   const size = distinct.length;
   const signers = size + surplusOf(votes);
@@ -188,6 +188,5 @@ const callProbed = (
 // The watchdog terminates a call without running its `finally`, so reset the watch here. The
 // termination handler in `determinism.ts` restores `Set.prototype.add`.
 onTermination(() => {
-  mergeWatch.keepsCounts = false;
   mergeWatch.probe = null;
 });

@@ -3,7 +3,8 @@
  * its predicate over these values. Observed values are made canonical: equal values get the same
  * string and representation, whatever the insertion order of their sets and maps.
  */
-import { distinctIn, surplusOf, withSurplus } from "../../models/language/merged-votes.ts";
+import { asPartOf } from "../../models/language/counted-votes.ts";
+import { storedIn } from "../../models/language/merged-votes.ts";
 import type { Observed, Standing } from "../../models/language/protocol.ts";
 import { type DefectLocation, InvalidModel, notDeterministic } from "../base/errors.ts";
 import { callModel } from "./apply.ts";
@@ -53,10 +54,10 @@ const canonicalise = (part: unknown, place: DefectLocation, pathOf: () => string
   }
   if (part instanceof Set) {
     const members = sortDistinct(
-      [...distinctIn(part)].map((member) => canonicalise(member, place, pathOf)),
+      [...storedIn(part)].map((member) => canonicalise(member, place, pathOf)),
     );
     const values = new Set(members.map(({ value }) => value));
-    return { text: `set[${textsOf(members)}]`, value: withSurplus(values, surplusOf(part)) };
+    return { text: `set[${textsOf(members)}]`, value: asPartOf(part, values) };
   }
   if (part instanceof Map) return canonicaliseMap(part, place, pathOf);
   if (typeof part === "object" && isPlain(part)) return canonicaliseRecord(part, place, pathOf);

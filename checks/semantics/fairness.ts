@@ -267,9 +267,8 @@ export class Fairness {
       case "heal":
       case "elapse":
       case "stabilise":
-        return [kind];
       case "turn":
-        return [];
+        return [kind];
     }
   }
 

@@ -26,10 +26,10 @@ export interface OpaqueVotes {
   readonly add: (vote: unknown) => ReadonlySet<unknown>;
   readonly atLeast: (threshold: unknown, value: unknown) => boolean;
   readonly hasVoted: (node: unknown, value: unknown) => boolean;
-  readonly atLeastVoters?: () => boolean;
-  readonly dropVotes?: () => ReadonlySet<unknown>;
+  readonly atLeastVoters?: (threshold: unknown, value: unknown) => boolean;
+  readonly dropVotes?: (pattern: unknown) => ReadonlySet<unknown>;
   readonly contentsOf?: () => ReadonlySet<unknown>;
-  readonly highest?: () => unknown;
+  readonly highest?: (report: unknown, rank: unknown) => unknown;
 }
 
 // While a rule runs, `new Set(members)` compares every member with all before it. The members of a

@@ -33,16 +33,30 @@ export interface MergeProbe {
   readonly repeated: unknown[];
 }
 
+/**
+ * What `size` and iteration count in a certificate that keeps its counts: its signers, or its
+ * distinct votes. `undecided` counts signers, but refuses a result that depends on this.
+ */
+export type SizeMeaning = "signers" | "distinct" | "undecided";
+
 interface MergeWatch {
   /** How often any set of merged votes has been read. */
   reads: number;
   /** Null except while the checker repeats a call with duplicates. */
   probe: MergeProbe | null;
-  /** Whether the running rule is of a model whose certificates keep their counts. */
-  keepsCounts: boolean;
+  /** Null unless the running rule is of a model whose certificates keep their counts. */
+  sizeMeaning: SizeMeaning | null;
+  /** Whether a function of the model is running. */
+  isInModel: boolean;
+  /** How often the model has read a certificate whose size is undecided. */
+  undecidedReads: number;
+  /** Set while the checker repeats such a call with the other meaning. */
+  hidesCopies: boolean;
 }
 
 const SURPLUS: unique symbol = Symbol.for("strategos/merge-surplus");
+const EXACT: unique symbol = Symbol.for("strategos/exact-certificate");
+const WATCHED: unique symbol = Symbol.for("strategos/watched-votes");
 const WATCH: unique symbol = Symbol.for("strategos/merge-watch");
 
 /**
@@ -52,33 +66,26 @@ const WATCH: unique symbol = Symbol.for("strategos/merge-watch");
 export const mergeWatch: MergeWatch = ((Set as { [WATCH]?: MergeWatch })[WATCH] ??= {
   reads: 0,
   probe: null,
-  keepsCounts: false,
+  sizeMeaning: null,
+  isInModel: false,
+  undecidedReads: 0,
+  hidesCopies: false,
 });
 
-export class MergedVotes<Vote = unknown> extends Set<Vote> {
-  readonly #surplus: number;
+/** A set whose `size` and iterators all show what `read` returns. */
+export abstract class WatchedVotes<Vote> extends Set<Vote> {
+  protected abstract read(part: "size" | "members"): readonly Vote[];
 
-  static {
-    // Test runners compare constructors, and a certificate equals the plain set of its members.
-    this.prototype.constructor = Set;
-  }
-
-  constructor(members: Iterable<Vote>, surplus: number) {
-    super();
-    for (const member of members) nativeAdd.call(this, member);
-    this.#surplus = surplus;
-  }
-
-  get [SURPLUS](): number {
-    return this.#surplus;
+  get [WATCHED](): true {
+    return true;
   }
 
   override get size(): number {
-    return this.#read("size").length;
+    return this.read("size").length;
   }
 
   override [Symbol.iterator]() {
-    return this.#read("members").values();
+    return this.read("members").values();
   }
 
   override values() {
@@ -96,10 +103,29 @@ export class MergedVotes<Vote = unknown> extends Set<Vote> {
   override forEach(visit: (vote: Vote, key: Vote, set: Set<Vote>) => void, self?: unknown): void {
     for (const vote of this) visit.call(self, vote, vote, this);
   }
+}
 
-  #read(read: "size" | "members"): readonly Vote[] {
+export class MergedVotes<Vote = unknown> extends WatchedVotes<Vote> {
+  readonly #surplus: number;
+
+  static {
+    // Test runners compare constructors, and a certificate equals the plain set of its members.
+    this.prototype.constructor = Set;
+  }
+
+  constructor(members: Iterable<Vote>, surplus: number) {
+    super();
+    for (const member of members) nativeAdd.call(this, member);
+    this.#surplus = surplus;
+  }
+
+  get [SURPLUS](): number {
+    return this.#surplus;
+  }
+
+  protected override read(read: "size" | "members"): readonly Vote[] {
     mergeWatch.reads++;
-    const members = [...super.values()];
+    const members = [...storedIn(this)];
     const { probe } = mergeWatch;
     const copies = probe?.copiesFor(this, read) ?? 0;
     if (probe === null || copies === 0) return members;
@@ -131,9 +157,18 @@ export const surplusOf = (votes: ReadonlySet<unknown>): number =>
 export const withSurplus = <Vote>(votes: ReadonlySet<Vote>, surplus: number): ReadonlySet<Vote> =>
   surplus > 0 && votes.size > 0 ? new MergedVotes(votes, surplus) : votes;
 
-/** The members of a set, for a reader that is known not to count them. */
-export const distinctIn = <Vote>(votes: ReadonlySet<Vote>): Iterable<Vote> =>
-  surplusOf(votes) > 0 ? (Set.prototype.values.call(votes) as Iterable<Vote>) : votes;
+/**
+ * Marks a certificate that has as many distinct votes as it needs signers. Its size is exact, but
+ * it may have been built from more votes, which `atLeast` would count if the model kept its counts.
+ */
+export const markExact = <Votes extends ReadonlySet<unknown>>(votes: Votes): Votes =>
+  Object.defineProperty(votes, EXACT, { value: true });
+
+export const isExact = (votes: ReadonlySet<unknown>): boolean => EXACT in votes;
+
+/** Iterates over a certificate's votes without recording a read. The caller must not count them. */
+export const storedIn = <Vote>(votes: ReadonlySet<Vote>): Iterable<Vote> =>
+  WATCHED in votes ? (Set.prototype.values.call(votes) as Iterable<Vote>) : votes;
 
 /** Whether a member of a set may stand for several votes. */
 export const mayBeMerged = (votes: ReadonlySet<unknown>, vote: unknown): boolean =>

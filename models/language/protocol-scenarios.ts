@@ -180,6 +180,12 @@ export interface Scenario<
    * down.
    */
   readonly resetsLinks?: true;
+  /**
+   * In synchronous rounds, the order in which a node reads its messages of a round. `"any"` tries
+   * every order. `"fixed"` states that a node reads sender by sender, in the order of the roles.
+   * By default that order is used too, but a pass says if it depends on the order.
+   */
+  readonly inboxOrder?: "fixed" | "any";
   /** How nodes use connections that break. */
   readonly connections?: Connections<RoleName | (string & {})>;
   /**
@@ -258,6 +264,11 @@ export interface Scenario<
    */
   readonly unused?: readonly (keyof Faults | keyof StoreFaults | Limited)[];
   /**
+   * The assumptions on which a pass may rest under `--strict`, by the names that a refused pass
+   * prints, such as `"dense-time"`. A sample cannot be accepted. It does not affect any verdict.
+   */
+  readonly accepts?: readonly string[];
+  /**
    * Marks a scenario that takes minutes: `check --all` and `conform` skip it without `--nightly`.
    * It does not affect any result.
    */
@@ -271,6 +282,8 @@ interface Pinned {
    * where the counts depend on it. There, a count without it only warns if it differs.
    */
   readonly storeVersion?: number;
+  /** The same for synchronous rounds, where a traitor's repeated or reordered messages matter. */
+  readonly roundsVersion?: number;
 }
 interface Holds extends Pinned {
   readonly verdict: "holds-within-bounds";
@@ -323,6 +336,8 @@ export interface Bug<
   readonly length?: number;
   /** The version of the store's semantics with which `length` was measured. `--update` writes it. */
   readonly storeVersion?: number;
+  /** The same for the semantics of synchronous rounds. */
+  readonly roundsVersion?: number;
   /**
    * Marks a bug whose search takes minutes: `check --all` skips it without `--nightly`. A bug does
    * not inherit this from its scenario.

@@ -112,7 +112,7 @@ export interface Model<State = unknown, Types = unknown> {
   readonly population: (parameters: unknown) => Readonly<Record<string, number>>;
   readonly defaults?: Readonly<Record<string, (given: object) => unknown>>;
   readonly thresholds?: Readonly<Record<string, string>>;
-  readonly countsInCertificates?: true;
+  readonly countsInCertificates?: boolean;
   readonly resilience?: string;
   readonly proof?: {
     readonly rounds?: Readonly<Record<string, number>>;
@@ -371,10 +371,10 @@ export interface Definition<
    */
   readonly thresholds?: { readonly [K in T]: string };
   /**
-   * Gives each `mixedCertificate` one member for each signer, instead of one for each distinct value.
-   * A rule that passes a certificate to `atLeast`, with a threshold other than 1, implies this.
+   * Whether a `mixedCertificate` has one member for each signer, or one for each distinct value.
+   * Without it, `atLeast` can count signers, but no verdict may depend on the number of members.
    */
-  readonly countsInCertificates?: true;
+  readonly countsInCertificates?: boolean;
   /** The sizes for which `strategos prove` proves the properties, such as `"n > 3t"`. */
   readonly resilience?: string;
   /** What `strategos prove` decides, unless its options say otherwise. */

@@ -19,6 +19,7 @@ import {
 } from "./arguments.ts";
 import { add, equal, put, remove } from "./collections.ts";
 import { built, withListening } from "./built.ts";
+import { rememberParts } from "./declared-parts.ts";
 import type { Intended, VocabularyArgument } from "./protocol-mistakes.ts";
 import type { SignatureFlaw } from "./protocol-scenarios.ts";
 import type {
@@ -313,8 +314,8 @@ export function certificate(vote: S.Struct<S.Struct.Fields>, needed?: Bound): S.
 
 /**
  * Creates the schema of a certificate in which `needed` nodes have each signed a value, not
- * necessarily the same. It holds the set of the distinct values. If a rule counts in it, as with
- * `atLeast(2, proof, { value })`, it has one member for each signer instead.
+ * necessarily the same. It holds the set of the distinct values. A rule can count its signers,
+ * as with `atLeast(2, proof, { value })`. If it also reads its size, set `countsInCertificates`.
  *
  * @example
  * ```ts
@@ -894,7 +895,7 @@ export const vocabulary = <const V extends Vocabulary, const Written = V>(
       if (!isRecord(definition))
         refuse("a record", "model({ name, population, initial, rules, properties, scenarios })");
       const model = { bugs: {}, ...definition, vocabulary: schemas } as Model;
-      return declareModel(withListening(withStores(model)), declarations);
+      return rememberParts(declareModel(withListening(withStores(model)), declarations));
     },
   };
   // The compiler has checked all arguments of these functions against the schemas.

@@ -1,12 +1,13 @@
 /** Counting votes against thresholds, in the form that `strategos prove` can follow for all sizes. */
 import { isRecord, refuse, refuseWith } from "./arguments.ts";
 import { add, empty, equal, type OpaqueVotes, OpaqueVotesId } from "./collections.ts";
-import { multisetOf, withoutCopyNumber } from "./counted-votes.ts";
+import { asPartOf, multisetOf, withoutCopyNumber, withSizeMeaning } from "./counted-votes.ts";
 import {
-  distinctIn,
+  isExact,
   mayBeMerged,
   MergedCount,
   mergeWatch,
+  storedIn,
   surplusOf,
   withSurplus,
 } from "./merged-votes.ts";
@@ -145,14 +146,14 @@ export function atLeast(threshold: number, votes: ReadonlySet<unknown>, selector
   const symbolic = opaque(votes, call);
   if (symbolic !== undefined) return symbolic.atLeast(threshold, selector);
   if (typeof threshold !== "number") refuse("a number first", call);
-  refuseAmbiguousSelector(selector, distinctIn(votes));
+  refuseAmbiguousSelector(selector, storedIn(votes));
 
   let count = 0;
   let mayBeMore = false;
-  for (const vote of distinctIn(votes)) {
+  for (const vote of storedIn(votes)) {
     if (!selectsVote(selector, vote)) continue;
     count++;
-    mayBeMore ||= mayBeMerged(votes, vote);
+    mayBeMore ||= mayBeMerged(votes, vote) || isExact(votes);
   }
   if (mayBeMore && count < threshold) refuseWith(new MergedCount());
   return count >= threshold;
@@ -186,7 +187,7 @@ export function atLeastVoters<Value>(
 export function atLeastVoters(threshold: number, votes: Votes<unknown>, selector?: unknown) {
   const call = "atLeastVoters(threshold, votes), or atLeastVoters(threshold, votes, { round })";
   const symbolic = opaque(votes, call);
-  if (symbolic?.atLeastVoters !== undefined) return symbolic.atLeastVoters();
+  if (symbolic?.atLeastVoters !== undefined) return symbolic.atLeastVoters(threshold, selector);
   if (typeof threshold !== "number") refuse("a number first", call);
   refuseAmbiguousSelector(selector, votes);
 
@@ -249,9 +250,9 @@ export const dropVotes = <Vote extends object>(
   const call = "dropVotes(votes, { round })";
   const symbolic = opaque(votes, call);
   if (typeof pattern !== "function" && !isRecord(pattern)) refuse("fields or a function", call);
-  if (symbolic?.dropVotes !== undefined) return symbolic.dropVotes() as typeof votes;
-  const kept = [...distinctIn(votes)].filter((vote) => !selectsVote(pattern, vote, false));
-  return withSurplus(new Set(kept), surplusOf(votes));
+  if (symbolic?.dropVotes !== undefined) return symbolic.dropVotes(pattern) as typeof votes;
+  const kept = [...storedIn(votes)].filter((vote) => !selectsVote(pattern, vote, false));
+  return asPartOf(votes, new Set(kept));
 };
 
 /**
@@ -280,10 +281,10 @@ export const highest = <Vote extends object, Item>(
   const call = "highest(promises, ({ accepted }) => accepted, ({ ballot }) => ballot)";
   const symbolic = opaque(votes, call);
   if (typeof report !== "function" || typeof rank !== "function") refuse("two functions", call);
-  if (symbolic?.highest !== undefined) return symbolic.highest() as Item | null;
+  if (symbolic?.highest !== undefined) return symbolic.highest(report, rank) as Item | null;
 
   let best: Item | null = null;
-  const members = distinctIn(votes);
+  const members = storedIn(votes);
   for (const vote of ofEqual === "last" ? [...members].toReversed() : members) {
     const item = report(withoutVoter(vote)) ?? null;
     if (item !== null && (best === null || rank(item) > rank(best))) best = item;
@@ -310,8 +311,10 @@ export const contentsOf = <Vote extends object>(
   const symbolic = opaque(votes, "contentsOf(votes)");
   if (symbolic?.contentsOf !== undefined) return symbolic.contentsOf() as typeof votes;
 
-  const members = [...distinctIn(votes)];
-  if (mergeWatch.keepsCounts) return multisetOf(members.map(withoutVoter));
+  const members = [...storedIn(votes)];
+  const { sizeMeaning } = mergeWatch;
+  if (sizeMeaning !== null)
+    return withSizeMeaning(multisetOf(members.map(withoutVoter)), sizeMeaning);
 
   const contents = members.reduce<ReadonlySet<Contents<Vote>>>(
     (set, vote) => add(set, withoutVoter(vote)),

@@ -5,8 +5,9 @@
  * have accepted. A decided value has a majority in every such certificate, and so blocks all others.
  *
  * Source    Martin & Alvisi, "Fast Byzantine Consensus" (2006), without the parameterized version.
- *           The rules were compared with third-party versions in TLA+ and DistAlgo, but not with the
- *           paper's text.
+ *           The rules were compared with restatements of the paper by others, in TLA+ and DistAlgo,
+ *           but not with its text. What `prove` proves is the agreement of the learners: no two loyal
+ *           replicas learn different values.
  * Network   delivers every message of a loyal replica once, in any order, over authenticated
  *           channels. Timers may fire at any time.
  * Left out  Separate proposers, acceptors and learners: each replica is all three, and counts only

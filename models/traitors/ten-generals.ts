@@ -19,7 +19,18 @@
  *           represents all the lies that the relay rounds would require: 11 for four traitors.
  */
 import { Schema as S } from "@effect/schema";
-import { always, become, cite, int, sometimes, vocabulary, within } from "../language/protocol.ts";
+import {
+  add,
+  always,
+  become,
+  cite,
+  empty,
+  int,
+  NodeId,
+  sometimes,
+  vocabulary,
+  within,
+} from "../language/protocol.ts";
 
 const Parameters = S.Struct({
   /**
@@ -56,6 +67,8 @@ const General = S.Struct({
   opinion: S.Literal("attack", "retreat"),
   /** The votes for an attack that this general has counted, with its own, capped at a majority. */
   attackers: int(0, "nodes"),
+  /** The generals whose votes are counted. It is kept only while the votes arrive. */
+  voters: S.optional(S.ReadonlySet(NodeId)),
   decision: S.NullOr(S.Literal("march", "stay")),
 });
 type General = typeof General.Type;
@@ -86,15 +99,19 @@ const decide = (shouldMarch: (node: General, parameters: Parameters) => boolean)
     const sends = node.opinion === "attack" ? [to(peers, "Attack")] : [];
     if (round === 0) return become(node, ...sends);
     if (round > 1) return null;
-    return become({ ...node, decision: shouldMarch(node, parameters) ? "march" : "stay" });
+    const decision = shouldMarch(node, parameters) ? "march" : "stay";
+    // The voters are forgotten, so that states which differ only in them are equal.
+    return become({ opinion: node.opinion, attackers: node.attackers, decision });
   });
 
 const general = rules.general({
-  Attack: cite("1", (node, { round }, { parameters }) =>
-    round === 1 && node.attackers < enough(parameters)
-      ? become({ ...node, attackers: node.attackers + 1 })
-      : null,
-  ),
+  Attack: cite("1", (node, { from, round }, { parameters }) => {
+    const { voters = empty } = node;
+    // A traitor may repeat its vote, so each general counts only once.
+    if (round !== 1 || voters.has(from)) return null;
+    const attackers = Math.min(node.attackers + 1, enough(parameters));
+    return become({ ...node, attackers, voters: add(voters, from) });
+  }),
   Round: decide(({ attackers }, parameters) => attackers >= enough(parameters)),
 });
 

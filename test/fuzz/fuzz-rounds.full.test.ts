@@ -37,11 +37,13 @@ const bugs: Readonly<Record<string, (recipe: Recipe) => ReferenceResult | null>>
     referenceResult({ ...recipe, traitors: Math.max(recipe.traitors - 1, 0) }),
   "lets any node be a traitor": (recipe) => referenceResult({ ...recipe, traitorRoles: [] }),
   "omits Byzantine messages that have no effect": (recipe) => referenceResult(recipe, "felt"),
+  "lets a traitor send a message only once": (recipe) => referenceResult(recipe, "once"),
+  "lets a traitor send only in the fixed order": (recipe) => referenceResult(recipe, "sorted"),
 };
 
-/** The first model that exposes a bug, if it comes late. Only the nightly run tries the earlier ones. */
+/** The first model that exposes a bug, if it comes late. Only the soak tries the earlier ones. */
 const FIRST_EXPOSED: Readonly<Record<string, number>> = {
-  "reads message types in reverse order": 101,
+  "reads message types in reverse order": 296,
 };
 
 describe("random synchronous models", () => {

@@ -84,7 +84,7 @@ const bugs: Readonly<Record<string, InjectedBug>> = {
   }),
 };
 
-/** The first model that exposes a bug, if it comes late. Only the nightly run tries the earlier ones. */
+/** The first model that exposes a bug, if it comes late. Only the soak tries the earlier ones. */
 const FIRST_EXPOSED: Readonly<Record<string, number>> = {
   "counts identical messages in a bag as separate actions": 73,
   "loses messages sent to a crashed node": 19,

@@ -6,6 +6,7 @@
  *     npm run fuzz                          2,000 runs of seed 1, of each kind
  *     npm run fuzz -- --seed 7 --runs 500
  *     npm run fuzz -- --seed 7 --run 123    repeats one run
+ *     npm run fuzz -- --asynchronous        only asynchronous models without Byzantine nodes
  *     npm run fuzz -- --traitors            only asynchronous models with Byzantine nodes
  *     npm run fuzz -- --time                only models with time or connections that break
  *     npm run fuzz -- --rounds              only synchronous rounds
@@ -49,7 +50,7 @@ const main = async (): Promise<number> => {
 };
 
 const asynchronous: ModelFamily<Recipe> = {
-  options: "",
+  options: "--asynchronous ",
   textOf,
   simpler,
   compare: async (recipe) => (await compare(recipe, check)).differences,
@@ -101,7 +102,6 @@ const runRounds = async (request: Request): Promise<boolean> => {
 };
 
 const runLiveness = async (request: Request): Promise<boolean> => {
-  const agreed = [];
   for (const drawn of Object.keys(GENERATORS) as (keyof typeof GENERATORS)[]) {
     const outcome = await runAllLiveness(drawn, { ...request, engine: check });
     const { difference, features } = outcome;
@@ -110,12 +110,12 @@ const runLiveness = async (request: Request): Promise<boolean> => {
       [
         `seed ${request.seed}, run ${difference.run} of ${drawn}`,
         ...difference.differences.map((one) => `  ${one}`),
+        `npm run fuzz -- --promises --seed ${request.seed} --run ${difference.run}`,
       ].join("\n");
-    agreed.push(
-      report(`liveness on random ${drawn}`, [...features.keys()].toSorted(), outcome, text),
-    );
+    const title = `liveness on random ${drawn}`;
+    if (!report(title, [...features.keys()].toSorted(), outcome, text)) return false;
   }
-  return agreed.every(Boolean);
+  return true;
 };
 
 const RUNS = {
@@ -149,6 +149,7 @@ const readArguments = (): Request | string => {
         seed: options,
         runs: options,
         run: options,
+        asynchronous: flag,
         rounds: flag,
         traitors: flag,
         time: flag,
@@ -156,7 +157,7 @@ const readArguments = (): Request | string => {
       },
     });
     const { seed = "1", runs, run } = values;
-    const chosen = (["traitors", "time", "rounds", "promises"] as const).filter(
+    const chosen = (["asynchronous", "traitors", "time", "rounds", "promises"] as const).filter(
       (kind) => values[kind],
     );
     const [first, second] = chosen;

@@ -11,7 +11,7 @@ const KINDS = [
   ["", randomRecipe],
   [" with traitors", randomByzantineRecipe],
 ] as const;
-const RUNS = runs({ usual: 6, nightly: 200 });
+const RUNS = runs({ usual: 12, nightly: 200 });
 /** Up to this many states, the engine verifies the symmetry of a model exhaustively. */
 const MOST = 500;
 

@@ -1,4 +1,5 @@
 import type { Law } from "./law.ts";
+import { OF_ADVERSARY } from "./of-adversary.ts";
 import { OF_ALL_ROUNDS } from "./of-all-rounds.ts";
 import { OF_CHOICES } from "./of-choices.ts";
 import { OF_CLIENTS } from "./of-clients.ts";
@@ -32,6 +33,7 @@ export const LAWS: readonly Law[] = [
   ...OF_LANGUAGE,
   ...OF_COMMANDS,
   ...OF_TRAITORS,
+  ...OF_ADVERSARY,
   ...OF_CLIENTS,
   ...OF_TIME,
   ...OF_REFINEMENT,

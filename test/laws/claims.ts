@@ -13,8 +13,12 @@ export interface Claims extends Partial<Omit<CheckReport, "properties">> {
   readonly properties: readonly Status[];
   /** Whether `prove` has asked its solver, and has left no size to a search. */
   readonly isBySolver?: boolean;
+  /** Whether a proof is by flows, which sample other functions than configurations do. */
+  readonly isByFlows?: boolean;
   /** A cell of `bounds` that the solver has decided has warnings, but no notes. */
   readonly isProvedCell?: true;
+  /** Whether a proof was repeated with integer division, of which a search can only warn. */
+  readonly hasIntegerDivision?: boolean;
 }
 
 const PASS = "holds-within-bounds";
@@ -53,8 +57,19 @@ const missingFrom = (found: readonly string[], expected: readonly string[]): rea
 const counterpartOf = ({ name }: Status, { properties }: Claims): Status =>
   properties.find((property) => property.name === name)!;
 
-const wrongVerdict = ({ verdict, assumptions = [] }: Claims, plain: Claims): readonly string[] => {
+/** A proof covers every number of faults, so it only warns of a budget that one size never uses. */
+const warnsOfUnusedBudgets = ({ method, warnings = [] }: Claims, plain: Claims): boolean =>
+  method === "proof" &&
+  plain.verdict === "vacuous" &&
+  plain.vacuity!.length > 0 &&
+  plain.vacuity!.every(
+    (reason) => reason.endsWith(" is never used") && warnings.some((text) => text.endsWith(reason)),
+  );
+
+const wrongVerdict = (result: Claims, plain: Claims): readonly string[] => {
+  const { verdict, assumptions = [] } = result;
   if (verdict === plain.verdict || verdict === "budget-exceeded") return [];
+  if (verdict === PASS && warnsOfUnusedBudgets(result, plain)) return [];
 
   // A vacuous model lacks a run, which a technique cannot supply by omitting others.
   const isAdmitted =
@@ -86,6 +101,13 @@ const wrongVacuity = ({ verdict, vacuity }: Claims, plain: CheckReport): readonl
   const invented = missingFrom(plain.vacuity.map(gistOf), vacuity.map(gistOf));
   return invented.map((reason) => `false vacuity: ${reason}`);
 };
+
+/** Matches the reason for vacuity that results if a fault could only have hit obsolete messages. */
+export const UNUSED_MESSAGE_FAULT = /^the budget of (drop|duplicate)\b.* is never used$/;
+
+/** Whether a result has such a reason for vacuity that the plain search does not have. */
+export const addsVacuity = ({ vacuity = [] }: Claims, plain: CheckReport, reason: RegExp) =>
+  missingFrom(plain.vacuity, vacuity).some((text) => reason.test(text));
 
 /** Lists the assumptions of `other` that a result lacks, although it makes a claim about all runs. */
 export const lostAssumptions = (result: Claims, other: Claims): readonly string[] => {
@@ -135,9 +157,11 @@ const lostWarnings = (result: Claims, plain: CheckReport): readonly string[] => 
   if (result.verdict !== PASS || plain.verdict !== PASS || result.warnings === undefined) return [];
 
   // Counted votes are not queued, so `obsolete` does have an effect on them.
-  const warnings = plain.warnings.filter(
-    (text) => !text.endsWith("network keeps obsolete messages"),
-  );
+  const warnings = plain.warnings
+    .filter((text) => !text.endsWith("network keeps obsolete messages"))
+    .filter((text) => !(result.hasIntegerDivision && text.includes("With integer division")))
+    // The manual says that composition does not examine a goal in the initial states.
+    .filter((text) => !(result.method === "composition" && text.includes("every initial state")));
   const given = result.warnings.map((text) => text.replace(" (seen in a sample of schedules)", ""));
   return missingFrom(given, warnings).map((text) => `lost warning: ${text}`);
 };

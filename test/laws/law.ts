@@ -13,10 +13,8 @@ export interface Law<Spec = unknown> {
   test(spec: Spec): Promise<readonly string[] | null>;
   /** Coverage labels that some generated model must yield, or the test would pass vacuously. */
   readonly covers: readonly string[];
-  /** The most random models in a test run: enough to yield every required coverage label. */
+  /** The number of models in a test run: enough that seed 1 yields every required coverage label. */
   readonly quickModels: number;
-  /** The numbers of the models that CI tries, if trying the first ones in turn takes too long. */
-  readonly usualModels?: readonly number[];
   /** For a slow law, the number by which `npm run laws` divides its number of models. */
   readonly cost?: number;
 }
@@ -36,19 +34,12 @@ const MAX_DRAWS_EACH = 20;
 /**
  * Tests a metamorphic law on `models` random models, not counting skipped ones, and counts their
  * coverage labels.
- * @param isEnough ends the test early, given the number of models so far and their labels.
  * @throws Error with the description of the first model that violates the law.
  */
-export const runLaw = async (
-  one: Law,
-  seed: number,
-  models: number,
-  first = 1,
-  isEnough = (_models: number, _cases: ReadonlyMap<string, number>) => false,
-) => {
+export const runLaw = async (one: Law, seed: number, models: number, first = 1) => {
   const cases = new Map<string, number>();
   let compared = 0;
-  for (let run = first; compared < models && !isEnough(compared, cases); run++) {
+  for (let run = first; compared < models; run++) {
     if (run - first > MAX_DRAWS_EACH * models)
       throw new Error(`${one.name} skips nearly all models`);
     const spec = one.draw(prngOf(seed, run));

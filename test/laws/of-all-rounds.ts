@@ -51,7 +51,6 @@ const allRounds = law({
   },
   covers: ["proved", "violated"],
   quickModels: 40,
-  usualModels: [27, 37],
   cost: 50,
 });
 

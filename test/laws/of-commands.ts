@@ -4,7 +4,6 @@
  */
 import { strict as assert } from "node:assert";
 import { Schema as S } from "@effect/schema";
-import { range } from "../../checks/base/collections.ts";
 import { bounds, follow, replay, simulate } from "../../checks/index.ts";
 import { always, become, int, vocabulary } from "../../models/language/protocol.ts";
 import { law } from "./law.ts";
@@ -85,7 +84,6 @@ const guided = law({
     "open-search",
   ],
   quickModels: 300,
-  usualModels: [...range(41).map((at) => at + 1), 297],
 });
 
 const grid = law({

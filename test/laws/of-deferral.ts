@@ -15,6 +15,7 @@ import { checked, expectSame, MAX_STATES, reference, varied } from "./outcome.ts
 import { nearlySymmetric } from "./of-reductions.ts";
 import { type Any, modelOf } from "./table-models.ts";
 import { randomVotes, voteModelOf } from "./vote-models.ts";
+import { FASTEST_SEARCH } from "../analyses/check/scaled-portfolio.ts";
 
 const isDeferred = ({ reduced }: CheckReport): boolean =>
   reduced?.includes("deferredSteps") === true;
@@ -179,7 +180,7 @@ const goals = law({
 const comparedWithFastest = async (model: Model): Promise<readonly string[] | null> => {
   const plain = await reference(model, { maxStates: 4 * MAX_STATES });
   if (plain === null) return null;
-  const fastest = await checked(model, { maxStates: 16 * MAX_STATES, fastest: true });
+  const fastest = await checked(model, { maxStates: 16 * MAX_STATES, ...FASTEST_SEARCH });
   expectSame(fastest, plain);
   assert.equal(fastest.verdict, plain.verdict);
   for (const one of fastest.assumptions ?? []) assert.ok(plain.assumptions?.includes(one), one);

@@ -107,7 +107,6 @@ const flows = law({
   },
   covers: ["proved", "violated", "unsigned", "signed", "certificate", "mixed", "leaders"],
   quickModels: 16,
-  usualModels: [2, 6],
   cost: 20,
 });
 

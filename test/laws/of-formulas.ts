@@ -12,6 +12,7 @@ import { checked, expectSame, MAX_STATES, reference, statusesOf, varied } from "
 import { modelOf, randomSpec, type Spec } from "./table-models.ts";
 import { randomTimedSpec, timedModelOf } from "./timed-models.ts";
 import { randomVotes, voteModelOf } from "./vote-models.ts";
+import { FASTEST_SEARCH } from "../analyses/check/scaled-portfolio.ts";
 
 const PATTERNS: Partial<Record<Property["kind"], string>> = {
   always: "[]q",
@@ -117,7 +118,7 @@ const reductions = law({
     } else {
       const reduced = await (way === "symmetric"
         ? checked(varied(model, { symmetric: true }))
-        : checked(model, { [way]: true }));
+        : checked(model, way === "reduce" ? { reduce: true } : FASTEST_SEARCH));
       expectSame(reduced, plain);
       assert.deepEqual(neverTriggered(reduced), neverTriggered(plain));
     }

@@ -13,7 +13,6 @@ import {
 } from "../../models/language/protocol.ts";
 import { provedByLemmas } from "../engine/lemmas/proved.ts";
 import type { Prng } from "../fuzz/prng.ts";
-import { runs } from "../support/tiers.ts";
 import { consensusModelOf, randomConsensus } from "./consensus-models.ts";
 import { historyModelOf, randomHistories } from "./history-models.ts";
 import { law, type Law } from "./law.ts";
@@ -24,7 +23,7 @@ import { randomVotes, voteModelOf } from "./vote-models.ts";
 
 /** A larger search is cut short, and then only what it has reached counts. */
 const MAX_STATES = 5_000;
-const MAX_POLLS = runs({ usual: 1_000, nightly: 5_000 });
+const MAX_POLLS = 5_000;
 
 const withoutReductions = (model: Model): Model => {
   const plain = Object.entries(model.scenarios).map(([name, scenario]) => {

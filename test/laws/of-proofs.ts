@@ -223,7 +223,6 @@ const encodings = law({
     ["always", "sometimes", "atQuiescence", "leadsTo", "eventually", "eventuallyAlways"],
   ].flat(),
   quickModels: 30,
-  usualModels: [2, 3, 4, 6],
   cost: 20,
 });
 

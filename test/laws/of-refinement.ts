@@ -176,7 +176,11 @@ const inEveryMode = law({
       const reduced = await checked(caseOf(spec, { [reduction]: true })!.model).catch(ifAsymmetric);
       if (reduced === null || reduced.stopped !== null) continue;
       assert.equal(reduced.properties[0]!.status, plain.properties[0]!.status);
-      if (!isViolated) assert.equal(outcomeOf(reduced), outcomeOf(plain));
+      // A partial-order reduction cannot show stuttering without a second search, which a verdict
+      // that is already vacuous for another reason does not need.
+      const isMoot =
+        reduction === "reduce" && reduced.verdict === "vacuous" && outcomeOf(plain) === "stutters";
+      if (!isViolated && !isMoot) assert.equal(outcomeOf(reduced), outcomeOf(plain));
       if (!reduced.fallbacks?.some((one) => one.reduction === reduction))
         cases.push(`${reduction}, ${isViolated ? "violated" : "holds"}`);
     }

@@ -47,7 +47,6 @@ const exportedTests = law({
   },
   covers: ["normalised lasso", "plain lasso", "plain path"],
   quickModels: 48,
-  usualModels: [1, 2, 6],
   cost: 20,
 });
 
@@ -76,7 +75,6 @@ const continued = law({
   },
   covers: ["normalised violated", "plain violated"],
   quickModels: 48,
-  usualModels: [1, 2, 4, 5],
   cost: 20,
 });
 

@@ -163,7 +163,6 @@ export const OF_SPELLING = [
       }),
     covers: ["proved", "violated"],
     quickModels: 8,
-    usualModels: [2, 3],
     cost: 200,
   }),
 ];

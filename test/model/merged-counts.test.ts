@@ -12,45 +12,14 @@ import {
   empty,
   hasVoted,
   int,
-  mixedCertificate,
   remove,
   Schema as S,
 } from "../../models/language/protocol.ts";
 import type { Any } from "../laws/table-models.ts";
-import { Signed, to, type Toy, toyModelOf, Value } from "../proofs/flows/toy.ts";
+import { Signed, to, toyModelOf, Value } from "../proofs/flows/toy.ts";
+import { forwarding, isB, Mixed, type Proof, type Test } from "./forwarding.ts";
 
-type Proof = ReadonlySet<{ readonly value: string }>;
-type Test = (proof: Proof, context: Any) => boolean;
-
-const Mixed = mixedCertificate(Signed, "quorum");
-const isB = ({ value }: { readonly value: string }): boolean => value === "b";
 const REFUSAL = /^it counts the members of a certificate/;
-
-/** Three nodes vote for b. The first collects a quorum, and forwards it to the second. */
-const forwarding = (test: Test, more: Partial<Toy> = {}, maySend: Test = () => true) =>
-  toyModelOf({
-    state: { votes: [S.ReadonlySet(Signed), empty], held: [S.NullOr(Mixed), null] },
-    receives: { Vote: { vote: Signed }, Proof: { proof: Mixed } },
-    rules: {
-      Sign: (node, _, { self, nodes }) =>
-        node.sent
-          ? null
-          : become(
-              { ...node, sent: true },
-              to(nodes.node[0], "Vote", { vote: { by: self, value: "b" } }),
-            ),
-      Vote: (node, { vote }, context) => {
-        const votes = add<Any>(node.votes, vote);
-        const proof: Any = contentsOf(votes);
-        return atLeast(context.parameters.quorum, votes) && maySend(proof, context)
-          ? become({ ...node, votes }, to(context.nodes.node[1], "Proof", { proof }))
-          : become({ ...node, votes });
-      },
-      Proof: (node, { proof }, context) =>
-        test(proof, context) ? become({ ...node, done: true, held: proof }) : null,
-    },
-    ...more,
-  });
 
 describe.each<[string, Test]>([
   ["atLeast in a callback", (proof) => [proof].some((votes) => atLeast(2, votes, { value: "b" }))],
@@ -117,67 +86,9 @@ describe("a forwarded quorum of three votes keeps its counts", () => {
   });
 });
 
-it.each<[string, (proof: Proof) => boolean]>([
-  ["as an equality", (proof) => proof.size === 1],
-  ["as an upper limit", (proof) => proof.size < 2],
-  ["with its sides swapped", (proof) => 1 >= proof.size],
-  ["on a destructured size", ({ size }) => size <= 1],
-  ["as a negation", (proof) => !(proof.size >= 2)],
-  ["with a swapped limit of 2", ({ size }) => 2 > size],
-  [
-    "through a variable",
-    (proof) => {
-      const values = proof.size;
-      return values === 1;
-    },
-  ],
-])("keeps the meaning of a test of unanimity %s, if a rule also counts", async (_, isUnanimous) => {
-  const model = forwarding((proof) => isUnanimous(proof) && !atLeast(2, proof, { value: "a" }));
-  expect((await check(model)).verdict).toBe("violated");
-});
-
-it("refuses a test of unanimity by length, if a rule also counts", async () => {
-  const model = forwarding(
-    (proof) => [...proof].length === 1 && !atLeast(2, proof, { value: "a" }),
-  );
-  expect((await check(model)).problem?.message).toMatch(REFUSAL);
-});
-
-it("refuses a count that a test of the size guards", async () => {
-  const model = forwarding((proof) => proof.size >= 2 && atLeast(2, proof, isB));
-  expect((await check(model)).problem?.message).toMatch(REFUSAL);
-});
-
 it("keeps counts beside the size of another set", async () => {
   const model = forwarding((proof) => empty.size < 2 * empty.size + 1 && atLeast(3, proof, isB));
   expect((await check(model)).verdict).toBe("violated");
-});
-
-const lacksA: Test = (proof) => !atLeast(2, proof, { value: "a" });
-
-it.each<[string, string, Test, Test]>([
-  ["where it is built", "signers", lacksA, (proof) => !(proof.size >= 2)],
-  [
-    "in a callback",
-    "signers",
-    (proof) => lacksA(proof, null) && [proof].every((votes) => votes.size <= 1 + empty.size),
-    () => true,
-  ],
-  [
-    "in a test of unanimity",
-    "distinct votes",
-    (proof) => proof.size === 1 && lacksA(proof, null),
-    () => true,
-  ],
-])("warns that a certificate's size %s counts %s", async (_, meaning, test, maySend) => {
-  const model = forwarding(test, {}, maySend);
-  expect((await check(model)).warnings?.join()).toContain(`taken as the number of ${meaning}`);
-  const declared = await check({ ...model, countsInCertificates: true });
-  expect(declared.warnings?.join()).not.toContain("taken as");
-});
-
-it("does not warn of a model that only counts", async () => {
-  expect((await check(forwarding(lacksA))).warnings?.join()).not.toContain("taken as");
 });
 
 it("lets a traitor drop the surplus votes of a certificate", async () => {
@@ -206,6 +117,30 @@ it("lets a traitor drop the surplus votes of a certificate", async () => {
 
 it("refuses a comparison of size with a quorum of 2", async () => {
   const model = forwarding((proof, { parameters }) => proof.size >= parameters.quorum, {
+    quorum: "2",
+  });
+  expect((await check(model)).problem?.message).toMatch(REFUSAL);
+});
+
+it("refuses a count in a certificate that may have had more votes than it shows", async () => {
+  // The votes a, b, b give a certificate of two signers, in which no vote seems to have merged.
+  const model = toyModelOf({
+    state: { votes: [S.ReadonlySet(Signed), empty] },
+    receives: { Vote: { vote: Signed }, Proof: { proof: Mixed } },
+    rules: {
+      Sign: (node, _, { self, nodes: { node: ids } }) =>
+        become(
+          node,
+          to(ids[0], "Vote", { vote: { by: self, value: self === ids[0] ? "a" : "b" } }),
+        ),
+      Vote: (node, { vote }, { self }) => {
+        const votes = add<Any>(node.votes, vote);
+        const sends = atLeast(3, votes) ? [to(self, "Proof", { proof: contentsOf(votes) })] : [];
+        return become({ ...node, votes }, ...sends);
+      },
+      Proof: (node, { proof }) =>
+        become({ ...node, done: [proof].some((votes) => atLeast(2, votes, isB)) }),
+    },
     quorum: "2",
   });
   expect((await check(model)).problem?.message).toMatch(REFUSAL);

@@ -3,6 +3,7 @@
  * against what the packed engine lists, in every state of random walks that both take in lockstep.
  */
 import { describe, expect, it } from "vitest";
+import { attempt, InvalidModel } from "../../checks/base/errors.ts";
 import { successors } from "../../checks/engine/states/successors.ts";
 import { distinctStarts } from "../../checks/engine/states/starts.ts";
 import { tablesOf } from "../../checks/engine/states/tables.ts";
@@ -38,12 +39,12 @@ describe("the enabled actions are those that the interpreter accepts and the eng
   });
 
   it("in generated models with time and connections that break", () => {
-    const seen = [...generated(randomTimedRecipe, runs({ usual: 30, nightly: 2_000 }))];
+    const seen = [...generated(randomTimedRecipe, runs({ usual: 50, nightly: 2_000 }))];
     expect(seen).toEqual(expect.arrayContaining(OF_TIME));
   });
 
   it("in generated models with traitors", () => {
-    const seen = [...generated(randomByzantineRecipe, runs({ usual: 30, nightly: 1_000 }))];
+    const seen = [...generated(randomByzantineRecipe, runs({ usual: 60, nightly: 1_000 }))];
     expect(seen).toEqual(expect.arrayContaining(["lie", "induced", "equivalent"]));
   });
 
@@ -84,8 +85,10 @@ const walk = (instance: Instance, prng: Prng): readonly string[] => {
   const keepsHistory = instance.model.history !== undefined;
   const tables = tablesOf(instance, keepsHistory);
   const interpreter = new Interpreter(instance, keepsHistory, tables.envelopes);
-  const starts = distinctStarts(tables);
-  if (starts.length === 0) return [];
+  const starts = attempt(() => distinctStarts(tables));
+  // The `initially` of a random model may reject every state.
+  if (starts instanceof InvalidModel && starts.rule === "initially") return [];
+  if (starts instanceof Error) throw starts;
   const start = prng.pick(starts);
   let [world, columns] = [interpreter.start(start.outcomes, start.traitors), start.columns];
   const seen = new Set<string>();

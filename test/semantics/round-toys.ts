@@ -5,6 +5,7 @@
 import { Schema as S } from "@effect/schema";
 import {
   become,
+  equal,
   int,
   list,
   NodeId,
@@ -53,6 +54,8 @@ interface Calls extends Omit<Scenario, "parameters" | "perfect" | "silence" | "u
   readonly takes?: (before: readonly Heard[], note: number, round: number) => boolean;
   /** The last round that the toy model's receivers wait for. */
   readonly until?: number;
+  /** How many copies of one message a receiver logs. Default: one if there are traitors. */
+  readonly copies?: number;
   readonly properties?: Readonly<Record<string, Property>>;
 }
 
@@ -63,6 +66,7 @@ export const calls = ({
   most = 1,
   isMarked = false,
   until = 1,
+  copies = traitors === 0 ? Infinity : 1,
   takes = (_, __, round) => round >= 1 && round <= until,
   properties = {},
   ...scenario
@@ -90,7 +94,8 @@ export const calls = ({
       }),
       listener: rules.listener({
         Note: (node, { from, note, round }) =>
-          takes(node.heard, note, round)
+          takes(node.heard, note, round) &&
+          node.heard.filter((old) => equal(old, { from, note, round })).length < copies
             ? become({ heard: [...node.heard, { from, note, round }] })
             : null,
         Round: (node, { round }) => (round <= until ? become(node) : null),

@@ -4,13 +4,8 @@
  * lead to the same partial results. So the turn is computed and memoised sender by sender.
  */
 import { getOrCreate, groupedBy } from "../../base/collections.ts";
-import {
-  type Draft,
-  Drafts,
-  firstDraft,
-  InboxReader,
-  type TurnContext,
-} from "../rounds/inbox-reader.ts";
+import { type Draft, Drafts, firstDraft } from "../rounds/drafts.ts";
+import { InboxReader, type TurnContext } from "../rounds/inbox-reader.ts";
 import { MenuEffects } from "../rounds/menu-effects.ts";
 import type { Tables } from "../states/tables.ts";
 

@@ -42,6 +42,8 @@ type Counts = { -readonly [Name in "states" | "initial" | "generated" | "depth"]
 /** Returns why an instance has no abstraction, or null if it has one. */
 export const whyNotAbstractable = ({ model, scenario, scenarioName, inRounds }: Instance) => {
   if (!inRounds) return `${model.name} does not run in synchronous rounds`;
+  if (scenario.inboxOrder === "any")
+    return `the scenario ${scenarioName} has inboxOrder: "any", which an abstraction cannot apply`;
   return scenario.within === undefined
     ? null
     : `the scenario ${scenarioName} has a state constraint, which an abstraction cannot apply`;

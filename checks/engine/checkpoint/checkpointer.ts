@@ -7,6 +7,7 @@
  * If the model may have changed since a checkpoint was written, nothing is restored. The search
  * starts again and is compared with the checkpoint (`repetition.ts`).
  */
+import { assert } from "../../base/assert.ts";
 import { OutOfMemory } from "../../base/errors.ts";
 import type { Platform } from "../../base/host/host.ts";
 import type { Journalled } from "../../base/journal.ts";
@@ -316,6 +317,12 @@ class Checkpointer {
       if (block.part === "rows") restoreRows(block.bytes());
     });
     if (search.states !== states) throw this.#disagreementError("the states differ");
+
+    const { expanded, levelEnd, levels } = search.found;
+    assert(
+      [expanded, levelEnd, ...levels].every((index) => index >= 0 && index <= search.store.size),
+      "a resumed search stands within its restored states",
+    );
     this.#markSaved();
   }
 

@@ -112,7 +112,7 @@ export const restoreFindings = (
 
   for (const [rule, width] of findings.widths) tables.adversary.widths.set(rule, width);
   for (const [name, set] of setsOf(search, properties))
-    for (const member of findings.sets[name]!) set.add(member);
+    for (const member of findings.sets[name] ?? []) set.add(member);
   for (const text of findings.warnings)
     warn(tables.instance.parameters, null, modelWarning("restored", text));
 
@@ -131,6 +131,7 @@ const setsOf = (
   properties: Properties,
 ): readonly (readonly [string, Set<unknown>])[] => [
   ["spent", tables.environment.spent],
+  ["turns", tables.copies.findings],
   ["learnt", tables.learning.schemas],
   ["sampled", tables.symmetry?.verification.sampled ?? new Set()],
   ["misread", misspeltReadsOf(tables.instance.parameters)],

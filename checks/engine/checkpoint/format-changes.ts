@@ -74,6 +74,8 @@ export const changedSince = (format: number, instance: Instance): string | null 
 export const whyOutdated = (log: CheckpointLog, instance: Instance): string | null => {
   if ((log.format ?? Infinity) < 3 && hasStoreFaults(instance.budgets))
     return "a store's faults now take fewer steps";
+  if ((log.format ?? Infinity) < 5 && instance.inRounds && instance.traitors > 0)
+    return "a traitor can now repeat and reorder its messages of a round";
   return hasUncorrectedStore(log, instance) ? "the store's semantics have been corrected" : null;
 };
 

@@ -11,8 +11,8 @@ export const searchedPartsOf = (
   properties: readonly CheckedProperty[],
 ): object => {
   const { scenarios: _scenarios, bugs: _bugs, ...model } = instance.model;
-  const { expect: _expect, nightly: _nightly, ...scenario } = instance.scenario;
-  const { storeVersion: _storeVersion, ...bug } = instance.bug ?? {};
+  const { expect: _expect, nightly: _nightly, accepts: _accepts, ...scenario } = instance.scenario;
+  const { storeVersion: _store, roundsVersion: _rounds, ...bug } = instance.bug ?? {};
   return {
     model,
     // Copy the parameters to drop their prototype, a proxy that reports each read of an unknown

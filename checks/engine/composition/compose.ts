@@ -31,7 +31,7 @@ import type { SearchLimits } from "../search/limits.ts";
 import type { SearchRunOptions } from "../search/settings.ts";
 import { Induction } from "./induction.ts";
 import { LastRound, type SettlingRun } from "./last-round.ts";
-import { madeUpFieldsOf } from "./made-up-fields.ts";
+import { type MadeUpField, madeUpFieldsOf } from "./made-up-fields.ts";
 import { Outcomes, type RecursiveCall } from "./outcomes.ts";
 import {
   hasLongRuns,
@@ -54,6 +54,8 @@ export interface Composition {
   readonly statuses: readonly PropertyResult[];
   /** The properties about which nothing is known, although `statuses` lists them as unsettled. */
   readonly undecided: readonly { readonly property: CheckedProperty; readonly reason: string }[];
+  /** The fields in which the states that properties have seen may differ from the real ones. */
+  readonly madeUp: readonly MadeUpField[];
   /**
    * The work done: the number of distinct combinations of the lieutenants' vote tallies or
    * decisions that were examined.
@@ -164,6 +166,7 @@ export const compose = async (
   const resultOf = (settling: readonly SettlingOutcome[]): Composition => ({
     statuses: properties.map((property) => statusOf(property, settling)),
     undecided: undecidedOf(instance, obstacles, checks, settling),
+    madeUp,
     states: examined(),
     initial: calls.length,
     depth: roles.relays + 1,

@@ -57,15 +57,15 @@ const initialStatesOf = (instance: Instance, nodes: readonly Node[]): readonly o
   return nodes.flatMap(({ index }) => outcomes[index]!.map(({ state }) => state));
 };
 
-const fieldsOf = ({ instance, starts }: Setup, node: Node): readonly string[] =>
+export const stateFieldsOf = ({ instance, starts }: Setup, node: Node): readonly string[] =>
   fieldNamesOf(node.shape) ?? [
     ...new Set([...initialStatesOf(instance, [node]), ...starts.lieutenant].flatMap(Object.keys)),
   ];
 
 const allFieldsOf = (setup: Setup, node: Node, reason: string): readonly MadeUpField[] =>
-  fieldsOf(setup, node).map((field) => ({ role: node.role, field, reason }));
+  stateFieldsOf(setup, node).map((field) => ({ role: node.role, field, reason }));
 
-const agreeIn = (field: string, states: readonly object[]): boolean =>
+export const agreeIn = (field: string, states: readonly object[]): boolean =>
   states.every((state) => equal(Reflect.get(state, field), Reflect.get(states[0]!, field)));
 
 const undeclaredFields = (setup: Setup): readonly MadeUpField[] => {
@@ -75,7 +75,7 @@ const undeclaredFields = (setup: Setup): readonly MadeUpField[] => {
 
   const { role } = node;
   const initial = initialStatesOf(instance, roles.lieutenants);
-  return fieldsOf(setup, node).flatMap((field): MadeUpField[] => {
+  return stateFieldsOf(setup, node).flatMap((field): MadeUpField[] => {
     if (initial.some((state) => agreeIn(field, [state, ...starts.lieutenant])))
       return [{ role, field, reason: "recursion.shows only fills with its initial value" }];
     if (agreeIn(field, initial)) return [];
@@ -121,7 +121,7 @@ const wrongOfLieutenants = (setup: Setup): readonly MadeUpField[] => {
     const shown = decision === null ? starts.lieutenant : [starts.lieutenant[decision]!];
     const undecided = [initial, ...run.states.slice(0, roles.relays + 1)];
     const decided = run.states.slice(roles.relays + 1);
-    return fieldsOf(setup, node).flatMap((field): MadeUpField[] => {
+    return stateFieldsOf(setup, node).flatMap((field): MadeUpField[] => {
       if (!shown.some((state) => agreeIn(field, [state, decided.at(-1)!])))
         return [{ role, field, reason: WRONG }];
       if (agreeIn(field, undecided) && agreeIn(field, decided)) return [];
@@ -146,7 +146,7 @@ const forgeableFields = (setup: Setup): readonly MadeUpField[] => {
       attempt(() => runSingleNode(instance, roles, { node, initial, messages }).states);
     const changedBy = (added: readonly StrategyMessage[], given: readonly StrategyMessage[]) => {
       const runs = [statesWith(given), statesWith([...added, ...given, ...added])] as const;
-      return fieldsOf(setup, node).filter((field) => !runsAgreeIn(field, ...runs));
+      return stateFieldsOf(setup, node).filter((field) => !runsAgreeIn(field, ...runs));
     };
 
     // A forged default order looks like silence, so forgeries also compete with another order.

@@ -41,7 +41,7 @@ export const instanceToSample = (instance: Instance): Instance | null => {
   return hasLongRuns(rolesOf(instance)) ? null : instance;
 };
 
-const isSmall = (instance: Instance): boolean => {
+export const isSmall = (instance: Instance): boolean => {
   const { lieutenants, relays } = rolesOf(instance);
   return messagesPerLieutenant(lieutenants.length, relays) <= MAX_MESSAGES;
 };
@@ -149,7 +149,8 @@ export const runSingleNode = (
     calls.push({ rule: name, run });
 
     const outcome = applyRule(rule, state, Object.freeze(event), node.context, { rule: name });
-    state = outcome?.state ?? state;
+    // Sets and maps are put into canonical order after every rule, as in a real run.
+    if (outcome !== null) state = checkedState(node, outcome.state, { rule: name });
     for (const send of outcome?.sends ?? []) sends.push({ send, round: states.length + 1 });
     return outcome !== null;
   };
@@ -158,7 +159,6 @@ export const runSingleNode = (
     for (const { from, tag, payload } of messages.filter((message) => message.round === round))
       fire(node.receives[tag]!, { ...payload, from: nodes[from]!.id, round });
     const hasFired = fire(node.roundEnd!, { round });
-    state = checkedState(node, state, { rule: node.roundEnd!.name });
     states.push(state);
     if (!hasFired && round > relays) break;
   }

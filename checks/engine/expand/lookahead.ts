@@ -4,6 +4,7 @@
  * successors in the order of their parents, and itself expands the states for which a memo entry
  * was missing. So states are numbered, interned and checked exactly as on a single thread.
  */
+import { assert } from "../../base/assert.ts";
 import { lowerBound } from "../../base/collections.ts";
 import type { ChunkPlan, ChunkSupply } from "../chunks/chunk-supply.ts";
 import { assign, type Chunk, RowOutcome, ChunkTask } from "../chunks/chunk.ts";
@@ -67,6 +68,7 @@ export class Lookahead implements ChunkPlan {
       this.#row = row;
       this.#chunk = this.#supply.chunk(this, index);
       this.#end = this.#chunk?.task[ChunkTask.end] ?? this.#endOf(index);
+      if (this.#chunk !== null) this.#assertCovers(this.#chunk, row);
     }
     if (this.#chunk === null) return this.#end;
 
@@ -118,6 +120,15 @@ export class Lookahead implements ChunkPlan {
     this.#end = 0;
     this.#supply.recall();
     if (chunk !== null) this.discard(chunk);
+  }
+
+  /** A chunk may come from another thread, and its states are not expanded again. */
+  #assertCovers({ task, begins, marks }: Chunk, row: number): void {
+    const first = task[ChunkTask.first]!;
+    const end = task[ChunkTask.end]!;
+    const { size } = this.#supply.sources.store;
+    assert(first <= row && row < end && end <= size, "a chunk holds the next stored states");
+    assert(begins[end - first]! <= marks.length, "a chunk's successors fit into its buffer");
   }
 
   #endOf(index: number): number {

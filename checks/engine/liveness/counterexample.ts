@@ -13,8 +13,15 @@ import {
   isBadPrefix,
   livenessTrace,
 } from "../../semantics/traces/lasso-check.ts";
+import { roundLivenessTrace } from "../../semantics/traces/round-liveness.ts";
+import {
+  explainViolation,
+  findViolation,
+  withFewerLies,
+} from "../../semantics/traces/round-violation.ts";
 import { stepBetweenStored } from "../search/found.ts";
 import type { Search } from "../search/search.ts";
+import { strategyOf } from "../states/path-replayer.ts";
 import { pathArgument, type Path } from "../states/path.ts";
 import { withoutShadows, withShadows } from "../states/shadows.ts";
 import { explainUnreachableGoal, type SearchedPart } from "./explain-unreachable.ts";
@@ -25,6 +32,9 @@ import type { LivenessViolation } from "./result.ts";
  * The engine has already confirmed this on all states that follow, so a partial check suffices.
  */
 const MAX_WORLDS = 1_000;
+
+/** The most runs that are replayed to remove needless lies from a run in synchronous rounds. */
+const MAX_SHRINKING_RUNS = 200;
 
 /** Returns the counterexample for a violation in the state graph of a search. */
 export const livenessCounterexample = (
@@ -72,6 +82,18 @@ export const counterexampleAlong = (
 ): Counterexample => {
   const { tables } = explored;
   const { instance, envelopes } = tables;
+  const selection = { property, properties };
+  const notViolated = () =>
+    new Error(`the run found for "${property.name}" does not violate it on replay`);
+  if (instance.inRounds) {
+    const prefix = strategyOf(tables, path);
+    const trace = roundLivenessTrace(instance, prefix, selection, true);
+    if (!trace) throw notViolated();
+    if (trace.loop === undefined) return trace;
+    const found = findViolation(instance, prefix.strategy, [property], prefix.turns + 1)!;
+    return explainViolation(withFewerLies(found, MAX_SHRINKING_RUNS), properties);
+  }
+
   const interpreter = new Interpreter(instance, readsHistory(instance, properties), envelopes);
   const worlds = followPath(interpreter, path).map(({ world }) => world);
   const isUnreachableGoal = property.definition.kind === "alwaysPossible";
@@ -81,8 +103,7 @@ export const counterexampleAlong = (
     if (loop === undefined) return isBadPrefix(interpreter, property, worlds);
     return violatesLiveness(interpreter, property, { worlds, actions: path.actions, loop });
   };
-  if (!isViolated())
-    throw new Error(`the run found for "${property.name}" does not violate it on replay`);
+  if (!isViolated()) throw notViolated();
 
   const ending = {
     ...(loop !== undefined && { loop }),
@@ -98,7 +119,6 @@ export const counterexampleAlong = (
 
   const mayBeEarlier = isPartial && path.actions.length > 0;
   const since = mayBeEarlier && !ending.trap?.wayOut ? "unknown" : "last";
-  const selection = { property, properties };
   return {
     ...livenessTrace(interpreter, shown, selection, ending, continuesTrace ? "sought" : since),
     minimal: loop === undefined && !continuesTrace && !mayBeEarlier && instance.traitors === 0,

@@ -103,7 +103,7 @@ export const stepsFrom = (
  * omits these, but for fairness they count as steps of the node, like messages of a loyal peer.
  */
 const noOpLies = (tables: Tables, columns: readonly number[]): readonly Action[] =>
-  tables.instance.traitors === 0
+  tables.instance.traitors === 0 || tables.instance.inRounds
     ? []
     : tables.instance.nodes.flatMap((node) => noOpLieTo(tables, columns, node) ?? []);
 

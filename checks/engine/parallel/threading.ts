@@ -52,7 +52,9 @@ export class Threading {
       this.#isActive = false;
       if (supply.workers !== null) this.#coordinator!.close();
     };
-    const unregister = onTermination(release);
+    const unregister = onTermination((sparesSearch) => {
+      if (!sparesSearch) release();
+    });
 
     try {
       const result = await work();

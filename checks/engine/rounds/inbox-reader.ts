@@ -1,27 +1,31 @@
 /**
  * Enumerates the results of one node's step in a synchronous round. The messages of loyal senders
- * are fixed, while each traitor may send any subset of the messages that it can forge.
+ * are fixed, while each traitor may send any sequence of the messages that it can forge.
  *
- * The subsets are not enumerated. The node reads the possible messages in order, and a set of
- * partial results (drafts) is kept. Each forgeable message splits every draft in two, received or
- * not, and equal drafts are merged at once. So if a node keeps only the first of ten possible
- * values, there are 11 drafts instead of 1,024 subsets.
+ * For most rules, the order and the repetition of a traitor's messages make no difference
+ * (`commutation.ts`), so subsets suffice. The subsets are not enumerated. The node reads the
+ * possible messages in order, and a set of partial results (drafts) is kept. Each forgeable message
+ * splits every draft in two, received or not, and equal drafts are merged at once. So if a node
+ * keeps only the first of ten possible values, there are 11 drafts instead of 1,024 subsets.
+ *
+ * For other rules, `sequences.ts` adds the results of all sequences. They come last, so that the
+ * results of subsets keep the numbers that stored paths give them.
  */
 import type { Node } from "../../model/instance.ts";
-import {
-  isCheaper,
-  type LieCount,
-  LieCounter,
-  openKey,
-} from "../../semantics/adversary/lie-counter.ts";
-import type { Speaker } from "../../semantics/adversary/menus.ts";
+import { type LieCount, LieCounter } from "../../semantics/adversary/lie-counter.ts";
+import type { Menu } from "../../semantics/adversary/menus.ts";
 import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
 import type { MemoSources } from "../memos/sources.ts";
 import { charge } from "../memos/work-meter.ts";
+import { areSubsetsEnough } from "./commutation.ts";
+import type { Copies } from "./copies.ts";
+import { afterStep, type Draft, Drafts, firstDraft, withLies } from "./drafts.ts";
 import type { MenuEffects } from "./menu-effects.ts";
+import { SequenceReader, type TraitorLink } from "./sequences.ts";
 
 export interface ReadingSources extends MemoSources {
   readonly effects: MenuEffects;
+  readonly copies: Copies;
   /**
    * Whether lies are counted. If so, each traitor also runs the protocol as a loyal node would, and
    * lies are the deviations from the messages that this loyal copy sends.
@@ -39,7 +43,7 @@ export interface TurnContext {
 }
 
 /** The input of one node's step in a synchronous round. */
-interface TurnInput extends TurnContext {
+export interface TurnInput extends TurnContext {
   /** The messages sent to the node for this round, sorted by sender and then canonically. */
   readonly messages: readonly number[];
   readonly local: number;
@@ -48,18 +52,34 @@ interface TurnInput extends TurnContext {
 
 export class InboxReader {
   readonly #sources: ReadingSources;
+  readonly #sequences: SequenceReader;
 
   constructor(sources: ReadingSources) {
     this.#sources = sources;
+    this.#sequences = new SequenceReader(sources);
   }
 
-  /** Returns every distinct result of one node's step in a synchronous round, in a fixed order. */
-  read(input: TurnInput): readonly Draft[] {
+  /**
+   * Returns every distinct result of one node's step in a synchronous round, in a fixed order.
+   * @param areSilent whether to leave out the results that need a message of a traitor.
+   */
+  read(input: TurnInput, areSilent = false): readonly Draft[] {
     const { instance, envelopes } = this.#sources;
+    const { node, traitors, messages } = input;
+    const sentBy = (sender: number) =>
+      messages.filter((envelope) => envelopes.sender(envelope) === sender);
+
     let drafts: readonly Draft[] = [firstDraft(input.local, input.anyRuleFired)];
+    if (instance.scenario.inboxOrder === "any" && !traitors.has(node.index)) {
+      const loyal = messages.filter((envelope) => !traitors.has(envelopes.sender(envelope)));
+      const speakers = areSilent ? [] : [...traitors];
+      const links = speakers.map((sender) => this.#linkFrom(input, sender, sentBy(sender)));
+      return this.endTurn(input, this.#sequences.read({ node, traitors, loyal, links }, drafts));
+    }
+
     for (const { index: sender } of instance.nodes) {
-      const sent = input.messages.filter((envelope) => envelopes.sender(envelope) === sender);
-      drafts = this.readFrom(input, sender, sent, drafts);
+      if (areSilent && traitors.has(sender)) continue;
+      drafts = this.readFrom(input, sender, sentBy(sender), drafts);
     }
     return this.endTurn(input, drafts);
   }
@@ -70,20 +90,25 @@ export class InboxReader {
    * loyal node any others instead.
    */
   readFrom(
-    { node, traitors, round, known }: TurnContext,
+    turn: TurnContext,
     sender: number,
     sent: readonly number[],
     before: readonly Draft[],
   ): readonly Draft[] {
+    const { node, traitors } = turn;
     const isLoyal = !traitors.has(node.index);
-    if (isLoyal && traitors.has(sender)) {
-      const speaker = { sender, round, traitors, known };
-      return this.#readTraitor(node, speaker, this.#sources.counting ? sent : [], before);
+    if (isLoyal && traitors.has(sender))
+      return this.#readTraitor(turn, this.#linkFrom(turn, sender, sent), before);
+
+    let drafts = before;
+    for (const [at, envelope] of sent.entries()) {
+      const earlierCopies = at - sent.indexOf(envelope);
+      if (isLoyal)
+        for (const { local } of drafts)
+          this.#sources.copies.noteRead(node, local, envelope, earlierCopies);
+      drafts = this.#readLoyal(node, envelope, drafts, isLoyal);
     }
-    return sent.reduce(
-      (drafts, envelope) => this.#readLoyal(node, envelope, drafts, isLoyal),
-      before,
-    );
+    return drafts;
   }
 
   /** Completes the partial results of a node's step by running its end-of-round rule, `Round`. */
@@ -107,23 +132,44 @@ export class InboxReader {
     });
   }
 
+  #linkFrom(turn: TurnContext, sender: number, sent: readonly number[]): TraitorLink {
+    const { adversary, counting } = this.#sources;
+    return { menu: adversary.menu(turn.node, { ...turn, sender }), truths: counting ? sent : [] };
+  }
+
+  /** Returns the receiver's distinct states and sends after all that one traitor could send it. */
+  #readTraitor(
+    { node, traitors }: TurnContext,
+    link: TraitorLink,
+    before: readonly Draft[],
+  ): readonly Draft[] {
+    const ofSubsets = this.#readSubsets(node, link.menu, link.truths, before);
+    const locals = new Set(ofSubsets.map(({ local }) => local));
+    if (areSubsetsEnough(this.#sources, node, link, locals)) return ofSubsets;
+
+    this.#sources.copies.findings.add("sequences");
+    const ofSequences = this.#sequences.read({ node, traitors, loyal: [], links: [link] }, before);
+    const merged = new Drafts();
+    for (const draft of [...ofSubsets, ...ofSequences]) merged.add(draft);
+    return merged.all;
+  }
+
   /**
    * Returns the receiver's distinct states and sends after each set of messages that one traitor
    * could send it in this round. A message that cannot affect the receiver is not tried. The
    * exception is a message that a loyal sender would send, because withholding it counts as a lie.
    */
-  #readTraitor(
+  #readSubsets(
     node: Node,
-    speaker: Speaker,
+    menu: Menu,
     truthfulMessages: readonly number[],
     before: readonly Draft[],
   ): readonly Draft[] {
-    const { adversary, effects, counting } = this.#sources;
-    const menu = adversary.menu(node, speaker);
+    const { effects, counting } = this.#sources;
     const slots = () =>
       menu.offers.map(({ slot, envelope }) => ({
         slot,
-        isTrue: truthfulMessages.includes(envelope),
+        trueCopies: truthfulMessages.filter((truth) => truth === envelope).length,
       }));
     const counter = counting ? new LieCounter(slots()) : null;
     const effectsIn = (candidates: readonly Draft[]) =>
@@ -143,7 +189,7 @@ export class InboxReader {
       drafts.forEach((draft, at) => {
         const step = steps[at]![offerIndex]!;
         if (step !== NONE || isTrue) {
-          const next = step === NONE ? draft : this.#applyStep(draft, step);
+          const next = step === NONE ? draft : afterStep(this.#sources, draft, step);
           merged.add(withLies(next, [...draft.said, envelope], lieCountAfter(draft, true)));
         }
         merged.add(withLies(draft, draft.said, lieCountAfter(draft, false)));
@@ -167,21 +213,8 @@ export class InboxReader {
   #handleEvent(node: Node, draft: Draft, event: number, isLoyalReceiver: boolean): Draft | null {
     const step = this.#sources.steps.step(node.index, draft.local, event);
     if (step === NONE) return null;
-    const after = this.#applyStep(draft, step);
+    const after = afterStep(this.#sources, draft, step);
     return isLoyalReceiver ? after : { ...after, anyRuleFired: draft.anyRuleFired, fires: [] };
-  }
-
-  #applyStep(draft: Draft, step: number): Draft {
-    const { steps, everyStep } = this.#sources;
-    everyStep?.onStepInRound(step);
-    return {
-      local: steps.after(step),
-      sends: steps.sends(step).length === 0 ? draft.sends : draft.sends.concat(steps.sends(step)),
-      fires: [...draft.fires, step],
-      said: draft.said,
-      anyRuleFired: true,
-      lieCount: draft.lieCount,
-    };
   }
 
   /**
@@ -203,64 +236,7 @@ export class InboxReader {
   }
 }
 
-/**
- * A node's state and sends part-way through a synchronous round, after the messages read so far.
- */
-export interface Draft {
-  readonly local: number;
-  readonly sends: readonly number[];
-  /** The ids of the rule firings so far, in order. */
-  readonly fires: readonly number[];
-  /** The messages that the node has received from traitors so far. */
-  readonly said: readonly number[];
-  /** Whether a rule has fired in this synchronous round, at this or an earlier loyal node. */
-  readonly anyRuleFired: boolean;
-  readonly lieCount: LieCount;
-}
-
-export const firstDraft = (local: number, anyRuleFired: boolean): Draft => {
-  const lieCount = { lies: 0, events: 0, open: [] };
-  return { local, sends: [], fires: [], said: [], anyRuleFired, lieCount };
-};
-
-/**
- * Returns `{ ...draft, said, lieCount }`, written out because a spread takes several times as long.
- * `said` lists the messages that the node has received from traitors in this round.
- */
-const withLies = (draft: Draft, said: Draft["said"], lieCount: LieCount): Draft => {
-  const { local, sends, fires, anyRuleFired } = draft;
-  return { local, sends, fires, said, anyRuleFired, lieCount };
-};
-
 const hasEffect = (effects: readonly Int32Array[], offerIndex: number): boolean => {
   for (const steps of effects) if (steps[offerIndex] !== NONE) return true;
   return false;
 };
-
-/**
- * A set of partial results of one node's step in a synchronous round. Among equivalent ones it
- * keeps the cheapest: by number of lies, then number of events, then insertion order.
- */
-export class Drafts {
-  readonly #byKey = new Map<string, Draft>();
-
-  get all(): readonly Draft[] {
-    return [...this.#byKey.values()];
-  }
-
-  /**
-   * A memo key for this set of a node's possible states and sends part-way through a round. The key
-   * ignores their order, and how many lies and events led to each.
-   */
-  get key(): string {
-    return [...this.#byKey.keys()].toSorted().join(" ");
-  }
-
-  add(draft: Draft): void {
-    const { local, sends, anyRuleFired, lieCount } = draft;
-    const sent = sends.length < 2 ? sends.join() : sends.toSorted((a, b) => a - b).join();
-    const key = `${local}|${sent}|${anyRuleFired ? 1 : 0}|${openKey(lieCount)}`;
-    const known = this.#byKey.get(key);
-    if (known === undefined || isCheaper(lieCount, known.lieCount)) this.#byKey.set(key, draft);
-  }
-}

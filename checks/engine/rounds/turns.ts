@@ -8,7 +8,8 @@
 import { getOrCreate } from "../../base/collections.ts";
 import type { Node } from "../../model/instance.ts";
 import { minRounds } from "../../semantics/rounds/run.ts";
-import { InboxReader, type ReadingSources } from "./inbox-reader.ts";
+import { draftKey } from "./drafts.ts";
+import { InboxReader, type ReadingSources, type TurnInput } from "./inbox-reader.ts";
 
 /** One possible result of a node's step in a synchronous round. */
 export interface TurnOutcome {
@@ -25,8 +26,10 @@ export interface TurnOutcome {
    * node handles all its messages and then its `Round` event in one step.
    */
   readonly fires: readonly number[];
-  /** The messages that the node received from traitors. */
+  /** The messages that the node received from traitors; in any order of an inbox, all messages. */
   readonly said: readonly number[];
+  /** Whether only a message of a traitor gives this result. Set only if `alwaysPossible` needs it. */
+  readonly needsTraitors: boolean;
   /**
    * How much this step of a synchronous round adds to a trace's length. Each received message
    * counts 1, and so does each message that a traitor should have sent but did not.
@@ -48,11 +51,16 @@ export class Turns {
   /** Memo of the results of each node's step in a synchronous round, by its state and inbox. */
   readonly #outcomes: readonly Map<number, readonly TurnOutcome[]>[];
 
+  readonly #findsSilentOutcomes: boolean;
+
   constructor(sources: ReadingSources) {
     const { instance, coalitions, counting } = sources;
     this.counting = counting;
     this.#reader = new InboxReader(sources);
     this.#sources = sources;
+    this.#findsSilentOutcomes =
+      !counting &&
+      Object.values(instance.model.properties).some(({ kind }) => kind === "alwaysPossible");
     this.#outcomes = instance.nodes.map(() => new Map());
     const all = instance.nodes.map(({ index }) => index);
     this.#turnOrders = coalitions.map((traitors) =>
@@ -83,33 +91,20 @@ export class Turns {
    * callers that have their own cache.
    */
   ofUncached(node: Node, cell: number): readonly TurnOutcome[] {
-    const { envelopes, cells, coalitions } = this.#sources;
+    const input = this.inputOf(node, cell);
+    if (input === null) return [];
+
+    const { envelopes, cells } = this.#sources;
+    const { round } = input;
     const table = cells[node.index]!;
-    const inbox = [...table.messagesOf(cell)];
-    const known = [...table.inboxes.known(table.inbox(cell))];
-    const token = inbox.find(envelopes.isTurn);
-    if (token === undefined) return [];
-
-    const round = envelopes.round(token);
     const coalition = table.coalition(cell);
-    const input = {
-      node,
-      traitors: coalitions[coalition]!,
-      round,
-      messages: inbox.filter(
-        (envelope) => envelope !== token && envelopes.round(envelope) === round,
-      ),
-      // Select the signatures that traitors can already put into forged messages. A signature is
-      // stored like a message, whose round says when it becomes usable; 0 means that it already is.
-      known: known.filter((signature) => envelopes.round(signature) === 0),
-      local: table.local(cell),
-      anyRuleFired: envelopes.anyRuleFired(token),
-    };
-
     const nextInbox = table.inboxes.intern(
-      inbox.filter((envelope) => envelopes.round(envelope) > round),
-      known.map((signature) => envelopes.knownBy(signature, round + 1)),
+      [...table.messagesOf(cell)].filter((envelope) => envelopes.round(envelope) > round),
+      Array.from(table.inboxes.known(table.inbox(cell)), (signature) =>
+        envelopes.knownBy(signature, round + 1),
+      ),
     );
+    const silent = this.#findsSilentOutcomes ? this.#reader.read(input, true).map(draftKey) : null;
 
     return this.#reader.read(input).map((draft) => {
       const nextToken = this.#nextToken(node.index, coalition, round, draft.anyRuleFired);
@@ -119,10 +114,37 @@ export class Turns {
         sends: nextToken === null ? draft.sends : [...draft.sends, nextToken],
         fires: draft.fires,
         said: draft.said,
+        needsTraitors: silent !== null && !silent.includes(draftKey(draft)),
         events: draft.lieCount.events,
         lies: draft.lieCount.lies,
       };
     });
+  }
+
+  /** Returns what a node reads in its turn; null unless the node is the next to act. */
+  inputOf(node: Node, cell: number): TurnInput | null {
+    const { envelopes, cells, coalitions } = this.#sources;
+    const table = cells[node.index]!;
+    const inbox = [...table.messagesOf(cell)];
+    const token = inbox.find(envelopes.isTurn);
+    if (token === undefined) return null;
+
+    const round = envelopes.round(token);
+    return {
+      node,
+      traitors: coalitions[table.coalition(cell)]!,
+      round,
+      messages: inbox.filter(
+        (envelope) => envelope !== token && envelopes.round(envelope) === round,
+      ),
+      // Select the signatures that traitors can already put into forged messages. A signature is
+      // stored like a message, whose round says when it becomes usable; 0 means that it already is.
+      known: [...table.inboxes.known(table.inbox(cell))].filter(
+        (signature) => envelopes.round(signature) === 0,
+      ),
+      local: table.local(cell),
+      anyRuleFired: envelopes.anyRuleFired(token),
+    };
   }
 
   /**

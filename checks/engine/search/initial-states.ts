@@ -2,7 +2,6 @@
  * Enumerates the initial states of a search. There can be millions, so the search's limits can stop
  * the enumeration too.
  */
-import { InvalidModel } from "../../base/errors.ts";
 import { sortStarts, type Start, startsOf } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
 import type { SearchBudget } from "./budget.ts";
@@ -33,7 +32,5 @@ export const findInitialStates = async (
     budget.recordAbort(error);
   }
 
-  if (starts.size === 0 && budget.stopped === null)
-    throw new InvalidModel("no combination of initial states satisfies it", { rule: "initially" });
   return sortStarts(starts.values());
 };

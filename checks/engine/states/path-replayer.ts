@@ -3,10 +3,10 @@ import { combinations } from "../../base/combinatorics.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import { readsHistory, type CheckedProperty } from "../../model/properties/checked-property.ts";
-import type {
-  StrategyMessage,
-  Strategy,
-  StrategyPrefix,
+import {
+  type Strategy,
+  strategyMessageOf,
+  type StrategyPrefix,
 } from "../../semantics/adversary/strategy.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { Impossible } from "../../semantics/interpreter/world.ts";
@@ -42,6 +42,7 @@ export const replayerOf = (
   const hasActionIndices =
     disabledReductionsIn(instance).without === undefined &&
     timingIn(instance).timing === undefined &&
+    instance.turnLimits === undefined &&
     (turns.counting || (!instance.inRounds && instance.traitors === 0));
   const pathOf = (path: Path): string | null =>
     hasActionIndices ? pathArgument(instance, path) : null;
@@ -90,11 +91,11 @@ export const strategyOf = (
   const said = actions.flatMap(({ node, subject }) => {
     const turn = turns.of(instance.nodes[node]!, state[node]!)[subject]!;
     state = afterTurn(tables, state, turn);
-    return turn.said.map((envelope) => decodeTraitorMessage(tables, envelope));
+    return turn.said.map((envelope) => strategyMessageOf(tables.envelopes, envelope));
   });
 
   const prefix = {
-    strategy: { traitors, outcomes, said },
+    strategy: { traitors, outcomes, said, isInOrder: true as const },
     turns: actions.filter(({ node }) => !traitors.includes(node)).length,
   };
   // Which messages are lies depends on the traitors' initial states. A search that counts lies has
@@ -103,14 +104,6 @@ export const strategyOf = (
     ? prefix
     : { ...prefix, strategy: chooseMostTruthfulStart(instance, prefix) };
 };
-
-const decodeTraitorMessage = ({ envelopes }: Tables, envelope: number): StrategyMessage => ({
-  round: envelopes.round(envelope),
-  from: envelopes.sender(envelope),
-  to: envelopes.receiver(envelope),
-  tag: envelopes.tag(envelope),
-  payload: envelopes.payload(envelope) as object,
-});
 
 /**
  * Chooses the traitors' initial states that minimise the number of lies. A lie is a deviation from

@@ -77,6 +77,9 @@ export const traitorActionTest = (
  * Whether no action is enabled in a state, apart from faults, lossy deliveries and traitors' steps.
  */
 export const isDeadlock = (tables: Tables, columns: readonly number[]): boolean => {
+  // In rounds, the turn of a traitor's shadow passes the token on, so the run has not ended.
+  if (tables.instance.inRounds) return [...successors(tables, columns)].length === 0;
+
   const { lists, envelopes } = tables;
   const isTraitorAction = traitorActionTest(tables, columns);
   for (let place = 0; place < lists.pool.firsts.length; place++) {

@@ -60,7 +60,10 @@ export const withoutShadows = ({ envelopes }: Tables, path: Path): Path => {
     (kind === "deliver" || kind === "discard") && path.traitors.includes(envelopes.sender(subject));
   const actions = path.actions
     .filter(({ node }) => !path.traitors.includes(node))
-    .filter((action) => action.kind !== "discard" || !isFromTraitor(action))
+    // A discarded lie is no shadow's message, and may be the step that makes a cycle fair.
+    .filter(
+      (action) => action.kind !== "discard" || action.said === "lie" || !isFromTraitor(action),
+    )
     .map((action) => (isFromTraitor(action) ? { said: "truth" as const, ...action } : action));
   return { ...path, actions };
 };

@@ -1,6 +1,7 @@
 /** Enumerates the initial states as state vectors, sorted by their canonical encoding. */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { compareLists, distinctBy } from "../../base/collections.ts";
+import { InvalidModel } from "../../base/errors.ts";
 import { withSchemaErrors } from "../../model/apply.ts";
 import { allowedStarts, initialOutcomes } from "../../model/initial.ts";
 import { compareBytes } from "../../model/schema/bytes.ts";
@@ -25,10 +26,14 @@ export interface Start {
   readonly key: readonly Uint8Array[];
 }
 
-/** Yields every combination of initial node states and traitor sets, possibly with duplicates. */
+/**
+ * Yields every combination of initial node states and traitor sets, possibly with duplicates.
+ * @throws InvalidModel if the model's `initially` rejects them all.
+ */
 export function* startsOf(tables: Tables): Generator<Start> {
   const { cells } = tables;
   const choices = initialOutcomes(tables.instance);
+  let hasStart = false;
   for (const coalition of tables.coalitions.keys()) {
     // If the search does not track a traitor's state, one of its initial states is enough. The
     // exception is a model with `initially`, a filter on global initial states, which may read the
@@ -39,9 +44,13 @@ export function* startsOf(tables: Tables): Generator<Start> {
         ? nodeChoices.slice(0, 1)
         : nodeChoices,
     );
-    for (const outcomes of allowedStarts(tables.instance, candidates))
+    for (const outcomes of allowedStarts(tables.instance, candidates)) {
+      hasStart = true;
       yield startFrom(tables, coalition, outcomes);
+    }
   }
+  if (!hasStart)
+    throw new InvalidModel("no combination of initial states satisfies it", { rule: "initially" });
 }
 
 /** Builds the initial state for a set of traitors, with the nodes' first sends in the inboxes. */

@@ -31,6 +31,7 @@ import { SendMemo } from "../memos/send-memo.ts";
 import type { MemoSources } from "../memos/sources.ts";
 import { StepMemo } from "../memos/steps.ts";
 import { TimeMemo } from "../memos/time-memo.ts";
+import { Copies } from "../rounds/copies.ts";
 import { MenuEffects } from "../rounds/menu-effects.ts";
 import { Turns } from "../rounds/turns.ts";
 import { Places } from "../transitions/places.ts";
@@ -44,6 +45,7 @@ export interface Tables extends MemoSources {
   readonly places: Places;
   readonly sending: SendMemo;
   readonly effects: MenuEffects;
+  readonly copies: Copies;
   readonly turns: Turns;
   readonly joint: JointMemo;
   readonly time: TimeMemo;
@@ -111,7 +113,8 @@ export const tablesOf = (
   const steps = new StepMemo(instance, envelopes);
   const adversary = new Menus(instance, envelopes);
   const effects = new MenuEffects(instance, steps);
-  const base = { instance, envelopes, steps, adversary, effects };
+  const copies = new Copies(instance, steps);
+  const base = { instance, envelopes, steps, adversary, effects, copies };
   const tables = buildTables(base, keepsHistory, false);
   if (!isSymmetric) return tables;
 
@@ -144,11 +147,14 @@ export const tablesWithEveryStep = (
  * which shows what a loyal node would have sent.
  */
 const buildTables = (
-  base: Pick<Tables, "instance" | "envelopes" | "steps" | "adversary" | "effects" | "everyStep">,
+  base: Pick<
+    Tables,
+    "instance" | "envelopes" | "steps" | "adversary" | "effects" | "copies" | "everyStep"
+  >,
   keepsHistory: boolean,
   counting: boolean,
 ): Tables => {
-  const { instance, envelopes, steps, adversary, effects } = base;
+  const { instance, envelopes, steps, adversary, effects, copies } = base;
   const coalitions = coalitionsOf(instance);
   const obsolete = new ObsoleteMessages(base);
   const resetsLinks = instance.scenario.resetsLinks === true;
@@ -183,13 +189,14 @@ const buildTables = (
     ...(base.everyStep && { everyStep: base.everyStep }),
   };
 
-  const turns = new Turns({ ...sources, effects, counting });
+  const turns = new Turns({ ...sources, effects, copies, counting });
   const lists = new TransitionMemo(sources, turns);
   const send = (envelope: number, cell: number): number =>
     cells[envelopes.receiver(envelope)]!.send(cell, envelope);
   return {
     ...sources,
     effects,
+    copies,
     turns,
     lists,
     places: new Places(sources, lists),

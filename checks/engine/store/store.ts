@@ -6,10 +6,11 @@
  * may only append, while all threads fill the visited set later. `YoungStates` then finds
  * duplicates among the states that the set still lacks.
  */
+import { assert } from "../../base/assert.ts";
 import { resizeArray, withCapacity } from "../../base/memory/capacity.ts";
 import type { Sharing } from "../../base/memory/sharing.ts";
 import { type Batch, BATCH, SuccessorMark } from "./batch.ts";
-import { isSplit, packInto, repackRows, type Layout, type Splitter } from "./layout.ts";
+import { isSplit, packInto, repackRows, type Layout, type Splitter, unpackInto } from "./layout.ts";
 import { copyPacked, hashPacked, isSamePacked } from "./packed.ts";
 import { Parents } from "./parents.ts";
 import { homeOf, TABLE_BITS, VisitedSet, type CandidateStates, type Slots } from "./visited.ts";
@@ -254,10 +255,24 @@ export class Store {
       withCapacity(this.size >> 1, this.size, (capacity) => this.#reserve(capacity, words));
     this.#capacity = Math.min(this.#capacity, Math.floor(this.rows.length / words));
 
+    const isSplitting = isSplit(layout) && !isSplit(this.layout);
+    const fields = this.layout.word.length;
+    const before = this.#lastState(fields);
     repackRows(this.rows, this.size, this.layout, layout, this.splitter);
     this.layout = layout;
+    assert(this.size * words <= this.rows.length, "the repacked states fit into their buffer");
+    assert(isSplitting || this.#lastState(fields) === before, "repacking changes no state");
+
     if (this.#young !== null) this.#young.first = this.size;
     this.#rehash();
+  }
+
+  /** Prints the first fields of the last state. It has the newest ids, and moves the farthest. */
+  #lastState(fields: number): string {
+    if (this.size === 0) return "";
+    const values = new Int32Array(fields);
+    unpackInto(values, this.rows, (this.size - 1) * this.layout.words, this.layout);
+    return values.join();
   }
 
   /**

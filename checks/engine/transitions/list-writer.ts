@@ -150,6 +150,13 @@ export class ListWriter {
     else this.#writeSplitEntry(flags, next, step, action, gate, sends);
   }
 
+  /** Adds a turn of a synchronous round. A turn that needs a traitor's help counts as a fault. */
+  writeTurn(action: number, next: number, sends: readonly number[], needsTraitors: boolean): void {
+    this.#ungatedCount++;
+    const flags = needsTraitors ? FAULT : 0;
+    this.#writeEntry(flags, next - this.#list.cell, NONE, action, NO_GATE, sends);
+  }
+
   /** Encodes a multi-node atomic step, whose effect depends on the states of all its nodes. */
   writeJoint(action: number, gate: number): void {
     this.#writeEntry(GATED | JOINT | this.#fairnessFlags(action), 0, NONE, action, gate, NO_SENDS);

@@ -13,8 +13,6 @@
  */
 import type { Node } from "../../model/instance.ts";
 import { actionOf } from "../../semantics/actions.ts";
-import { NONE } from "../../semantics/network/events.ts";
-import { NO_GATE } from "../memos/environment.ts";
 import type { MemoSources } from "../memos/sources.ts";
 import type { Turns } from "../rounds/turns.ts";
 import { ListPool } from "../store/list-pool.ts";
@@ -187,10 +185,10 @@ export class TransitionMemo {
   #writeTurns(node: Node, cell: number): void {
     if (!this.#sources.cells[node.index]!.isUp(cell)) return;
     const outcomes = this.#turns.ofUncached(node, cell);
-    for (const [outcomeIndex, { next, sends, fires }] of outcomes.entries()) {
+    for (const [outcomeIndex, { next, sends, fires, needsTraitors }] of outcomes.entries()) {
       for (const step of fires) this.#writer.recordFiring(step);
       const action = actionOf("turn", outcomeIndex);
-      this.#writer.write(action, next, NONE, NO_GATE, sends);
+      this.#writer.writeTurn(action, next, sends, needsTraitors);
     }
   }
 

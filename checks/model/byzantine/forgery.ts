@@ -1,5 +1,4 @@
 /** Enforces unforgeable signatures: no rule of a model may sign on behalf of another node. */
-import { mergeWatch } from "../../../models/language/merged-votes.ts";
 import { alternativesOf } from "../../../models/language/one-of.ts";
 import type { NodeId, Outcome } from "../../../models/language/protocol.ts";
 import {
@@ -13,6 +12,7 @@ import { type AnyRule, validateRuleResult, type NamedRule } from "../apply.ts";
 import type { Node } from "../instance/node.ts";
 import { accepts } from "../schema/explain.ts";
 import { isSignedShape, type Shape } from "../schema/shape.ts";
+import { withCounts } from "./certificate-size.ts";
 import type { Signatures, SignedValue } from "./signatures.ts";
 
 interface SigningContext {
@@ -24,9 +24,10 @@ interface SigningContext {
 /** Wraps each node's rules to throw if they send or store a forged signature. */
 export const withForgeryChecks = (parts: SigningContext): readonly Node[] => {
   const { signatures, nodes } = parts;
+  const { sizeMeaning } = signatures;
   const withCheck = <T extends NamedRule>(node: Node, handler: T, eventShape?: Shape): T => {
     const { name, rule: plain } = handler;
-    const rule = signatures.keepsCounts ? withCounts(plain) : plain;
+    const rule = sizeMeaning === null ? plain : withCounts(plain, sizeMeaning);
     const place = { rule: name };
     const checked: AnyRule = (state, event, context) => {
       const result = validateRuleResult(rule(state, event, context), place);
@@ -58,18 +59,6 @@ export const withForgeryChecks = (parts: SigningContext): readonly Node[] => {
     roundEnd: node.roundEnd && withCheck(node, node.roundEnd),
   }));
 };
-
-/** Wraps a rule, so that its calls of `contentsOf` keep equal votes apart. */
-const withCounts =
-  (rule: AnyRule): AnyRule =>
-  (state, event, context) => {
-    mergeWatch.keepsCounts = true;
-    try {
-      return rule(state, event, context);
-    } finally {
-      mergeWatch.keepsCounts = false;
-    }
-  };
 
 /** Returns a rule as it was before `withForgeryChecks`, for a caller that interprets its text. */
 export const plainRuleOf = (rule: AnyRule): AnyRule =>

@@ -10,7 +10,7 @@
  *   or their multiset if the model counts in certificates.
  */
 import { multisetOf, withoutCopyNumber } from "../../../models/language/counted-votes.ts";
-import { surplusOf } from "../../../models/language/merged-votes.ts";
+import { type SizeMeaning, storedIn, surplusOf } from "../../../models/language/merged-votes.ts";
 import { equal } from "../../../models/language/protocol.ts";
 import { getOrCreate, range } from "../../base/collections.ts";
 import { allowedMultisets, isSubMultiset, subsetsOf } from "../../base/combinatorics.ts";
@@ -91,6 +91,8 @@ export class Signatures {
   readonly flaws: readonly Flaw[];
   /** Whether a mixed certificate has a member for each signer, and so may exceed its threshold. */
   readonly keepsCounts: boolean;
+  /** What the size of such a certificate counts; null if certificates keep no counts. */
+  readonly sizeMeaning: SizeMeaning | null;
   readonly #ids: readonly string[];
   readonly #schemas: Schema[] = [];
   readonly #schemaIndices = new Map<symbol | string, number>();
@@ -107,9 +109,10 @@ export class Signatures {
     shapes: readonly Shape[],
     ids: readonly string[],
     flaws: readonly Flaw[] = [],
-    keepsCounts = false,
+    sizeMeaning: SizeMeaning | null = null,
   ) {
-    this.keepsCounts = keepsCounts;
+    this.keepsCounts = sizeMeaning !== null;
+    this.sizeMeaning = sizeMeaning;
     this.flaws = flaws;
     this.#ids = ids;
     for (const shape of shapes) this.#register(shape);
@@ -465,7 +468,7 @@ type Vote = { readonly by: string };
  */
 export const contentsIn = (certificate: unknown): readonly object[] =>
   certificate instanceof Set
-    ? Array.from(certificate as ReadonlySet<object>, withoutCopyNumber)
+    ? Array.from(storedIn(certificate as ReadonlySet<object>), withoutCopyNumber)
     : [certificate as object];
 
 const withoutSigner = ({ value }: SignedValue): object => {

@@ -14,7 +14,8 @@ import type { Literal, Shape } from "../schema/shape.ts";
 import { actualOf, expectedOf } from "../schema/wording.ts";
 import { unknownPart } from "../validation/named.ts";
 import { guardedParameters } from "../misspelt-reads.ts";
-import { warnOfIntegerDivision } from "./rounding.ts";
+import { warn } from "../warnings.ts";
+import { roundingWarningsOf } from "./rounding.ts";
 import { defaultsOf, thresholdTextsOf } from "./thresholds.ts";
 
 /**
@@ -48,7 +49,8 @@ export const parametersOf = (model: Model, ofScenario: object, overrides: object
     .filter((name) => name in all)
     .map((name) => [name, all[name]] as const);
   const parameters = withPrototypeOf(guarded, { ...Object.fromEntries(orderedEntries), ...all });
-  warnOfIntegerDivision(model, { ...ofScenario, ...overrides }, parameters);
+  for (const warning of roundingWarningsOf(model, { ...ofScenario, ...overrides }, parameters))
+    warn(parameters, null, warning);
   return parameters;
 };
 

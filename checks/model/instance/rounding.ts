@@ -7,28 +7,30 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { parseQuantity, valueOfQuantity } from "../../base/arithmetic.ts";
 import { integerFormsOf } from "../../base/integer-division.ts";
 import type { Fields } from "../../base/values.ts";
-import { modelWarning } from "../../results/warnings.ts";
-import { warn } from "../warnings.ts";
+import { type ModelWarning, modelWarning } from "../../results/warnings.ts";
 import { formulaTextsOf, sizeNamesOf, sizeReaderOf } from "./thresholds.ts";
 
 /**
- * Warns of each threshold formula whose value would differ under integer division.
+ * Returns a warning for each threshold formula whose value would differ under integer division.
  * @param given the parameters that were set explicitly. Their formulas are unused, and are skipped.
  */
-export const warnOfIntegerDivision = (model: Model, given: Fields, parameters: Fields): void => {
-  for (const [name, text] of Object.entries(formulaTextsOf(model))) {
+export const roundingWarningsOf = (
+  model: Model,
+  given: Fields,
+  parameters: Fields,
+): readonly ModelWarning[] =>
+  Object.entries(formulaTextsOf(model)).flatMap(([name, text]) => {
     const names = sizeNamesOf(model);
     const forms = given[name] === undefined ? integerFormsOf(text, names, "quantity") : null;
-    if (forms === null) continue;
+    if (forms === null) return [];
 
     const readSize = sizeReaderOf(model);
     const valueOf = (formula: string): number =>
       valueOfQuantity(parseQuantity(formula, names), (variable) => readSize(parameters, variable));
     const exact = valueOf(text);
     const integer = valueOf(forms.trunc);
-    if (exact === integer) continue;
+    if (exact === integer) return [];
 
     const form = valueOf(forms.floor) === integer ? forms.floor : forms.trunc;
-    warn(parameters, null, modelWarning("rounding", name, text, exact, integer, form));
-  }
-};
+    return [modelWarning("rounding", name, text, exact, integer, form)];
+  });

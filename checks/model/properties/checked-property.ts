@@ -3,7 +3,6 @@ import { withFactPredicate } from "../facts/fact-property.ts";
 import type { Instance } from "../instance.ts";
 import { declaredName, forEachNode, type NamedProperty } from "../instance/for-each.ts";
 import { KINDS, type PropertyScope } from "../kinds.ts";
-import { checkableProperties } from "../validation/checkable.ts";
 import { lookUpModelPart, unknownPart } from "../validation/named.ts";
 import { RefinementChecker } from "./refinement.ts";
 
@@ -86,13 +85,11 @@ export const propertiesOf = (
 ): readonly CheckedProperty[] => {
   const { model, scenario, bug } = instance;
   const unreachable = new Set(hasOverrides ? [] : scenario.outOfReach);
-  return checkableProperties(model, selectedProperties(instance, chosen)).map(
-    ({ name, definition }) => ({
-      ...prepareProperty(instance, { name, definition }),
-      outOfReach: unreachable.has(declaredName(model, name)),
-      decides: chosen !== undefined || bug === null || bug.breaks === declaredName(model, name),
-    }),
-  );
+  return selectedProperties(instance, chosen).map(({ name, definition }) => ({
+    ...prepareProperty(instance, { name, definition }),
+    outOfReach: unreachable.has(declaredName(model, name)),
+    decides: chosen !== undefined || bug === null || bug.breaks === declaredName(model, name),
+  }));
 };
 
 /** Where a property is evaluated: on every state, on steps, on quiescent states, and so on. */

@@ -1,5 +1,6 @@
 /** Compiles a schema to a decoder for the bytes that `encoderOf` writes. */
-import { withSurplus } from "../../../models/language/merged-votes.ts";
+import { withSizeMeaning } from "../../../models/language/counted-votes.ts";
+import { markExact, withSurplus } from "../../../models/language/merged-votes.ts";
 import { type ByteReader, widthOf } from "./bytes.ts";
 import type { Field, Shape } from "./shape.ts";
 
@@ -37,7 +38,7 @@ export const decoderOf = (
     case "list":
       return list(decoder(shape.item));
     case "set":
-      return set(decoder(shape.item), shape.needed);
+      return set(shape, decoder(shape.item));
     case "map":
       return map(shape, decoder(shape.key), decoder(shape.value));
     case "union": {
@@ -81,13 +82,15 @@ const list =
     return items;
   };
 
-/** @param signers is given for a `mixedCertificate`. */
 const set =
-  (read: Decoder, signers?: number): Decoder =>
+  ({ needed, sizeMeaning }: Shape & { kind: "set" }, read: Decoder): Decoder =>
   (input) => {
     const members = new Set<unknown>();
     for (let left = input.length(); left > 0; left--) members.add(read(input));
-    return signers === undefined ? members : withSurplus(members, signers - members.size);
+    if (needed === undefined) return members;
+
+    if (members.size < needed) return withSurplus(members, needed - members.size);
+    return sizeMeaning === undefined ? markExact(members) : withSizeMeaning(members, sizeMeaning);
   };
 
 const map = ({ record }: Shape & { kind: "map" }, key: Decoder, item: Decoder): Decoder => {

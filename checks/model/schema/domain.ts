@@ -5,7 +5,14 @@ import { catchError, UsageError } from "../../base/errors.ts";
 import { signedFieldsOf } from "./counted-certificates.ts";
 import { accepts } from "./explain.ts";
 import { chooserOf } from "./members.ts";
-import { type Field, isSignedShape, type Shape, type SignedShape } from "./shape.ts";
+import {
+  type Field,
+  isSignedShape,
+  partsOf,
+  type Shape,
+  shapesIn,
+  type SignedShape,
+} from "./shape.ts";
 import { fieldPath, itemPath } from "./wording.ts";
 
 const MAX_VALUES = 1_000_000;
@@ -196,3 +203,17 @@ const mapsOf = (
     return values.flatMap((item) => rests.map((rest) => [[key, item] as const, ...rest]));
   });
 };
+
+/** Lists the fields of a state that contain a string, or a number or a list without a bound. */
+export const unboundedFieldsOf = (state: Shape): readonly string[] =>
+  state.kind === "struct"
+    ? state.fields.filter(({ shape }) => isUnbounded(shape)).map(({ name }) => name)
+    : partsOf(state).flatMap(unboundedFieldsOf);
+
+const isUnbounded = (shape: Shape): boolean =>
+  shapesIn(shape).some(
+    (part) =>
+      part.kind === "string" ||
+      ((part.kind === "int" || part.kind === "list") &&
+        (part.min <= Number.MIN_SAFE_INTEGER || part.max >= Number.MAX_SAFE_INTEGER)),
+  );

@@ -1,4 +1,5 @@
 /** Compiles a schema to a function that validates and encodes a value in a single pass. */
+import { storedIn } from "../../../models/language/merged-votes.ts";
 import { UsageError } from "../../base/errors.ts";
 import { Output, widthOf } from "./bytes.ts";
 import { accepts } from "./explain.ts";
@@ -42,7 +43,14 @@ export const encoderOf = (
       return list(encoder(shape.item), shape.min, shape.max);
     case "set": {
       const write = sortedEncoderOf(encoder(shape.item));
-      return (value, out) => value instanceof Set && write(value, value.size, out) >= 0;
+      if (shape.sizeMeaning === undefined)
+        return (value, out) => value instanceof Set && write(value, value.size, out) >= 0;
+
+      // While a rule runs, a certificate may hide its equal votes.
+      return (value, out) => {
+        const members = value instanceof Set && [...storedIn(value)];
+        return members !== false && write(members, members.length, out) >= 0;
+      };
     }
     case "map":
       return shape.record

@@ -187,6 +187,7 @@ const bug = record<Bug>({
   in: maybe(TEXT),
   length: maybe(NATURAL),
   storeVersion: maybe(NATURAL),
+  roundsVersion: maybe(NATURAL),
   nightly: maybe(exactly(true)),
   rules: maybe(each(orUndefined(each(orUndefined(FUNCTION))))),
   parameters: maybe(TABLE),
@@ -205,12 +206,14 @@ const EXPECTED: Readonly<Record<Expected["verdict"], Validator>> = {
     generated: maybe(NATURAL),
     depth: maybe(NATURAL),
     storeVersion: maybe(NATURAL),
+    roundsVersion: maybe(NATURAL),
   }),
   violated: record<ExpectedWith<"violated">>({
     verdict: TEXT,
     property: TEXT,
     length: maybe(NATURAL),
     storeVersion: maybe(NATURAL),
+    roundsVersion: maybe(NATURAL),
   }),
 };
 /** Validates a scenario's `expect`, whose fields depend on the verdict. */
@@ -237,6 +240,7 @@ const scenario = record<Scenario>({
   down: maybe(NAME_LIST),
   apart: maybe(NAME_LIST),
   resetsLinks: maybe(exactly(true)),
+  inboxOrder: maybe(exactly("fixed", "any")),
   connections: maybe(
     record<NonNullable<Scenario["connections"]>>({
       of: maybe(NAME_LIST),
@@ -259,6 +263,7 @@ const scenario = record<Scenario>({
   skip: maybe(NAME_LIST),
   outOfReach: maybe(NAME_LIST),
   unused: maybe(NAME_LIST),
+  accepts: maybe(NAME_LIST),
   nightly: maybe(exactly(true)),
   expect: maybe(expected),
 });
@@ -280,7 +285,7 @@ const model = record<Omit<Model, "~state" | "~types">>({
   population: FUNCTION,
   defaults: maybe(each(FUNCTION)),
   thresholds: maybe(each(TEXT)),
-  countsInCertificates: maybe(exactly(true)),
+  countsInCertificates: maybe(exactly(true, false)),
   resilience: maybe(TEXT),
   proof: maybe(
     record<NonNullable<Model["proof"]>>({

@@ -4,13 +4,13 @@ import { readFairEntry } from "../fair-outcomes.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { isCompound, isRecord } from "../../base/values.ts";
 import { faultKeys } from "../../results/faults.ts";
+import { ACCEPTABLE_NAMES, SAMPLE_KINDS } from "../../results/strict.ts";
 import { limitableTags, SCENARIO_FAULTS } from "../faults/budgets.ts";
 import { refuseUnsound } from "../faults/soundness.ts";
 import { fairnessNameOf, isFaultRequest, storeFaultKeysOf } from "../faults/store.ts";
 import { NETWORKS, NOTICES } from "../instance/network-kinds.ts";
 import { isWitnessKind, KINDS } from "../kinds.ts";
 import { print } from "../schema/print.ts";
-import { assertCheckable } from "./checkable.ts";
 import { validateParts } from "./parts.ts";
 import { expectBudget, expectNames, nameCheckerIn, namesOf, refuserIn } from "./assertions.ts";
 
@@ -105,7 +105,6 @@ export const validateBug = (model: Model, name: string): void => {
   const expectKnown = nameCheckerIn(`bug ${name}`);
   validateByMessage(model, `bug ${name}`, "obsolete", obsolete);
   expectKnown("property", breaks, Object.keys(model.properties));
-  assertCheckable(model, breaks);
 
   for (const role of Object.keys({ ...rules, ...durable }))
     expectKnown("role", role, Object.keys(model.vocabulary.roles));
@@ -173,10 +172,8 @@ export const validateScenario = (model: Model, name: string): void => {
   const refuse = refuserIn(`scenario ${name}`);
   const expectKnown = nameCheckerIn(`scenario ${name}`);
 
-  if (expect?.verdict === "violated") {
+  if (expect?.verdict === "violated")
     expectKnown("property", print(expect.property), Object.keys(model.properties));
-    assertCheckable(model, expect.property);
-  }
 
   const roles = Object.values(model.vocabulary.roles);
   const messages = namesOf(roles.map(({ receives }) => receives));
@@ -232,12 +229,20 @@ export const validateScenario = (model: Model, name: string): void => {
     for (const [part, what] of Object.entries(NOT_IN_ROUNDS))
       if (part in scenario)
         refuse(`${model.name} runs in synchronous rounds, which take no ${what}`);
+  if (!model.vocabulary.synchronous && scenario.inboxOrder !== undefined)
+    refuse(`inboxOrder needs synchronous rounds; in ${model.name}, network decides the order`);
 
   const witnesses = Object.entries(model.properties).flatMap(([witness, { kind }]) =>
     isWitnessKind(kind) || KINDS[kind].scope === "run" || kind === "refines" ? [witness] : [],
   );
   for (const witness of outOfReach) expectKnown("witness", witness, witnesses);
   validateMethod(model, name);
+
+  for (const kind of scenario.accepts ?? []) {
+    if (SAMPLE_KINDS.includes(kind))
+      refuse(`accepts: ${kind} is a sample, which cannot be accepted`);
+    expectKnown("assumption in accepts", kind, ACCEPTABLE_NAMES);
+  }
 };
 
 const validateMethod = (model: Model, name: string): void => {

@@ -4,6 +4,7 @@
  */
 import { globalScope } from "../../base/host/host.ts";
 import { callModel } from "../apply.ts";
+import { canonicalCopy } from "../freeze.ts";
 import type { AnyFunction } from "../functions/syntax/hooked-copy.ts";
 import type { VersionJudge } from "./judge.ts";
 import { UNKNOWN_MARK } from "./terms.ts";
@@ -174,6 +175,8 @@ const ROWS: readonly (readonly [readonly object[], string, Entry])[] = [
   [[{ Boolean }], "Boolean", ({ judge, values }) => judge.equate(values[0], 0)],
   [[{ Object }], "Object", boxes],
   [[globalScope], "structuredClone", copies],
+  // A restart encodes and decodes the node's state. That arithmetic is the checker's, not the model's.
+  [[{ canonicalCopy }], "canonicalCopy", copies],
   // The checker's own predicates, such as those of facts, call the model through this.
   [[{ callModel }], "callModel", callsBack(0)],
 ];

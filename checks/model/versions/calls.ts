@@ -3,6 +3,7 @@ import type { Outcome } from "../../../models/language/protocol.ts";
 import { lateTag } from "../../../models/language/store-names.ts";
 import type { StoreState } from "../../../models/language/store-state.ts";
 import { callModel, type Handler, outcomesOfRule } from "../apply.ts";
+import { uncheckedOf } from "../byzantine/forgery.ts";
 import type { Instance, Node } from "../instance.ts";
 import type { JointStep } from "../instance/joint-steps.ts";
 import { jointOutcomesOf, mayInitiate } from "../joint-rule.ts";
@@ -58,7 +59,9 @@ export const ruleCall = (
   before: object,
 ): VersionedCall | null => {
   const { node, handler } = handled;
-  const { name, rule, tag } = handler;
+  const { name, tag } = handler;
+  // The check for forged signatures encodes signed values, and so computes with their versions.
+  const rule = uncheckedOf(handler.rule);
   const store = versionedStoresOf(instance).find((one) => one.name === node.role);
   const updates = Object.keys(store?.updates ?? {}).flatMap((one) => [one, lateTag(one)]);
   if (store !== undefined && !updates.includes(tag)) return null;

@@ -11,8 +11,8 @@
  */
 export interface PossibleMessage {
   readonly slot: string;
-  /** Whether an honest node would send this message. */
-  readonly isTrue: boolean;
+  /** How many copies of this message a loyal node would send. */
+  readonly trueCopies: number;
 }
 
 /**
@@ -53,9 +53,9 @@ export class LieCounter {
   /** @param messages the messages that the traitor can send, in delivery order. */
   constructor(messages: readonly PossibleMessage[]) {
     this.#messages = messages;
-    messages.forEach(({ slot, isTrue }, place) => {
+    messages.forEach(({ slot, trueCopies }, place) => {
       this.#lastIndexOfSlot.set(slot, place);
-      if (isTrue) this.#expected.add(slot);
+      if (trueCopies > 0) this.#expected.add(slot);
     });
   }
 
@@ -64,8 +64,8 @@ export class LieCounter {
    * `place`.
    */
   after(lieCount: LieCount, isSent: boolean, place: number): LieCount {
-    const { slot, isTrue } = this.#messages[place]!;
-    const differs = isSent !== isTrue;
+    const { slot, trueCopies } = this.#messages[place]!;
+    const differs = Number(isSent) !== trueCopies;
     if (!isSent && !differs) return this.closed(lieCount, place);
 
     const before = lieCount.open.find((open) => open.slot === slot);

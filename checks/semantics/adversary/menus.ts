@@ -18,7 +18,7 @@ export interface Menu {
    * different ids.
    */
   readonly key: number;
-  /** The messages that a Byzantine node can forge, in delivery order. It may send any subset. */
+  /** The messages that a Byzantine node can forge, in the fixed order of an inbox. */
   readonly offers: readonly Offer[];
 }
 

@@ -3,6 +3,7 @@
  * initial state, and all messages that traitors send.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
+import type { EnvelopeTable } from "../network/envelopes.ts";
 
 export interface Strategy {
   /** The node indices of the traitors, ascending. */
@@ -14,6 +15,12 @@ export interface Strategy {
   readonly outcomes: readonly Outcome<object>[];
   /** All messages from traitors to loyal nodes. Among themselves, traitors follow the protocol. */
   readonly said: readonly StrategyMessage[];
+  /**
+   * Set if each node reads the messages in the order of `said`. Otherwise they are sorted like a
+   * loyal node's. If the scenario allows any order of an inbox, `said` may then also list the
+   * messages of loyal nodes, to place them among the others.
+   */
+  readonly isInOrder?: true;
 }
 
 /**
@@ -35,3 +42,11 @@ export interface StrategyMessage {
   readonly tag: number;
   readonly payload: object;
 }
+
+export const strategyMessageOf = (envelopes: EnvelopeTable, envelope: number): StrategyMessage => ({
+  round: envelopes.round(envelope),
+  from: envelopes.sender(envelope),
+  to: envelopes.receiver(envelope),
+  tag: envelopes.tag(envelope),
+  payload: envelopes.payload(envelope) as object,
+});

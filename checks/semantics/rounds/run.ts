@@ -20,6 +20,7 @@ import { envelopesOf } from "../../model/sends.ts";
 import { RoundKnowledge } from "../adversary/knowledge.ts";
 import type { StrategyMessage, Strategy } from "../adversary/strategy.ts";
 import { EnvelopeTable } from "../network/envelopes.ts";
+import { findLies, type JudgedMessage } from "./lies.ts";
 
 export class RoundRun {
   readonly instance: Instance;
@@ -56,7 +57,8 @@ export class RoundRun {
   /** Whether a rule of a loyal node has fired in the current round. */
   #anyRuleFired = false;
   readonly #traitors: ReadonlySet<number>;
-  readonly #traitorMessages: ReadonlyMap<string, readonly StrategyMessage[]>;
+  /** The strategy's messages, by round and receiver. */
+  readonly #said: ReadonlyMap<string, readonly StrategyMessage[]>;
   readonly #signatures: RoundKnowledge;
 
   constructor(instance: Instance, strategy: Strategy, envelopes = new EnvelopeTable(instance)) {
@@ -65,10 +67,7 @@ export class RoundRun {
     this.strategy = strategy;
     this.#traitors = new Set(strategy.traitors);
     this.#signatures = new RoundKnowledge(instance, envelopes, this.#traitors);
-    this.#traitorMessages = groupedBy(
-      strategy.said,
-      ({ round, from, to }) => `${round} ${from} ${to}`,
-    );
+    this.#said = groupedBy(strategy.said, ({ round, to }) => `${round} ${to}`);
     this.#inboxes = instance.nodes.map(() => []);
     this.#nextInboxes = instance.nodes.map(() => []);
 
@@ -133,7 +132,7 @@ export class RoundRun {
       isUp: () => true,
       isLoyal: (node) => !this.#traitors.has(node),
       isInboxEmpty: (node) => isEmpty[node]!,
-      isDeadlocked: () => false,
+      isDeadlocked: () => hasEnded,
       isQuiescent: () => hasEnded,
     };
   }
@@ -182,23 +181,18 @@ export class RoundRun {
 
     const heard: Received[] = [];
     this.unfinishedTurn = { heard, ended: null };
-    for (const { index: from } of this.instance.nodes) {
-      const truths = inbox.filter((envelope) => this.envelopes.sender(envelope) === from);
-      const delivered = this.#traitors.has(from)
-        ? this.#readTraitorMessages(from, node, truths)
-        : truths.map((envelope) => ({ envelope, lie: false, truth: null }));
-      for (const { envelope, lie, truth } of delivered) {
-        const rule = envelope === null ? null : node.receives[this.envelopes.tag(envelope)]!;
-        heard.push({ from, envelope, rule, lie, truth });
-        const fired = envelope === null ? null : this.#receive(node, envelope);
-        if (fired === null) heard[heard.length - 1] = { from, envelope, rule: null, lie, truth };
-        else {
-          sends.push(...fired.sends);
-          this.#anyRuleFired ||= !this.#traitors.has(from) || fired.matters();
-        }
+    for (const { from, envelope, lie, truth } of this.#messagesTo(node, inbox)) {
+      const rule = envelope === null ? null : node.receives[this.envelopes.tag(envelope)]!;
+      heard.push({ from, envelope, rule, lie, truth });
+      const fired = envelope === null ? null : this.#receive(node, envelope);
+      if (fired === null) heard[heard.length - 1] = { from, envelope, rule: null, lie, truth };
+      else {
+        sends.push(...fired.sends);
+        this.#anyRuleFired ||= !this.#traitors.has(from) || fired.matters();
       }
     }
 
+    const afterInbox = this.states[node.index]!;
     this.unfinishedTurn.ended = node.roundEnd;
     const ended = this.#fireRoundEnd(node);
     sends.push(...(ended?.sends ?? []));
@@ -209,43 +203,44 @@ export class RoundRun {
       heard,
       ended: ended?.named ?? null,
       before,
+      afterInbox,
       after: this.states[node.index]!,
       sends,
     };
   }
 
   /**
-   * Returns a traitor's messages to a node, marking as lies those that differ from what an honest
-   * node would send. Adds the number of lies to `lies`.
+   * Returns all that a loyal node reads in this round, in order, and adds the lies to `lies`.
+   * @param inbox what the node would read if no traitor lied.
    */
-  #readTraitorMessages(from: number, node: Node, truths: readonly number[]) {
-    const { envelopes } = this;
-    const said = this.#inOrder(
-      (this.#traitorMessages.get(`${this.round} ${from} ${node.index}`) ?? []).map(
-        ({ tag, payload }) => envelopes.intern(from, node.index, tag, payload, this.round),
-      ),
+  #messagesTo(node: Node, inbox: readonly number[]): readonly Omit<Received, "rule">[] {
+    const { envelopes, instance, round, strategy } = this;
+    const isAnyOrder = instance.scenario.inboxOrder === "any";
+    const listed = (this.#said.get(`${round} ${node.index}`) ?? []).map(({ from, tag, payload }) =>
+      envelopes.intern(from, node.index, tag, payload, round),
     );
-    for (const message of said) this.#signatures.assertForgeable(message);
+    const said = strategy.isInOrder ? listed : this.#inOrder(listed);
 
-    const all = [...new Set([...said, ...truths])];
-    const slots = groupedBy(all, (message) => this.#slotOf(node, message));
-    const truthsOfLyingSlots = new Map<string, number | null>();
-    for (const [slot, members] of slots)
-      if (members.some((message) => said.includes(message) !== truths.includes(message)))
-        truthsOfLyingSlots.set(slot, members.find((message) => truths.includes(message)) ?? null);
-    this.lies += truthsOfLyingSlots.size;
+    const bySender = instance.nodes.flatMap(({ index: from }) => {
+      const isFromSender = (envelope: number): boolean => envelopes.sender(envelope) === from;
+      const truths = inbox.filter(isFromSender);
+      if (!this.#traitors.has(from))
+        return truths.map((envelope) => ({ from, envelope, lie: false, truth: null }));
 
-    const delivered = said.map((envelope) => {
-      const lie = !truths.includes(envelope);
-      return {
-        envelope,
-        lie,
-        truth: lie ? truthsOfLyingSlots.get(this.#slotOf(node, envelope))! : null,
-      };
+      const forged = said.filter(isFromSender);
+      for (const message of forged) this.#signatures.assertForgeable(message);
+      const slotOf = (envelope: number): string => this.#slotOf(node, envelope);
+      const { lies, messages, silences } = findLies({ said: forged, truths, slotOf, isAnyOrder });
+      this.lies += lies;
+      return [...messages, ...silences].map((message) => ({ from, ...message }));
     });
-    const heardSlots = new Set(said.map((message) => this.#slotOf(node, message)));
-    const omitted = [...truthsOfLyingSlots].filter(([slot]) => !heardSlots.has(slot));
-    return [...delivered, ...omitted.map(([, truth]) => ({ envelope: null, lie: true, truth }))];
+    if (!isAnyOrder || !strategy.isInOrder) return bySender;
+
+    const placed = said.flatMap((envelope) => {
+      const at = bySender.findIndex((message) => message.envelope === envelope);
+      return at < 0 ? [] : bySender.splice(at, 1);
+    });
+    return [...placed, ...bySender];
   }
 
   #slotOf(node: Node, envelope: number): string {
@@ -329,21 +324,11 @@ const isSameState = ({ state }: Node, a: object, b: object): boolean =>
 export const readsIn = (turns: readonly Turn[]): number =>
   turns.reduce((sum, { heard }) => sum + heard.length, 0);
 
-/**
- * A message that a node received in a round. If `envelope` is null, a traitor stayed silent where
- * an honest node would have sent `truth`.
- */
-export interface Received {
+/** A message that a node received in a round, or a traitor's silence. */
+export interface Received extends JudgedMessage {
   readonly from: number;
-  readonly envelope: number | null;
   /** The rule that handled the message, if one was enabled. */
   readonly rule: NamedRule | null;
-  readonly lie: boolean;
-  /**
-   * The message that an honest node would have sent instead of this lie; null if it would have sent
-   * none.
-   */
-  readonly truth: number | null;
 }
 
 /**
@@ -357,6 +342,8 @@ export interface Turn {
   /** The node's end-of-round rule (`Round`), if it fired. */
   readonly ended: NamedRule | null;
   readonly before: object;
+  /** The node's state after it has read all messages, and before its rule `Round`. */
+  readonly afterInbox: object;
   readonly after: object;
   readonly sends: readonly number[];
 }

@@ -10,7 +10,7 @@ import { isPastDeadline } from "../../base/replay-deadline.ts";
 import { grouped } from "../../base/text.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import { isTriggered, letterIn, settles } from "../../model/properties/evaluate.ts";
+import { isTriggered, letterIn, settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import { parseLtl } from "../../model/temporal/formula.ts";
 import { type LetterRun, violatesLtl } from "../../model/temporal/truth.ts";
 import { versionedStoresOf } from "../../model/versions/renaming.ts";
@@ -65,7 +65,7 @@ export const endingOf = (
   property: CheckedProperty,
   path: PlainPath,
   loop?: number | null,
-): Ending | null | undefined => {
+): LivenessEnding | null | undefined => {
   const worlds = followPath(interpreter, path).map(({ world }) => world);
   if (isBadPrefix(interpreter, property, worlds)) return {};
   if (loop === null) return null;
@@ -103,7 +103,7 @@ export const endingOf = (
   return isInDoubt ? undefined : { loop: cycleStart };
 };
 
-type Ending = Pick<Counterexample, "loop" | "trap">;
+export type LivenessEnding = Pick<Counterexample, "loop" | "trap">;
 
 /**
  * Returns the counterexample for a violated liveness property, with an explanation.
@@ -115,7 +115,7 @@ export const livenessTrace = (
   interpreter: Interpreter,
   path: PlainPath,
   { property, properties }: PropertySelection,
-  ending: Ending,
+  ending: LivenessEnding,
   step: "last" | "sought" | "unknown" = "sought",
 ): Counterexample => {
   const trace = { ...traceOf(interpreter, path), minimal: false };
@@ -124,30 +124,46 @@ export const livenessTrace = (
   const sinceWhen = () =>
     step === "last" ? trace.length : stepsUntilUnreachable(interpreter, property, worlds);
   const since = ending.trap === undefined || step === "unknown" ? undefined : sinceWhen();
+  const snapshots = snapshotsOf(interpreter, worlds);
+  return withLivenessEnding(trace, snapshots, { property, properties }, ending, since);
+};
+
+/**
+ * Adds to a trace how it violates a liveness property, and the explanation.
+ * @param since for `alwaysPossible`, the number of steps after which the goal is unreachable.
+ */
+export const withLivenessEnding = (
+  trace: Counterexample,
+  snapshots: readonly Snapshot[],
+  { property, properties }: PropertySelection,
+  ending: LivenessEnding,
+  since?: number,
+): Counterexample => {
   const outOfReach = since !== undefined && { outOfReach: { property, since } };
-  const snapshots = worlds.map((world) => interpreter.snapshot(world));
   const why = whyOf({ property, properties, trace, snapshots, ...outOfReach });
 
-  const { model } = interpreter.instance;
+  const { model } = snapshots[0]!.instance;
   const declared = model.properties[declaredName(model, property.name)];
   if (declared?.kind !== "temporal") return { ...trace, why, ...ending };
-  const formula = formulaWhy(declared, letterRunOf(interpreter, property, worlds, ending.loop));
+  const formula = formulaWhy(declared, letterRunOf(property, snapshots, ending.loop));
   return { ...trace, why: { ...why, formula }, ...ending };
 };
+
+const snapshotsOf = (interpreter: Interpreter, worlds: readonly GlobalState[]) =>
+  worlds.map((world) => interpreter.snapshot(world));
 
 /**
  * Prepares a run for evaluating a temporal formula: each state becomes a bit mask (a letter) of the
  * formula's predicates that are true there. If the run ends in a cycle, the cycle's first state is
- * also the last in `worlds`, and so occurs twice in a row on each lap. That is harmless, since
+ * also the last in `snapshots`, and so occurs twice in a row on each lap. That is harmless, since
  * repeating a state never changes a formula's truth.
  */
 const letterRunOf = (
-  interpreter: Interpreter,
   property: CheckedProperty,
-  worlds: readonly GlobalState[],
+  snapshots: readonly Snapshot[],
   loop?: number,
 ): LetterRun => ({
-  letters: worlds.map((world) => letterIn(interpreter.snapshot(world), property)),
+  letters: snapshots.map((snapshot) => letterIn(snapshot, property)),
   ...(loop !== undefined && { loop }),
 });
 
@@ -157,11 +173,7 @@ export const isBadPrefix = (
   property: CheckedProperty,
   worlds: readonly GlobalState[],
 ): boolean =>
-  property.definition.kind === "temporal" &&
-  violatesLtl(
-    parseLtl(property.definition.formula).root,
-    letterRunOf(interpreter, property, worlds),
-  );
+  property.definition.kind === "temporal" && isFalseOn(property, snapshotsOf(interpreter, worlds));
 
 /**
  * Returns an incremental test of whether a growing run already violates a temporal formula, however
@@ -212,27 +224,30 @@ export const violatesLiveness = (
   const { instance } = interpreter;
   if (worlds[loop] === undefined) return false;
 
-  const isViolating = (lap: LassoRun): boolean => isFalseOn(interpreter, property, lap);
+  const isViolating = (lap: LassoRun): boolean =>
+    isFalseOn(property, snapshotsOf(interpreter, lap.worlds), lap.loop);
   const closes =
     isSameGlobalState(instance, worlds[loop], worlds.at(-1)!) ||
     closesUpToVersions(interpreter, run, isViolating);
   return closes && isViolating(run) && isFair(interpreter, run);
 };
 
-const isFalseOn = (
-  interpreter: Interpreter,
+/**
+ * Whether a liveness property is false of the run that repeats its states from `loop` on forever.
+ * Without `loop`, whether it is false however the run continues.
+ */
+export const isFalseOn = (
   property: CheckedProperty,
-  { worlds, loop }: LassoRun,
-) => {
+  snapshots: readonly Snapshot[],
+  loop?: number,
+): boolean => {
   const { definition } = property;
   if (definition.kind === "temporal")
-    return violatesLtl(
-      parseLtl(definition.formula).root,
-      letterRunOf(interpreter, property, worlds, loop),
-    );
+    return violatesLtl(parseLtl(definition.formula).root, letterRunOf(property, snapshots, loop));
+  if (loop === undefined) return false;
   if (definition.kind === "eventuallyAlways")
-    return worlds.slice(loop).some((world) => settles(interpreter.snapshot(world), property));
-  const { lastGoal, isPending } = obligationAfter(interpreter, property, worlds);
+    return snapshots.slice(loop).some((snapshot) => settles(snapshot, property));
+  const { lastGoal, isPending } = obligationIn(property, snapshots);
   return isPending && lastGoal < loop;
 };
 
@@ -245,8 +260,9 @@ export const obligationAfter = (
   interpreter: Interpreter,
   property: CheckedProperty,
   worlds: readonly GlobalState[],
-) => {
-  const snapshots = worlds.map((world) => interpreter.snapshot(world));
+) => obligationIn(property, snapshotsOf(interpreter, worlds));
+
+const obligationIn = (property: CheckedProperty, snapshots: readonly Snapshot[]) => {
   const lastGoal = snapshots.findLastIndex((snapshot) => !settles(snapshot, property));
   const isPending = snapshots.some(
     (snapshot, at) => at > lastGoal && isTriggered(snapshot, property, at === 0),

@@ -19,6 +19,8 @@ export interface Trace {
   readonly bug?: string | null;
   /** The values of the model's parameters in the run. */
   readonly parameters: Readonly<Record<string, Json>>;
+  /** The fault budgets that override the scenario's; none by default. */
+  readonly faults?: Readonly<Record<string, Json>> | undefined;
   /** The property that the last step violates. */
   readonly property: string | null;
   /**
@@ -95,6 +97,7 @@ export interface ReportedViolation extends Pick<
   | "scenario"
   | "bug"
   | "parameters"
+  | "faults"
   | "property"
   | "counterexample"
   | "assumptions"
@@ -122,6 +125,7 @@ export const recordedOf = (
     scenario,
     ...(bug !== null && { bug }),
     parameters,
+    ...picked(report, "faults"),
     property,
     ...(!declared.every((name) => checked.has(name)) && {
       properties: properties.map(({ name }) => ({ name })),
@@ -132,13 +136,19 @@ export const recordedOf = (
 
 /** Returns the recorded run to an error in the function `rule` of a model. */
 export const recordedFailureOf = (
-  { scenario, bug, parameters }: Pick<CheckReport, "scenario" | "bug" | "parameters">,
+  {
+    scenario,
+    bug,
+    parameters,
+    faults,
+  }: Pick<CheckReport, "scenario" | "bug" | "parameters" | "faults">,
   rule: string,
   trace: Counterexample,
 ): Trace & { readonly fails: string } => ({
   scenario,
   ...(bug !== null && { bug }),
   parameters,
+  ...(faults && { faults }),
   property: null,
   fails: rule,
   counterexample: recordedRunOf(trace),

@@ -2,6 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { combinations } from "../../base/combinatorics.ts";
 import { InvalidModel } from "../../base/errors.ts";
+import { withGivenFaults } from "../../model/faults/given-faults.ts";
 import { type Instance, instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
 import { propertiesOf, readsHistory } from "../../model/properties/checked-property.ts";
@@ -34,7 +35,7 @@ export const replayFailure = (model: Model, trace: Trace, rule: string): Replaye
   const { scenario, bug = null, counterexample } = trace;
   const parameters = parametersFromJson(model, trace.parameters);
   const choice = { scenario, parameters, ...(bug !== null && { bug }) };
-  const instance = instanceOf(model, choice, counterexample);
+  const instance = instanceOf(withGivenFaults(model, trace), choice, counterexample);
   const properties = propertiesOf(instance, undefined, false);
 
   const sought: SoughtError = {
@@ -100,6 +101,7 @@ const replayTurns = (
     traitors,
     outcomes,
     said,
+    isInOrder: true as const,
   }));
 
   const turns = steps.length;

@@ -5,8 +5,8 @@
 import { combinations } from "../../base/combinatorics.ts";
 import { CannotHappen, MalformedStep } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import { settles } from "../../model/properties/evaluate.ts";
+import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
+import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import { print } from "../../model/schema/print.ts";
 import type { Message } from "../../results/report.ts";
 import type { StrategyMessage, Strategy, StrategyPrefix } from "../adversary/strategy.ts";
@@ -26,6 +26,7 @@ import {
 /**
  * Replays a saved trace of a model in synchronous rounds, until `property` is violated or the trace
  * ends. Returns what is needed to repeat the run, its length, and whether it violates the property.
+ * A liveness property is left to the caller.
  * @throws CannotHappen if the current model cannot take one of the saved steps.
  */
 export const followRounds = (
@@ -42,25 +43,42 @@ export const followRounds = (
   // there may be several combinations to try.
   const starts = [...combinations(matchingOutcomes(instance, initial))];
   const sentAt = (outcomes: Strategy["outcomes"]): readonly Message[] => {
-    const run = new RoundRun(instance, { traitors, outcomes, said: traitorMessages });
+    const run = new RoundRun(instance, {
+      traitors,
+      outcomes,
+      said: traitorMessages,
+      isInOrder: true,
+    });
     return run.initialMessages.map((envelope) => messageOf(run, envelope));
   };
   return followFromAny(starts, sent, sentAt, (outcomes) => {
-    const run = new RoundRun(instance, { traitors, outcomes, said: traitorMessages });
+    const run = new RoundRun(instance, {
+      traitors,
+      outcomes,
+      said: traitorMessages,
+      isInOrder: true,
+    });
+    let before: Snapshot | undefined;
+    const isSettled = () =>
+      propertyScope(property) !== "run" && settles(run.snapshot, property, before);
     for (const [index, step] of steps.entries()) {
       // Stop once the state violates the property or, for a `sometimes` goal, satisfies it.
-      if (settles(run.snapshot, property)) break;
+      if (isSettled()) break;
+      before = run.snapshot;
       atStep(index + 1, () => assertSameTurn(run, step, run.run(index + 1).turns[index]));
     }
     return {
       run: { strategy: run.strategy, turns: run.turns.length },
       length: readsIn(run.turns),
-      isViolated: settles(run.snapshot, property),
+      isViolated: isSettled(),
     };
   });
 };
 
-/** Returns the messages that traitors send in a recorded turn. */
+/**
+ * Returns the messages that traitors send in a recorded turn. If the scenario allows any order of an
+ * inbox, the messages of loyal nodes are among them, since a replay needs their order.
+ */
 export const traitorMessagesIn = (
   instance: Instance,
   traitors: readonly number[],
@@ -73,7 +91,8 @@ export const traitorMessagesIn = (
   const receiver = nodeNamed(instance, step.node);
   return reads.flatMap(({ from, message }) => {
     const sender = nodeNamed(instance, from).index;
-    if (message === null || !traitors.includes(sender)) return [];
+    const isChosen = traitors.includes(sender) || instance.scenario.inboxOrder === "any";
+    if (message === null || !isChosen) return [];
     return [
       { round, from: sender, to: receiver.index, ...readMessage(instance, receiver, message) },
     ];

@@ -1,6 +1,7 @@
 /** Replays a recorded trace, step by step, against the current version of its model. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { attempt, CannotHappen, unlessThrows, UsageError } from "../../base/errors.ts";
+import { withGivenFaults } from "../../model/faults/given-faults.ts";
 import { allowedStarts } from "../../model/initial.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
@@ -22,6 +23,7 @@ import { migrateDuplicates } from "./surplus-migration.ts";
 import { followRounds } from "./replay-rounds.ts";
 import { counterexampleOf, type Replayer } from "./replayer.ts";
 import { strategyReplayer } from "./round-counterexample.ts";
+import { roundLivenessTrace } from "./round-liveness.ts";
 import { actionOfStep } from "./trace-actions.ts";
 import {
   atStep,
@@ -33,6 +35,8 @@ import {
 
 /** Thrown if a replay cannot confirm that a goal is unreachable, since too many states follow. */
 export class GaveUp extends UsageError {}
+
+const TOO_MANY_FUTURES = "the trace can go on in too many ways; check the model instead";
 
 interface ReplayOutcome {
   readonly outcome: "violates" | "holds";
@@ -51,7 +55,7 @@ export const replayTrace = (model: Model, trace: Trace): ReplayOutcome => {
   const { scenario, bug = null, property, properties, counterexample } = trace;
   const parameters = parametersFromJson(model, trace.parameters);
   const choice = { scenario, parameters, ...(bug !== null && { bug }) };
-  const instance = instanceOf(model, choice, counterexample);
+  const instance = instanceOf(withGivenFaults(model, trace), choice, counterexample);
 
   const checked = properties?.map(({ name }) => name) ?? Object.keys(model.properties);
   const all = propertiesOf(instance, [...checked, ...(property ? [property] : [])], false);
@@ -70,8 +74,15 @@ export const replayTrace = (model: Model, trace: Trace): ReplayOutcome => {
     show: () => (isViolated ? explain() : replayer.traceOf(run)),
   });
 
-  if (instance.inRounds)
-    return outcomeOf(strategyReplayer(instance), followRounds(instance, target, counterexample));
+  if (instance.inRounds) {
+    const followed = followRounds(instance, target, counterexample);
+    if (propertyScope(target) !== "run") return outcomeOf(strategyReplayer(instance), followed);
+
+    const shown = roundLivenessTrace(instance, followed.run, selection);
+    if (shown === undefined) throw new GaveUp(`${target.name}: ${TOO_MANY_FUTURES}`);
+    const judged = { ...followed, isViolated: shown !== null };
+    return outcomeOf(strategyReplayer(instance), judged, () => shown!);
+  }
 
   const interpreter = new Interpreter(instance, readsHistory(instance, all));
   const replayer = actionReplayer(interpreter);

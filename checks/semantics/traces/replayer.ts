@@ -22,7 +22,7 @@ export interface Replayer<T> {
   readonly withFewestLies?: (run: T) => T;
 }
 
-export interface CounterexampleOptions extends PropertySelection {
+interface CounterexampleOptions extends PropertySelection {
   /** Whether the run is known to be minimal: first in lies, then in steps. */
   readonly minimal: boolean;
 }

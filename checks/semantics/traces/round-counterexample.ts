@@ -1,14 +1,13 @@
 /** Builds the reported trace of a synchronous run by replaying the adversary's strategy. */
 import { locateRules } from "../../base/host/host.ts";
 import { arraysOf, type Instance, statesByNode } from "../../model/instance.ts";
-import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Read, Step } from "../../results/report.ts";
-import type { Strategy, StrategyPrefix } from "../adversary/strategy.ts";
+import type { StrategyPrefix } from "../adversary/strategy.ts";
 import { readsIn, type Received, RoundRun, type Turn } from "../rounds/run.ts";
 import { initialChoicesIn } from "./initial-choices.ts";
 import { messageOf, sentAs, sentContents } from "./counterexample.ts";
-import { counterexampleOf, type CounterexampleOptions, type Replayer } from "./replayer.ts";
+import type { Replayer } from "./replayer.ts";
 
 /**
  * Returns a replayer for synchronous runs, each given by a strategy: what the traitors send in each
@@ -32,20 +31,22 @@ export const strategyReplayer = (instance: Instance): Replayer<StrategyPrefix> =
  * Returns the trace of the first `turns` steps of correct nodes in a synchronous run, whether or
  * not it violates a property.
  */
-export const roundTraceOf = (run: RoundRun, turns: number): Counterexample =>
-  traceWhile(run, () => run.run(turns));
+export const roundTraceOf = (run: RoundRun, turns: number): Counterexample => {
+  const trace = recordTrace(run);
+  run.run(turns);
+  return trace();
+};
 
 /**
- * Returns the trace of a synchronous run. `run` must be in its initial state, which is recorded
- * first; `play` is then called to advance it.
+ * Records the initial state of a run that has taken no turn yet. Returns the function that gives the
+ * trace of all turns that the run has taken by then.
  */
-const traceWhile = (run: RoundRun, play: () => void): Counterexample => {
+export const recordTrace = (run: RoundRun): (() => Counterexample) => {
   const { instance, strategy } = run;
   const initial = statesByNode(instance, run.states);
   const sent = run.initialMessages.map((envelope) => messageOf(run, envelope));
 
-  play();
-  return {
+  return () => ({
     length: readsIn(run.turns),
     lies: run.lies,
     faults: 0,
@@ -59,32 +60,7 @@ const traceWhile = (run: RoundRun, play: () => void): Counterexample => {
     pending: [],
     path: null,
     why: null,
-  };
-};
-
-/**
- * Returns the counterexample that ends where a Byzantine strategy first violates a property. It
- * runs the rules only once, since such a run can have thousands of messages.
- * @throws Error if there is no violation, which is an engine bug.
- */
-export const counterexampleOfStrategy = (
-  instance: Instance,
-  strategy: Strategy,
-  options: CounterexampleOptions,
-): Counterexample => {
-  const { property } = options;
-  const run = new RoundRun(instance, strategy);
-  const snapshots: Snapshot[] = [];
-  const trace = traceWhile(run, () => {
-    do snapshots.push(run.run(snapshots.length).snapshot);
-    while (!settles(snapshots.at(-1)!, property) && !run.hasEnded);
   });
-
-  if (!settles(snapshots.at(-1)!, property))
-    throw new Error(
-      `the strategy found for "${property.name}" does not reproduce the result on replay`,
-    );
-  return counterexampleOf({ traceOf: () => trace, snapshots: () => snapshots }, strategy, options);
 };
 
 /** Returns the step of the turn in which a rule has just failed, up to the failing call. */
@@ -94,13 +70,12 @@ export const failingTurnOf = (
 ): Step => {
   const { heard, ended } = run.unfinishedTurn;
   const state = run.states[node]!;
-  const turn = { round, node, heard, ended, before: state, after: state, sends: [] };
-  return { ...stepOf(run, turn), fails: true };
+  return { ...stepOf(run, { round, node, heard, ended, after: state, sends: [] }), fails: true };
 };
 
 const stepsOf = (run: RoundRun): readonly Step[] => run.turns.map((turn) => stepOf(run, turn));
 
-const stepOf = (run: RoundRun, turn: Turn): Step => {
+const stepOf = (run: RoundRun, turn: Omit<Turn, "before" | "afterInbox">): Step => {
   const { id } = run.instance.nodes[turn.node]!;
   const reads = turn.heard.map((received) => readOf(run, received));
   return {

@@ -12,7 +12,7 @@ import { MAX_ROUNDS, RoundRun } from "../rounds/run.ts";
 import { type Failure, isOfProperty, propertyErrorIn, type SoughtError } from "./failure.ts";
 import { failingTurnOf, roundTraceOf, strategyReplayer } from "./round-counterexample.ts";
 
-/** The most combinations of traitors' messages that are tried for the turn that fails. */
+/** The most sequences of traitors' messages that are tried for the turn that fails. */
 const MAX_TRIED = 5_000;
 
 /**
@@ -28,12 +28,23 @@ export const findFailingTurn = (
   if (inLastState !== null) return inLastState;
 
   const { strategy, turns } = prefix;
-  let tried = 0;
-  for (const messages of subsetsBySize(nextForgeries(instance, prefix))) {
-    if (tried++ === MAX_TRIED || (tried > 1 && isPastDeadline())) break;
-    const longer = { ...strategy, said: [...strategy.said, ...messages] };
+  const forgeries = nextForgeries(instance, prefix);
+  const seen = new Set<string>();
+  // A breadth-first search of the sequences of forgeries, by the state to which they lead the node.
+  const sequences: (readonly StrategyMessage[])[] = [[]];
+  for (const [tried, messages] of sequences.entries()) {
+    if (tried === MAX_TRIED || (tried > 0 && isPastDeadline())) break;
+    const longer = { ...strategy, said: [...strategy.said, ...messages], isInOrder: true as const };
     const failure = failureAfter(instance, { strategy: longer, turns: turns + 1 }, sought);
     if (failure !== null) return failure;
+
+    const run = new RoundRun(instance, longer);
+    attempt(() => run.run(turns + 1));
+    const turn = run.turns[turns];
+    const key = turn && instance.nodes[turn.node]!.state.encode(turn.afterInbox).join();
+    if (key === undefined || seen.has(key)) continue;
+    seen.add(key);
+    for (const forgery of forgeries) sequences.push([...messages, forgery]);
   }
   return null;
 };
@@ -99,17 +110,3 @@ const nextForgeries = (
     forgeries.map(({ tag, payload }) => ({ round, from, to, tag, payload })),
   );
 };
-
-function* subsetsBySize<T>(items: readonly T[]): Generator<readonly T[]> {
-  for (let size = 0; size <= items.length; size++) yield* subsetsOfSize(items, size, 0);
-}
-
-function* subsetsOfSize<T>(
-  items: readonly T[],
-  size: number,
-  from: number,
-): Generator<readonly T[]> {
-  if (size === 0) return yield [];
-  for (let at = from; at + size <= items.length; at++)
-    for (const rest of subsetsOfSize(items, size - 1, at + 1)) yield [items[at]!, ...rest];
-}

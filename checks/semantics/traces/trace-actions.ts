@@ -67,8 +67,8 @@ const eventActionOf = (
   const subject = actsOnMessage(kind)
     ? envelopeOf(interpreter, world, node, step, message)
     : inputOf(interpreter.instance, node, kind, message);
-  const isOfTraitor =
-    kind === "deliver" && world.traitors.includes(interpreter.envelopes.sender(subject));
+  const isRead = kind === "deliver" || (kind === "discard" && step.lie === true);
+  const isOfTraitor = isRead && world.traitors.includes(interpreter.envelopes.sender(subject));
   const said = step.lie === false ? "truth" : "lie";
   const action = withChoice(
     { kind, node: node.index, subject, ...(isOfTraitor && { said }) },

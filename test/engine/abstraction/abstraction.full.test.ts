@@ -53,14 +53,16 @@ const coverageOf = async (model: Model, options: CheckOptions) => {
 describe("an abstraction of rounds", () => {
   it(
     "has every reachable state of random models",
-    { timeout: runs({ usual: 120_000, nightly: 900_000 }) },
+    { timeout: runs({ usual: 600_000, nightly: 3_600_000 }) },
     async () => {
-      const count = runs({ usual: 25, nightly: 3_000 });
+      const count = runs({ usual: 300, nightly: 3_000 });
       let compared = 0;
       for (const seed of range(count)) {
         const model = modelOf(randomRecipe(prngOf(1, seed)));
         const { parameters } = model.scenarios[SCENARIO]!;
-        const plain = { ...model, scenarios: { [SCENARIO]: { parameters } } };
+        // A stated order spares each check its further searches of other orders.
+        const scenario = { parameters, inboxOrder: "fixed" } as const;
+        const plain = { ...model, scenarios: { [SCENARIO]: scenario } };
         const verdict = await coverageOf(plain, { maxStates: 2_000 });
         expect(verdict, `model ${seed}`).not.toBe("violated");
         if (verdict === "holds-within-bounds") compared++;

@@ -12,7 +12,7 @@ import { expectSameWhenResumed, withScenario } from "./resumed.ts";
 
 describe("a resumed check has the report of an uninterrupted one", () => {
   it.each(Object.entries(GENERATORS))("on random models with %s", async (name, draw) => {
-    const wanted = runs({ usual: 1, nightly: 300 });
+    const wanted = runs({ usual: 5, nightly: 300 });
     // The symmetric models before this one include a slow one with 69 nodes.
     const first = runs({ usual: name === "symmetry" ? 35 : 1, nightly: 1 });
     let resumes = 0;

@@ -34,17 +34,21 @@ export const withScenario = (model: Model, more: object): Model => {
 
 export const timeless = (report: CheckReport): CheckReport => ({ ...report, seconds: 0 });
 
-/** Returns options that stop a search somewhere, in one of the ways in which searches stop. */
-const stopOf = (prng: Prng, { states, depth }: CheckReport): CheckOptions => {
+/**
+ * Returns options that stop a search somewhere, in one of the ways in which searches stop.
+ * @param isCertain rules out the stops by the clock, before which a fast machine may finish.
+ */
+const stopOf = (prng: Prng, { states, depth }: CheckReport, isCertain: boolean): CheckOptions => {
   const interrupt = new AbortController();
   let calls = 1 + prng.below(4);
-  return prng.pick<CheckOptions>([
+  const stops: readonly CheckOptions[] = [
     { maxStates: 1 + prng.below(states) },
     { maxStates: 1 + prng.below(states) },
     { maxDepth: 1 + prng.below(depth) },
     { timeout: (1 + prng.below(20)) / 1000 },
     { signal: interrupt.signal, onProgress: () => void (--calls === 0 && interrupt.abort()) },
-  ]);
+  ];
+  return prng.pick(isCertain ? stops.slice(0, 3) : stops);
 };
 
 /**
@@ -58,7 +62,7 @@ export const expectSameWhenResumed = async (model: Model, options: CheckOptions,
   const checkpoints = new QuietFolder(folder, { interval: prng.pick([null, 0.002]) });
   try {
     for (let stop = 0; stop < 3; stop++)
-      await check(model, { ...options, ...stopOf(prng, whole), checkpoints });
+      await check(model, { ...options, ...stopOf(prng, whole, stop === 0), checkpoints });
     // The second time, the search is already finished.
     for (let time = 0; time < 2; time++)
       deepStrictEqual(timeless(await check(model, { ...options, checkpoints })), timeless(whole));

@@ -77,11 +77,10 @@ describe("the minimal violation found by composition", () => {
     expect((await composed(generals({ nodes: 7, traitors: 2 }))).worst).toBeNull();
   });
 
-  it("is found within seconds for up to ten generals and three traitors", async () => {
-    const since = host.now();
-    for (const traitors of [0, 1, 2, 3])
-      for (const nodes of [3, 4, 5, 6, 7, 8, 9, 10]) await composed(generals({ nodes, traitors }));
-    expect(host.now() - since).toBeLessThan(10);
+  it("is found for nine generals with three traitors, and is null for ten", async () => {
+    const among = (nodes: number) => composed(generals({ nodes, traitors: 3 }));
+    expect(await among(9)).toMatchObject({ worst: { lies: expect.any(Number) }, stopped: null });
+    expect(await among(10)).toMatchObject({ worst: null, stopped: null });
   });
 });
 

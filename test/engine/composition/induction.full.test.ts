@@ -99,7 +99,7 @@ describe("a check of more than ten generals", () => {
         "met",
         "met",
       ]);
-      expect(assumptions).toEqual(["the rules follow the recursion that the model declares"]);
+      expect(assumptions).toBeUndefined();
     },
   );
 

@@ -14,7 +14,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import oral from "../../../models/traitors/oral-messages.ts";
 import type { Any } from "../../laws/table-models.ts";
-import { generalsWith } from "./generals.ts";
+import { composed, generals, generalsWith } from "./generals.ts";
 
 const ofLieutenants = (observe: (state: Any, context: Any) => unknown): Any => ({
   lieutenant: observe,
@@ -37,6 +37,16 @@ const checkWith = (
     { ...model, properties: { ...model.properties, claim } },
     { properties: ["claim"], parameters: { nodes: 4, traitors: 1, ...size }, method },
   );
+
+/** Why composition itself leaves a property open, before any simulation. */
+const whyOpen = async (claim: Property, model: Model, size = { nodes: 4, traitors: 1 }) => {
+  const instance = generals(size, undefined, {
+    ...model,
+    properties: { ...model.properties, claim },
+  });
+  return (await composed(instance, ["claim"])).undecided[0]?.reason;
+};
+const SEVEN = { nodes: 7, traitors: 2 };
 
 const showing = (shows: object) => generalsWith({ shows: { ...oral.recursion!.shows, ...shows } });
 const opposite = (order: string) => (order === "attack" ? "retreat" : "attack");
@@ -137,11 +147,7 @@ it.for<readonly [string, Property, Model]>([
     showing({ commander: (order: string) => ({ order: opposite(order) }) }),
   ],
 ])("a property is unknown if it observes %s", async ([reason, claim, model]) => {
-  expect(await checkWith(claim, model)).toMatchObject({
-    verdict: "budget-exceeded",
-    vacuity: [],
-    properties: [{ status: "unknown", reason: expect.stringContaining(reason) }],
-  });
+  expect(await whyOpen(claim, model)).toContain(reason);
 });
 
 it.for<readonly [string, string, Property, object?, Model?]>([
@@ -221,10 +227,7 @@ it("agreement is unknown if lieutenants forget to relay", async () => {
     return outcome && become(outcome.state);
   };
   const silent: Model = { ...oral, rules: { ...oral.rules, lieutenant: { ...rules, Round } } };
-  expect(await checkWith(ic1, silent, { nodes: 7, traitors: 2 })).toMatchObject({
-    verdict: "budget-exceeded",
-    properties: [{ reason: expect.stringContaining("the rules do not send") }],
-  });
+  expect(await whyOpen(ic1, silent, SEVEN)).toContain("the rules do not send");
 });
 
 it("a predicate that throws for some orders of the decisions does not hold", async () => {
@@ -237,12 +240,12 @@ it("a predicate that throws for some orders of the decisions does not hold", asy
   expect((await checkWith(claim, oral, { nodes: 14, m: 0 })).verdict).toBe("budget-exceeded");
 });
 
-it("validity is unknown if the commander sends a round late", async () => {
+it("validity is violated if the commander sends a round late", async () => {
   const rules: Any = oral.rules["commander"];
   const Round = (node: Any, { round }: Any, context: Any) =>
     round === 0 ? become(node) : rules.Round(node, { round: round - 1 }, context);
   const late: Model = { ...oral, rules: { ...oral.rules, commander: { ...rules, Round } } };
-  expect((await checkWith(ic2, late)).verdict).toBe("budget-exceeded");
+  expect((await checkWith(ic2, late)).verdict).toBe("violated");
 });
 
 it("gives no pass to rules that believe a report from any sender", async () => {
@@ -251,10 +254,8 @@ it("gives no pass to rules that believe a report from any sender", async () => {
   const credulous = { ...oral, rules: { ...oral.rules, lieutenant } };
   expect((await checkWith(ic2, credulous, {}, "search")).verdict).toBe("violated");
 
-  for (const size of [{}, { nodes: 7, traitors: 2 }])
-    expect((await checkWith(ic2, credulous, size)).properties).toMatchObject([
-      { status: "unknown", reason: expect.stringContaining("another node's message") },
-    ]);
+  for (const size of [undefined, SEVEN])
+    expect(await whyOpen(ic2, credulous, size)).toContain("another node's message");
 });
 
 /** Oral Messages, with another rule for a report that does not come from the last relay. */
@@ -276,9 +277,7 @@ it.each<[string, (event: Any) => boolean]>([
   ["of the other order", ({ order }) => order === "attack"],
 ])("gives no pass to rules that believe a forged report %s", async (_, isTrusted) => {
   const credulous = onForgery((_node, event, believe) => (isTrusted(event) ? believe() : null));
-  expect((await checkWith(ic1, credulous, { nodes: 7, traitors: 2 })).properties).toMatchObject([
-    { status: "unknown", reason: expect.stringContaining("another node's message") },
-  ]);
+  expect(await whyOpen(ic1, credulous, SEVEN)).toContain("another node's message");
 });
 
 it("passes rules that only take note of a forgery, but does not trust the note", async () => {
@@ -290,11 +289,8 @@ it("passes rules that only take note of a forgery, but does not trust the note",
     roles: { ...roles, lieutenant: { ...roles.lieutenant, state } },
   };
   const wary = { ...noting, vocabulary };
-  const size = { nodes: 7, traitors: 2 };
 
-  expect((await checkWith(ic1, wary, size)).verdict).toBe("holds-within-bounds");
+  expect((await checkWith(ic1, wary)).verdict).toBe("holds-within-bounds");
   const isUnwarned = each(({ isWarned }) => isWarned !== true);
-  expect((await checkWith(isUnwarned, wary, size)).properties).toMatchObject([
-    { status: "unknown" },
-  ]);
+  expect(await whyOpen(isUnwarned, wary)).toContain("lieutenant.isWarned");
 });

@@ -5,7 +5,7 @@ import { provedByLemmas } from "./proved.ts";
 
 /** Beyond this budget the method gives up, which proves nothing either. */
 const maxPolls = 3_000;
-/** The nightly run tries the whole catalogue, most of whose local graphs take seconds. */
+/** The soak tries the whole catalogue, most of whose local graphs take seconds. */
 const USUAL = new Set([
   "paxos",
   "raft",

@@ -65,7 +65,7 @@ describe("every run of the interpreter is a path of the local graphs", () => {
     ["multi-paxos", {}],
     ["pbft", { scenario: "two-views" }],
   ])("in %s", (name, choice) => {
-    const count = runs({ usual: 2, nightly: 100 });
+    const count = runs({ usual: 5, nightly: 100 });
     expect(followRuns(instanceOf(named(name), choice), count, 1e6)).toBeGreaterThan(5 * count);
   });
 
@@ -76,7 +76,7 @@ describe("every run of the interpreter is a path of the local graphs", () => {
     ["flawed signatures", (prng) => signatureModelOf(randomSignatures(prng), true)],
     ["counted votes", (prng) => countingVotes(voteModelOf(randomVotes(prng)))],
   ])("in generated models with %s", (_, draw) => {
-    const count = runs({ usual: 10, nightly: 300 });
+    const count = runs({ usual: 20, nightly: 300 });
     const followed = range(count).filter((run) => {
       const model = draw(prngOf(1, run));
       const [bug] = Object.keys(model.bugs);

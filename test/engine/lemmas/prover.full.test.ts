@@ -103,7 +103,7 @@ describe("the prover of local lemmas", () => {
   });
 
   it("answers random 3-SAT with a solution or a checked proof", () => {
-    const answers = range(runs({ usual: 6, nightly: 500 })).map((seed) => {
+    const answers = range(runs({ usual: 12, nightly: 500 })).map((seed) => {
       const random = new Random(seed);
       const clauses = range(300).map(() => range(3).map(() => 1 + random.below(140)));
       const system = choices(70, 2, clauses);

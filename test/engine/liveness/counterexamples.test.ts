@@ -16,6 +16,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import { diagramOf } from "../../../checks/pages/trace/diagram/geometry.ts";
 import { isIn, seen, walkOn } from "../../fuzz/liveness/graphs.ts";
+import { modelOf } from "../../laws/table-models.ts";
 import { viewOf } from "../../pages/views.ts";
 
 const kept = eventually(seen, isIn(3));
@@ -92,4 +93,31 @@ it("a coordinator crash blocks two-phase commit, but not three-phase commit", as
   const decides = eventually(ended.observation, (seen) => ended.holds(seen));
   const three = await check({ ...threePhaseCommit, properties: { decides } }, { scenario });
   expect(three.verdict).toBe("holds-within-bounds");
+});
+
+it("keeps a discarded lie in a cycle that is fair only because the node takes that step", async () => {
+  // A joint step of the hub moves a node between two states, in each of which it has another timer.
+  const model = modelOf({
+    nodes: 2,
+    traitors: 1,
+    tables: {
+      "joint.Meet": { "00": [1], "10": [0] },
+      "node.A": { "00": [2] },
+      "node.B": { "10": [2] },
+    },
+    starts: [0],
+    pings: false,
+    properties: [{ kind: "eventually", of: "every", x: 2, readsInbox: false }],
+    scenario: { network: "fifo" },
+  });
+  const report = await check(model);
+
+  expect(report.counterexample!.steps).toContainEqual(
+    expect.objectContaining({ action: "discard", lie: true }),
+  );
+  expect(replay(model, JSON.parse(JSON.stringify(report)))).toMatchObject({
+    outcome: "violates",
+    story: expect.stringContaining("discards"),
+  });
+  expect(diagramOf(await viewOf(model, { scenario: "one" })).loop).toBeTruthy();
 });

@@ -20,7 +20,7 @@ import termination from "../../reference/termination-detection.ts";
 import { runs } from "../../support/tiers.ts";
 
 it("formulas agree with their values on all short fair lassos of random graphs", async () => {
-  const span = { seed: 1, from: 1, compared: runs({ usual: 40, nightly: 5_000 }) };
+  const span = { seed: 1, from: 1, compared: runs({ usual: 200, nightly: 5_000 }) };
   const { difference, features } = await inSeries(span, (run) =>
     compareFormulas(prngOf(span.seed, run), check),
   );

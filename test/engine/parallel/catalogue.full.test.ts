@@ -1,4 +1,4 @@
-/** Threads and split cells change nothing in the catalogue's reports: the start of a scenario of each model, and all checks at night. */
+/** Threads and split cells change nothing in the catalogue's reports: the start of a scenario of each model, and all checks in the soak. */
 import { expect, it } from "vitest";
 import { checksOfModel } from "../../../checks/analyses/suite/model-checks.ts";
 import { catalogue } from "../../../models/index.ts";

@@ -10,6 +10,7 @@ import type { MessageSpec } from "../../laws/message-models.ts";
 import { comparedGoals, comparedProducts } from "../../laws/of-deferral.ts";
 import readIndex from "../../reference/read-index.ts";
 import { modelWith, type Rules, specWith } from "./two-nodes.ts";
+import { FASTEST_SEARCH } from "../../analyses/check/scaled-portfolio.ts";
 
 const counts = { update: ["seen", "increment", 0] } as const;
 const countsAndSends = { update: ["z", "increment", 0], send: ["peers", "M"] } as const;
@@ -150,7 +151,7 @@ describe("fastest", () => {
   });
 
   it("uses symmetry and deferred steps where the scenario asks for neither", async () => {
-    const report = await check(twoPhaseCommit, { fastest: true });
+    const report = await check(twoPhaseCommit, FASTEST_SEARCH);
     expect(report).toMatchObject({
       verdict: "holds-within-bounds",
       fastest: ["symmetric", "reduce"],
@@ -159,7 +160,7 @@ describe("fastest", () => {
   });
 
   it("adds no symmetry to a model in rounds, which cannot have it", async () => {
-    const options = { scenario: "four-generals-one-traitor", fastest: true };
+    const options = { scenario: "four-generals-one-traitor", ...FASTEST_SEARCH };
     expect(await check(oralMessages, options)).toMatchObject({
       verdict: "holds-within-bounds",
       fastest: [],
@@ -167,7 +168,7 @@ describe("fastest", () => {
   });
 
   it("finds a counterexample that replays in the model as it is written", async () => {
-    const report = await check(twoPhaseCommit, { bug: "decides-by-majority", fastest: true });
+    const report = await check(twoPhaseCommit, { bug: "decides-by-majority", ...FASTEST_SEARCH });
     expect(report.counterexample!.length).toBe(twoPhaseCommit.bugs["decides-by-majority"]!.length);
     expect(replay(twoPhaseCommit, JSON.parse(JSON.stringify(report))).outcome).toBe("violates");
   });

@@ -3,6 +3,7 @@ import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { always, become, int, vocabulary } from "../../../models/language/protocol.ts";
+import { FASTEST_SEARCH } from "../../analyses/check/scaled-portfolio.ts";
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({}),
@@ -27,7 +28,7 @@ const countersAvoiding = (forbidden: readonly number[]) =>
     scenarios: { plain: { parameters: {} }, symmetric: { parameters: {}, symmetric: true } },
   });
 
-const options = { fastest: true, maxStates: 1_000 };
+const options = { ...FASTEST_SEARCH, maxStates: 1_000 };
 
 it("completes the verification, instead of searching without symmetry", async () => {
   const report = await check(countersAvoiding([]), options);

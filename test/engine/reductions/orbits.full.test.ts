@@ -127,7 +127,7 @@ describe("the sizes of the stored orbits add up to the states of the plain searc
 
   const isSmall = (expected: Scenario["expect"]): boolean =>
     expected?.verdict === "holds-within-bounds" &&
-    (expected.states ?? Infinity) < runs({ usual: 400, nightly: 20_000 });
+    (expected.states ?? Infinity) < runs({ usual: 1_000, nightly: 20_000 });
   const scenarios = catalogue.flatMap((one) =>
     Object.entries(one.scenarios)
       // These searches ignore `reduce`, so the states pinned with it say nothing about their size.

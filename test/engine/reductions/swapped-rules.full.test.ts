@@ -140,7 +140,7 @@ describe.each(FORMS)("%s that a permutation swaps", (form) => {
 
 it("symmetry is used for random tables of rules exactly if their successors are symmetric", async () => {
   const outcomes = new Set<boolean>();
-  for (let seed = 0; seed < runs({ usual: 10, nightly: 2_000 }); seed++) {
+  for (let seed = 0; seed < runs({ usual: 24, nightly: 2_000 }); seed++) {
     const prng = prngOf(seed, 0);
     // By held value and tag: a shuffled symmetric table, in which one entry may be changed.
     const table = [-1, 0, 1, 2].map((held) => {

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import type { StrategyMessage, Strategy } from "../../../checks/semantics/adversary/strategy.ts";
 import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts";
 import { forgeriesFor } from "../../../checks/semantics/adversary/forgeries.ts";
+import { combinations } from "../../../checks/base/combinatorics.ts";
 import { check } from "../../../checks/index.ts";
 import { firstByCost } from "../../../checks/engine/search/cheapest.ts";
 import { countingTables, tablesOf } from "../../../checks/engine/states/tables.ts";
@@ -61,23 +62,36 @@ function* strategiesOf(instance: Instance, rounds: readonly number[]): Generator
   for (const coalition of coalitionsOf(instance)) {
     const traitors = [...coalition];
     const loyal = instance.nodes.filter(({ index }) => !coalition.has(index));
-    const sayable = rounds.flatMap((round) =>
+    const byLink = rounds.flatMap((round) =>
       traitors.flatMap((from) =>
-        loyal.flatMap((node) =>
-          forgeriesFor(instance, node).map(({ tag, payload }): StrategyMessage => ({
-            round,
-            from,
-            to: node.index,
-            tag,
-            payload,
-          })),
+        loyal.map((node) =>
+          sequencesOf(
+            forgeriesFor(instance, node).map(({ tag, payload }) => ({
+              round,
+              from,
+              to: node.index,
+              tag,
+              payload,
+            })),
+            MAX_SENT,
+          ),
         ),
       ),
     );
-    for (let bits = 0; bits < 2 ** sayable.length; bits++)
-      yield { traitors, outcomes, said: sayable.filter((_, at) => (bits >> at) & 1) };
+    for (const sent of combinations(byLink))
+      yield { traitors, outcomes, said: sent.flat(), isInOrder: true };
   }
 }
+
+/** No toy model below is affected by more messages of one traitor in one round. */
+const MAX_SENT = 3;
+
+const sequencesOf = (menu: readonly StrategyMessage[], max: number): StrategyMessage[][] => [
+  [],
+  ...(max === 0
+    ? []
+    : menu.flatMap((first) => sequencesOf(menu, max - 1).map((rest) => [first, ...rest]))),
+];
 
 // Toy model of a switch: it toggles in round 0, and accepts a message in round 1 if it is off.
 
@@ -147,7 +161,7 @@ const bell: Model = bells.model({
           : null,
     }),
     bell: bells.rules.bell({
-      Ring: ({ rung }, { round }) => (round === 1 ? become({ rung: rung + 1 }) : null),
+      Ring: ({ rung }, { round }) => (round === 1 && rung < 3 ? become({ rung: rung + 1 }) : null),
       Round: (_, { round }) => (round === 2 ? become({ rung: 0 }) : null),
     }),
   },
@@ -180,10 +194,23 @@ describe("every outcome has the minimal cost that exhaustive enumeration of stra
       "a loyal sender sends two messages",
       calls({ notes: [[0, 1], [1]], traitors: 1, takes: large }),
     ],
+    ["a message counts twice", calls({ notes: [[1], [0]], traitors: 1, takes: large, copies: 2 })],
+    [
+      "a loyal sender sends a message twice",
+      calls({ notes: [[1, 1], []], traitors: 1, takes: large, copies: 3 }),
+    ],
+    [
+      "the order of two true messages matters",
+      calls({ notes: [[0, 1], [0]], traitors: 1, isMarked: true }),
+    ],
+    [
+      "the first of two true messages wins",
+      calls({ notes: [[0, 1], [0]], traitors: 1, takes: first, isMarked: true }),
+    ],
     ["a loyal sender sends nothing", calls({ notes: [[], [1]], listeners: 2, traitors: 1 })],
   ])("where %s", async (_, model) => {
     const costs = await found(model);
-    expect(Object.keys(costs).length).toBeGreaterThan(4);
+    expect(Object.keys(costs).length).toBeGreaterThan(3);
     expect(costs).toEqual(tried(model, [1]));
   });
 

@@ -55,13 +55,13 @@ const expectEdges = (search: CheckingSearch): void => {
 describe("the edges of the state graph", () => {
   const scenarios = catalogue.flatMap((model) =>
     Object.keys(model.scenarios)
-      .slice(0, runs({ usual: 1, nightly: Infinity }))
+      .slice(0, runs({ usual: 2, nightly: Infinity }))
       .map((scenario) => [`${model.name} ${scenario}`, model, scenario]),
   ) as readonly (readonly [string, Model, string])[];
 
   it.each(scenarios)("match the successor states in %s", async (_, model, scenario) => {
     expectEdges(
-      await searched(model, scenario, { maxStates: runs({ usual: 80, nightly: 1_500 }) }),
+      await searched(model, scenario, { maxStates: runs({ usual: 200, nightly: 1_500 }) }),
     );
   });
 

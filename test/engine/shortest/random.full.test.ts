@@ -51,7 +51,7 @@ const tried = async (run: number): Promise<Tried | null> => {
   return { run, report, differences };
 };
 
-const MODELS = runs({ usual: 12, nightly: 200 });
+const MODELS = runs({ usual: 25, nightly: 200 });
 
 it("counterexamples of random models have the minimal cost for their length", async () => {
   const all: Tried[] = [];

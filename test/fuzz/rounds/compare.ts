@@ -4,11 +4,12 @@ import type { CheckReport } from "../../../checks/results/report.ts";
 import type { Engine } from "../compare.ts";
 import { SCENARIO } from "../names.ts";
 import { modelOf } from "./interpret.ts";
+import { isCheaper, type Cost } from "./lies.ts";
 import { mirrorOf } from "./mirror.ts";
 import type { Recipe } from "./recipe.ts";
 import { enumerate, type ReferenceResult } from "./reference.ts";
 import { traceError } from "./replay.ts";
-import type { Cost, Limits } from "./turns.ts";
+import type { Limits } from "./turns.ts";
 
 /** The reference explorer's limit on rule calls. Most models need a few thousand, some millions. */
 const MAX_RULES = 7_000;
@@ -35,15 +36,34 @@ export const differencesIn = async (
       const { checked } = variant;
       const report = await engine(model, checked === null ? {} : { properties: checked });
       const fault = traceError(model, report);
-      const mismatches = differencesBetween(expected(variant, result), fieldsOf(report));
+      const known = result.isCut ? withFindings(result, report) : result;
+      const mismatches = differencesBetween(expected(variant, known), fieldsOf(report));
       differences.push(...mismatches, ...(fault === null ? [] : [fault]));
     }
-    if (result.loyal > 1)
-      differences.push(...strayStates(result, await engine(mirrorOf(model, result), {})));
-    return differences;
+    if (result.loyal < 2) return differences;
+
+    const mirror = mirrorOf(model, result);
+    const report = await engine(mirror, {});
+    const isBeyondBound =
+      result.isCut && report.verdict === "violated" && traceError(mirror, report) === null;
+    return isBeyondBound ? differences : [...differences, ...strayStates(result, report)];
   } catch (error) {
     return [...differences, `the engine throws: ${String(error)}`];
   }
+};
+
+/**
+ * Adds what the engine has found beyond the reference's bound on copies. The engine must still find
+ * all that the reference has, and the reference replays its counterexample without that bound.
+ */
+const withFindings = (result: ReferenceResult, report: CheckReport): ReferenceResult => {
+  const { property, counterexample, properties } = report;
+  const costs = new Map(result.costs);
+  if (property !== null && counterexample && isCheaper(counterexample, costs.get(property)))
+    costs.set(property, counterexample);
+  for (const { name, status } of properties)
+    if (status === "met" && !costs.has(name)) costs.set(name, { lies: Infinity, length: Infinity });
+  return { ...result, costs };
 };
 
 /**

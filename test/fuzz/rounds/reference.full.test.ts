@@ -3,6 +3,8 @@ import { describe, expect, it } from "vitest";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 import { prngOf } from "../prng.ts";
 import { referenceResult } from "./compare.ts";
+import type { Message } from "./domains.ts";
+import { costOf } from "./lies.ts";
 import { randomRecipe } from "./models.ts";
 import { enumerate } from "./reference.ts";
 import { runs } from "../../support/tiers.ts";
@@ -44,9 +46,31 @@ describe("oral messages in the reference", () => {
   });
 });
 
+describe("the cost of a traitor's messages", () => {
+  /** A message is a letter for its position, and then its content. */
+  const MESSAGES = new Map<string, Message>(
+    ["a0", "a1", "b0", "c0"].map((key) => [key, { key, tag: "Say", payload: {}, slot: key[0]! }]),
+  );
+  const parse = (text: string) => text.split(" ").flatMap((key) => MESSAGES.get(key) ?? []);
+
+  it.each([
+    ["a0 b0", "a0 b0", 0, 2],
+    ["", "a0 b0", 2, 2],
+    ["a1 b0", "a0 b0", 1, 2],
+    ["a0 a0 a0", "a0", 1, 3],
+    ["a0", "a0 a0", 1, 1],
+    ["a1 a0", "a0 a1", 1, 2],
+    ["c0 a0 b0", "a0 b0 c0", 1, 3],
+    ["c0 b0 a0", "a0 b0 c0", 2, 3],
+    ["c0 a0 b0 c0", "a0 b0 c0", 1, 4],
+  ])("of [%s] in place of [%s] is %i lies and length %i", (said, meant, lies, length) => {
+    expect(costOf(parse(said), parse(meant))).toEqual({ lies, length });
+  });
+});
+
 describe("pruning Byzantine messages that have no effect", () => {
   it("changes neither minimal costs nor reachable states, in random models", () => {
-    const recipes = Array.from({ length: runs({ usual: 25, nightly: 250 }) }, (_, run) =>
+    const recipes = Array.from({ length: runs({ usual: 60, nightly: 250 }) }, (_, run) =>
       randomRecipe(prngOf(1, run + 1)),
     );
     const compared = recipes.flatMap((recipe) => {

@@ -3,7 +3,8 @@
  */
 import type { Model, Property, Scenario, Within } from "../../../models/language/protocol.ts";
 import { arenaOf, nameOf, see, type Arena } from "./arena.ts";
-import { readingsOf, type Cost, type Limits, type MessageKind } from "./turns.ts";
+import { isCheaper, type Cost, type MessageKind } from "./lies.ts";
+import { readingsOf, type Limits } from "./turns.ts";
 import { after, loyalTo, nextRound, startsOf, type World } from "./worlds.ts";
 import { isOver, roundsWithoutTraitors } from "./termination.ts";
 
@@ -23,7 +24,10 @@ export interface ReferenceResult {
   readonly ended: ReadonlySet<string>;
   /** The number of rounds of the longest run. */
   readonly rounds: number;
+  /** What traitors do in the cheapest way to some result of a node's step. */
   readonly seen: ReadonlySet<MessageKind>;
+  /** Whether the bound on copies of a forwarded message has excluded runs. */
+  readonly isCut: boolean;
 }
 
 interface Findings {
@@ -75,7 +79,8 @@ export const enumerate = (
   const isComplete = coalitions.every((coalition) =>
     startsOf(arena, coalition).every((world) => arrive(search, world)),
   );
-  return isComplete ? { ...findings, coalitions: coalitions.length, loyal } : null;
+  const isCut = limits.isCut === true;
+  return isComplete ? { ...findings, coalitions: coalitions.length, loyal, isCut } : null;
 };
 
 /** Checks a state and recurses into its successors. Returns false if the work limit is exceeded. */
@@ -120,9 +125,7 @@ const recordCosts = (
   if (!verdicts.has(state)) verdicts.set(state, shownIn(search, world));
   for (const name of verdicts.get(state)!) {
     if (!kinds.includes(checked[name]!.kind)) continue;
-    const best = findings.costs.get(name);
-    const isLess = !best || lies < best.lies || (lies === best.lies && length < best.length);
-    if (isLess) findings.costs.set(name, { lies, length });
+    if (isCheaper(world, findings.costs.get(name))) findings.costs.set(name, { lies, length });
   }
 };
 

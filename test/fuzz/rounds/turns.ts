@@ -1,22 +1,28 @@
 /**
- * One correct node's step in a synchronous round: enumerates every set of messages that Byzantine
- * nodes can send to it, each with its number of lies (deviations from the protocol). Imports
- * nothing from `checks/` and merges no cases: the fuzz test relies on two independent
- * implementations of the same semantics.
+ * One correct node's step in a synchronous round: tries every sequence of messages that Byzantine
+ * nodes can send to it, and keeps the cheapest for each result. Imports nothing from `checks/`: the
+ * fuzz test relies on two independent implementations of the same semantics.
  */
 import { keyOf } from "../values.ts";
 import { apply, between, type Arena, type Envelope } from "./arena.ts";
 import type { Message } from "./domains.ts";
+import { costOf, isCheaper, kindsIn, mayBeTrue, type Cost, type MessageKind } from "./lies.ts";
 
 export interface Limits {
   /**
-   * The Byzantine messages to try: all, only those that can change the result, or only those that
-   * affect the receiver (a deliberate bug, to test the fuzzer).
+   * The Byzantine messages to try: all, or only those that can change the result. The rest are
+   * deliberate bugs, to test the fuzzer: only messages that affect the receiver, each message only
+   * once, and only in the order of declaration.
    */
-  readonly talk: "anything" | "useful" | "felt";
+  readonly talk: "anything" | "useful" | "felt" | "once" | "sorted";
   /** The remaining number of rule calls before the reference explorer gives up. */
   left: number;
+  /** Set once `MAX_COPIES` has excluded a sequence. */
+  isCut?: true;
 }
+
+/** A node that forwards every message could send any number of copies, so these are bounded. */
+const MAX_COPIES = 3;
 
 export interface Turn {
   readonly at: number;
@@ -32,135 +38,180 @@ export interface Read {
   readonly message: Message;
 }
 
-/** Classifies a Byzantine node's message relative to the one that a correct node would send. */
-export type MessageKind = "silence" | "change" | "addition" | "pair" | "truth";
-
-/** The effects so far of the messages that one node has handled in a synchronous round. */
-interface PartialTurn {
+/** The effects and the cost of a node's step in a synchronous round, or of its first part. */
+export interface Reading extends Cost {
   readonly state: object;
   readonly sends: readonly Envelope[];
   readonly fired: boolean;
   readonly read: readonly Read[];
-}
-
-export interface Cost {
-  readonly lies: number;
-  /** The number of messages received, plus expected messages that a Byzantine node omitted. */
-  readonly length: number;
-}
-
-export interface Reading extends PartialTurn, Cost {
   readonly talk: readonly MessageKind[];
+}
+
+/** A node that reads the messages of one sender. `meant` has those that the protocol prescribes. */
+interface Link {
+  readonly arena: Arena;
+  readonly turn: Turn;
+  readonly from: number;
+  readonly meant: readonly Message[];
 }
 
 /** Lists all results of one node's step in a synchronous round; null if over the work limit. */
 export const readingsOf = (arena: Arena, turn: Turn, limits: Limits): readonly Reading[] | null => {
-  const prescribed = prescribedIn(arena, turn);
-  let partials: readonly PartialTurn[] = [startOf(turn)];
-  for (const [from, sent] of prescribed.entries()) {
-    const isTraitor = turn.coalition.includes(from);
-    for (const message of isTraitor ? arena.nodes[turn.at]!.menu : sent) {
-      limits.left -= partials.length;
-      if (limits.left < 0) return null;
-      const isWorth = { anything: true, useful: sent.includes(message), felt: false }[limits.talk];
-      const hear = deliveryOf(arena, turn, { from, message });
-      partials = partials.flatMap((partial) =>
-        isTraitor ? sentOrOmitted(partial, hear(partial), isWorth) : [hear(partial).heard],
-      );
+  let readings: readonly Reading[] = [startOf(turn)];
+  for (const link of linksOf(arena, turn)) {
+    if (turn.coalition.includes(link.from))
+      readings = cheapest(readings.flatMap((reading) => sequencesAfter(reading, link, limits)));
+    else {
+      limits.left -= readings.length * link.meant.length;
+      readings = readings.map((reading) => readAll(reading, link, link.meant));
     }
+    if (limits.left < 0) return null;
   }
-  return partials.map((partial) => endOf(arena, turn, partial, prescribed));
+  return cheapest(readings.map((reading) => endOf(arena, turn, reading)));
 };
 
 /** Runs one node's step in a round in which Byzantine nodes send it exactly the given messages. */
 export const readingWith = (arena: Arena, turn: Turn, forged: readonly Read[]): Reading => {
-  const prescribed = prescribedIn(arena, turn);
-  let partial = startOf(turn);
-  for (const [from, sent] of prescribed.entries()) {
-    const isTraitor = turn.coalition.includes(from);
-    for (const message of isTraitor ? arena.nodes[turn.at]!.menu : sent) {
-      if (isTraitor && !forged.some((one) => one.from === from && one.message === message))
-        continue;
-      const { heard, hasEffect } = deliveryOf(arena, turn, { from, message })(partial);
-      partial = hasEffect || !isTraitor ? heard : { ...partial, read: heard.read };
-    }
+  let reading = startOf(turn);
+  for (const link of linksOf(arena, turn)) {
+    const isTraitor = turn.coalition.includes(link.from);
+    reading = readAll(reading, link, isTraitor ? sentBy(link, forged) : link.meant);
   }
-  return endOf(arena, turn, partial, prescribed);
+  return endOf(arena, turn, reading);
 };
 
-/** Lists, per sender, the messages that the protocol prescribes for this receiver. */
-const prescribedIn = (arena: Arena, { inbox, at }: Turn): readonly (readonly Message[])[] =>
-  [...arena.nodes.keys()].map((from) => between(arena, inbox, from, at));
+const linksOf = (arena: Arena, turn: Turn): readonly Link[] =>
+  arena.nodes.map((_, from) => ({
+    arena,
+    turn,
+    from,
+    meant: between(arena, turn.inbox, from, turn.at),
+  }));
 
-const startOf = ({ state }: Turn): PartialTurn => ({ state, sends: [], fired: false, read: [] });
+const startOf = ({ state }: Turn): Reading => ({
+  state,
+  sends: [],
+  fired: false,
+  read: [],
+  talk: [],
+  lies: 0,
+  length: 0,
+});
 
-interface Heard {
-  readonly heard: PartialTurn;
-  /** Whether the message changed the node's state or caused a send. */
-  readonly hasEffect: boolean;
-}
+const endOf = (arena: Arena, { at, round }: Turn, reading: Reading): Reading =>
+  then(reading, apply(arena, at, reading.state, "Round", { round }));
 
-const deliveryOf = (arena: Arena, turn: Turn, said: Read): ((partial: PartialTurn) => Heard) => {
-  const { from, message } = said;
+const then = (reading: Reading, effect: ReturnType<typeof apply>): Reading =>
+  effect === null
+    ? reading
+    : { ...reading, state: effect.state, sends: [...reading.sends, ...effect.sends], fired: true };
+
+const sentBy = ({ from }: Link, reads: readonly Read[]): readonly Message[] =>
+  reads.filter((read) => read.from === from).map(({ message }) => message);
+
+/** Reads one message. That of a traitor has an effect only if it changes the state or sends. */
+const hear = (reading: Reading, { arena, turn, from }: Link, message: Message) => {
   const event = { ...message.payload, from: arena.nodes[from]!.self, round: turn.round };
-  return (partial) => {
-    const effect = apply(arena, turn.at, partial.state, message.tag, event);
-    const hasEffect =
-      effect !== null && (effect.sends.length > 0 || keyOf(effect.state) !== keyOf(partial.state));
-    return { heard: { ...then(partial, effect), read: [...partial.read, said] }, hasEffect };
+  const effect = apply(arena, turn.at, reading.state, message.tag, event);
+  const hasEffect =
+    effect !== null && (effect.sends.length > 0 || keyOf(effect.state) !== keyOf(reading.state));
+  const counted = hasEffect || !turn.coalition.includes(from) ? effect : null;
+  const heard = { ...then(reading, counted), read: [...reading.read, { from, message }] };
+  return { heard, hasEffect };
+};
+
+/** Adds the cost of a sender's messages, once all have been read. */
+const charged = (reading: Reading, link: Link): Reading => {
+  const { arena, turn, from, meant } = link;
+  if (!turn.coalition.includes(from)) return { ...reading, length: reading.length + meant.length };
+  const said = sentBy(link, reading.read);
+  const { lies, length } = costOf(said, meant);
+  return {
+    ...reading,
+    lies: reading.lies + lies,
+    length: reading.length + length,
+    talk: [...reading.talk, ...kindsIn(said, meant, arena.nodes[turn.at]!.menu)],
   };
 };
 
-const then = (partial: PartialTurn, effect: ReturnType<typeof apply>): PartialTurn =>
-  effect === null
-    ? partial
-    : { ...partial, state: effect.state, sends: [...partial.sends, ...effect.sends], fired: true };
+const readAll = (start: Reading, link: Link, messages: readonly Message[]): Reading =>
+  charged(
+    messages.reduce((reading, message) => hear(reading, link, message).heard, start),
+    link,
+  );
 
-/**
- * Branches on sending or omitting a Byzantine message. One without effect matters only if a correct
- * node would have sent it, since omitting it then counts as a deviation from the protocol;
- * otherwise it can only add a deviation, and is pruned.
- */
-const sentOrOmitted = (
-  partial: PartialTurn,
-  { heard, hasEffect }: Heard,
-  isWorth: boolean,
-): readonly PartialTurn[] => {
-  if (hasEffect) return [partial, heard];
-  return isWorth ? [partial, { ...partial, read: heard.read }] : [partial];
+const keyOfSend = ({ to, message }: Envelope): string => `${to} ${message.key}`;
+
+/** Identifies all of a reading that the rest of a run can depend on. */
+const resultOf = ({ state, sends, fired }: Reading): string =>
+  [keyOf(state), fired, ...sends.map(keyOfSend).toSorted()].join("|");
+
+const cheapest = (readings: readonly Reading[]): readonly Reading[] => {
+  if (readings.length === 1) return readings;
+  const best = new Map<string, Reading>();
+  for (const reading of readings) {
+    const result = resultOf(reading);
+    if (isCheaper(reading, best.get(result))) best.set(result, reading);
+  }
+  return [...best.values()];
 };
 
-const endOf = (
-  arena: Arena,
-  turn: Turn,
-  partial: PartialTurn,
-  prescribed: readonly (readonly Message[])[],
-): Reading => ({
-  ...then(partial, apply(arena, turn.at, partial.state, "Round", { round: turn.round })),
-  ...costOf(turn, partial.read, prescribed),
-});
+/**
+ * Tries a traitor's sequences, the shortest first. It merges two that have the same result, the same
+ * false positions, and the same messages at the other positions, since any continuation gives both
+ * the same lies. The list is incomplete if the work runs out.
+ */
+const sequencesAfter = (start: Reading, link: Link, limits: Limits): readonly Reading[] => {
+  const { menu } = link.arena.nodes[link.turn.at]!;
+  const found = new Map([["", start]]);
+  for (const reading of found.values()) {
+    limits.left -= menu.length;
+    if (limits.left < 0) break;
 
-const costOf = (
-  { coalition }: Turn,
-  read: PartialTurn["read"],
-  prescribed: readonly (readonly Message[])[],
-): Cost & Pick<Reading, "talk"> => {
-  const talk: MessageKind[] = [];
-  let length = read.filter(({ from }) => !coalition.includes(from)).length;
-  for (const from of coalition) {
-    const said = read.filter((one) => one.from === from).map(({ message }) => message);
-    if (said.length === 0 && prescribed[from]!.length === 0) continue;
-    const meant = [...new Set(prescribed[from])];
-    for (const slot of new Set([...said, ...meant].map(({ slot }) => slot))) {
-      const [actual, truth] = [said, meant].map((of) => of.filter((it) => it.slot === slot));
-      const isTrue = actual!.length === truth!.length && actual!.every((it) => truth!.includes(it));
-      if (actual!.length > 1) talk.push("pair");
-      if (isTrue) talk.push("truth");
-      else
-        talk.push(actual!.length === 0 ? "silence" : truth!.length === 0 ? "addition" : "change");
-      length += Math.max(actual!.length, 1);
+    for (const message of menu) {
+      const { heard, hasEffect } = hear(reading, link, message);
+      const said = sentBy(link, heard.read);
+      if (!isTried(said, hasEffect, link, limits.talk)) continue;
+      if (hasTooManyCopies(heard.sends, reading.sends.length)) {
+        limits.isCut = true;
+        continue;
+      }
+
+      const open = said.filter(({ slot }) => mayBeTrue(said, link.meant, slot));
+      const wrong = new Set(said.filter((one) => !open.includes(one)).map(({ slot }) => slot));
+      const key = [resultOf(heard), keyOf(wrong), ...open.map(({ key }) => key)].join("\n");
+      if (!found.has(key)) found.set(key, heard);
     }
   }
-  const lies = talk.filter((kind) => kind !== "truth" && kind !== "pair").length;
-  return { lies, length, talk };
+  return [...found.values()].map((reading) => charged(reading, link));
+};
+
+/** Whether one of the sends from this index on exceeds the bound. */
+const hasTooManyCopies = (sends: readonly Envelope[], first: number): boolean =>
+  sends
+    .slice(first)
+    .some(
+      ({ to, message }) =>
+        sends.filter((other) => other.to === to && other.message === message).length > MAX_COPIES,
+    );
+
+/**
+ * Whether to try the last message of a sequence. One without effect matters only if a correct node
+ * would have sent it, since omitting it is then a lie; otherwise it can only add to the cost.
+ */
+const isTried = (
+  said: readonly Message[],
+  hasEffect: boolean,
+  { arena, turn, meant }: Link,
+  talk: Limits["talk"],
+): boolean => {
+  const [earlier, last] = [said.slice(0, -1), said.at(-1)!];
+  const { menu } = arena.nodes[turn.at]!;
+  if (talk === "anything") return true;
+  if (talk === "felt") return hasEffect;
+  const isDue = mayBeTrue(said, meant, last.slot);
+  if (talk === "once" && earlier.includes(last)) return isDue;
+  if (talk === "sorted" && earlier.some((one) => menu.indexOf(one) > menu.indexOf(last)))
+    return false;
+  return hasEffect || isDue;
 };

@@ -1,7 +1,8 @@
 /** Global states of the synchronous reference explorer: initial states, node steps, new rounds. */
 import { product } from "../values.ts";
 import { apply, between, posted, type Arena, type Envelope } from "./arena.ts";
-import type { Cost, Reading, Turn } from "./turns.ts";
+import type { Cost } from "./lies.ts";
+import type { Reading, Turn } from "./turns.ts";
 
 export interface World extends Cost {
   readonly coalition: readonly number[];

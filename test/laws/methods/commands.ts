@@ -19,8 +19,23 @@ export const claimsOfScenes = async (model: Model): Promise<Claims> => {
   const properties = report.failing.map(
     (name) => ({ name, kind: model.properties[name]!.kind, status }) as const,
   );
-  const { verdict, states, assumptions = [], vacuity = [] } = report;
-  return { verdict, states, properties, assumptions, vacuity };
+  const { verdict, states, assumptions = [], vacuity = [], notChecked } = report;
+  if (notChecked === undefined || verdict === "violated" || verdict === "budget-exceeded")
+    return { verdict, states, properties, assumptions, vacuity };
+
+  // The report says that its verdict leaves out the liveness properties, so it decides only the others.
+  const passed = Object.entries(verdict === "vacuous" ? {} : model.properties)
+    .filter(([name]) => !notChecked.includes(name))
+    .map(
+      ([name, { kind }]) =>
+        ({ name, kind, status: kind === "sometimes" ? "met" : "holds" }) as const,
+    );
+  return {
+    verdict: "budget-exceeded",
+    states,
+    properties: [...properties, ...passed],
+    assumptions,
+  };
 };
 
 /** Checks a grid whose only cell has the size of the scenario. */
@@ -82,6 +97,9 @@ export const claimsOfProof = async (model: Model): Promise<Claims> => {
     vacuity,
     warnings,
     unexercised,
+    // Only flows cover every network.
+    isByFlows: report.network === "any",
+    hasIntegerDivision: report.rounding !== undefined,
     isBySolver: report.queries > 0 && report.searchedSizes === undefined,
   };
 };

@@ -2,7 +2,13 @@
 import { check, type CheckOptions, type CheckReport, UsageError } from "../../../checks/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { exceedsLimits } from "../../fuzz/compare.ts";
-import { type Claims, excessClaims, lostAssumptions, refutedClaims } from "../claims.ts";
+import {
+  addsVacuity,
+  type Claims,
+  excessClaims,
+  lostAssumptions,
+  refutedClaims,
+} from "../claims.ts";
 import { scenarioOf } from "../outcome.ts";
 import { type DrawnProperty, withProperties } from "./properties.ts";
 import { type VariantName, VARIANTS } from "./variants.ts";
@@ -57,6 +63,9 @@ const rejectsDeclaration = ({ problem }: Claims): boolean =>
   problem?.rule.startsWith("obsolete.") === true ||
   problem?.message.includes("countsVotes") === true;
 
+const countsTicks = ({ goal, other }: DrawnProperty): boolean =>
+  [goal, other].some(({ role, field }) => role === "clock" && field === "ticks");
+
 export class TrialRunner {
   readonly #model: Model;
   readonly #maxStates: number;
@@ -75,6 +84,13 @@ export class TrialRunner {
     // Obsolete messages do not count against `caps`, which then cut off other states.
     if (trial.variants.includes("obsolete") && plain.cut > 0 && scenarioOf(this.#model).caps)
       return null;
+    // Beyond a timer's limit, a check lets time pass. Further firings are outside the stated bounds.
+    if (trial.variants.includes("timerLimits") && trial.properties.some(countsTicks)) return null;
+    const omitsSteps = (name: VariantName): boolean => {
+      const { ownVacuity } = VARIANTS[name];
+      return ownVacuity !== undefined && addsVacuity(result, plain, ownVacuity);
+    };
+    if (trial.variants.some(omitsSteps)) return null;
 
     const omissions = trial.variants.flatMap((name) => VARIANTS[name].omission?.source ?? []);
     const excess =
@@ -129,7 +145,8 @@ export class TrialRunner {
       isMissed(at) ? { ...property, kind: "always" } : property,
     );
     const dual = await this.#decide({ ...trial, properties });
-    if (dual === null || dual.method !== result.method) return [];
+    if (dual === null || dual.method !== result.method || dual.isByFlows !== result.isByFlows)
+      return [];
     return lostAssumptions(result, dual).map((text) => `${text}, which the dual invariant has`);
   }
 }

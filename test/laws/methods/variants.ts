@@ -3,18 +3,28 @@ import type { Technique } from "../../../checks/analyses/check/evidence/techniqu
 import type { InternalCheckOptions } from "../../../checks/analyses/check/options.ts";
 import type { CheckOptions, CheckReport } from "../../../checks/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
-import { scaledPortfolio } from "../../analyses/check/scaled-portfolio.ts";
-import type { Claims } from "../claims.ts";
+import { FASTEST_SEARCH, scaledPortfolio } from "../../analyses/check/scaled-portfolio.ts";
+import { type Claims, UNUSED_MESSAGE_FAULT } from "../claims.ts";
 import { scenarioOf, varied } from "../outcome.ts";
 import { claimsOfBounds, claimsOfProof, claimsOfScenes } from "./commands.ts";
 import { ALL_KINDS, type DrawnProperty } from "./properties.ts";
+
+/** The laws of `of-adversary.ts` test the first two, and those of `of-all-rounds.ts` the others. */
+type TestedByOtherLaws =
+  | "copies"
+  | "roundOrder"
+  | "induction"
+  | "opaqueRounds"
+  | "foldedCertificates"
+  | "sampledSizes"
+  | "boundedProof";
 
 /**
  * Every technique needs a variant, except the two of the plain search itself: no option switches
  * off the simplifications of `faults`. The other names are ways in which commands choose techniques.
  */
 export type VariantName =
-  | Exclude<Technique, "search" | "faults">
+  | Exclude<Technique, "search" | "faults" | TestedByOtherLaws>
   | "fastest"
   | "race"
   | "scenes"
@@ -30,6 +40,8 @@ export interface Variant {
   readonly baseline?: (model: Model) => Model;
   /** Set if the baseline has more runs. Matches the assumption that must then name the omission. */
   readonly omission?: RegExp;
+  /** Matches a reason for vacuity that may be true with it, although not for the baseline. */
+  readonly ownVacuity?: RegExp;
   /** The kinds of properties that it usually decides, and that are drawn most often. Default: all. */
   readonly kinds?: readonly DrawnProperty["kind"][];
   /** Whether it has contributed to a result, and the check as a whole has not fallen back. */
@@ -76,10 +88,16 @@ export const VARIANTS: Readonly<Record<VariantName, Variant>> = {
         faults: { drop: Infinity },
         unused: [...(scenarioOf(model).unused ?? []), "drop"],
       }),
+    // A loss is no step with `lossy`, but may be the baseline's only step within the bounds.
+    ownVacuity: /^every action leads outside|no action is ever enabled$/,
     wasUsed: changesStates("lossy"),
   },
   // All other variants, and the plain search, get the model without its `obsolete`.
-  obsolete: { wasUsed: changesStates("obsolete") },
+  obsolete: {
+    // A message that was removed as obsolete cannot be dropped or duplicated.
+    ownVacuity: UNUSED_MESSAGE_FAULT,
+    wasUsed: changesStates("obsolete"),
+  },
   // A check normalises versions only if they grow without bound, and then no plain search ends.
   versions: {
     options: { versions: "normalised" },
@@ -114,11 +132,11 @@ export const VARIANTS: Readonly<Record<VariantName, Variant>> = {
     wasUsed: ({ isBySolver }) => isBySolver === true,
   },
   fastest: {
-    options: { fastest: true },
+    options: FASTEST_SEARCH,
     wasUsed: ({ fastest = [] }) => fastest.length > 0,
   },
   simulation: {
-    options: { bySimulation: true, maxWork: 1 },
+    options: { request: { method: "simulation", maxWork: 1 } },
     kinds: ALL_KINDS.filter((kind) => kind !== "sometimes" && kind !== "budget"),
     wasUsed: ({ method }) => method === "simulation",
   },
@@ -130,7 +148,6 @@ export const VARIANTS: Readonly<Record<VariantName, Variant>> = {
       ...scaledPortfolio({
         methods: ["lemmas"],
         workPerState: 640,
-        lead: { simulation: 0, lemmas: Infinity },
       }),
     },
     kinds: OF_LEMMAS,

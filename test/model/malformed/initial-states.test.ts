@@ -5,7 +5,7 @@ import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 
-const OUTSIDE = expect.stringMatching(/^state is outside its schema: extra: /);
+const OUTSIDE = expect.stringMatching(/^state\b.*: extra: /);
 
 const broken = (model: Model, role: string): Model => ({
   ...model,

@@ -58,7 +58,7 @@ it.each([
   ["any part of a synchronous model", oralMessages, COMMANDS.rounds],
 ] as const)("malformed values give clean errors in %s", async (_, model, commands) => {
   const faults: string[] = [];
-  // Commands are used round-robin. The nightly run takes every generated variant.
+  // Commands are used round-robin. The soak takes every generated variant.
   const some = malformedVariants(model).filter(
     (__, at) => at % runs({ usual: 71, nightly: 1 }) === 0,
   );

@@ -31,8 +31,8 @@ export interface Subject {
 }
 
 /**
- * Declares the tests of a model. `npm test` takes the small searches and the tests that need no
- * search; the call with `"large"` declares all the others.
+ * Declares the tests of a model. The call with `"small"` declares the small searches and the tests
+ * that need no search; the call with `"large"` declares all the others.
  */
 export const describeModel = (subject: Subject, size: Size): void => {
   const { model } = subject;

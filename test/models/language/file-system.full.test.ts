@@ -57,7 +57,7 @@ it("allows all that a power loss leaves in the simulator, and hides write-backs 
     expect(finished).toContain([...seen][0]);
     outcomes += all.length;
   });
-  const numRuns = runs({ usual: 8, nightly: 200 });
+  const numRuns = runs({ usual: 12, nightly: 200 });
   await fc.assert(covers, { numRuns, seed: 1 });
   expect(outcomes).toBeGreaterThan(3 * numRuns);
 });

@@ -18,7 +18,7 @@ const seeds = (count: number) => Array.from({ length: count }, (_, at) => at + 1
 const compareOf = (seed: number) => (seed % 2 === 0 ? "value" : "version");
 
 describe("the clients of a store", () => {
-  it.for(seeds(runs({ usual: 15, nightly: 300 })))(
+  it.for(seeds(runs({ usual: 60, nightly: 300 })))(
     "see what those of a server see: seed %i",
     async (seed) => {
       const random = new Random(seed);
@@ -68,7 +68,7 @@ const verdictsOf = async (given: Case): Promise<readonly string[]> => {
 };
 
 describe("the histories of a store", () => {
-  it.for(seeds(runs({ usual: 3, nightly: 60 })))(
+  it.for(seeds(runs({ usual: 12, nightly: 60 })))(
     "are linearizable with lost replies: seed %i",
     async (seed) => {
       const programs = randomPrograms(new Random(seed), 2, 2);

@@ -77,7 +77,7 @@ beforeAll(async () => {
   etcd = await startEtcd().finally(vi.unstubAllEnvs);
   const statuses = await Promise.all([0, 1, 2].map((at) => call("maintenance/status", {}, at)));
   leader = statuses.findIndex((status) => status.leader === status.header.member_id);
-}, 180_000);
+});
 afterAll(() => etcd.stop());
 
 it("a compaction breaks every later watch from before it, and no other", async () => {

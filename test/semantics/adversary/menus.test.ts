@@ -58,7 +58,7 @@ describe("a traitor's menu of messages that has grown", () => {
       new Turns({ ...tables, counting: false }).of(reader, cell).length;
     expect(outcomes()).toBe(2);
     learn();
-    expect(outcomes()).toBe(4);
+    expect(outcomes()).toBe(5);
   });
 
   it("adds conformance test cases only for its new entries", () => {

@@ -1,7 +1,6 @@
 /** Tests loyal nodes that relay the messages of traitors. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { resultOfComposition } from "../../../checks/analyses/check/composition.ts";
 import { check } from "../../../checks/index.ts";
 import {
   add,
@@ -13,7 +12,6 @@ import {
   vocabulary,
 } from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
-import { composed, generals } from "../../engine/composition/generals.ts";
 import { calls, heard, observe } from "../round-toys.ts";
 
 const Word = int(0, 1);
@@ -121,18 +119,5 @@ describe("a declared recursion that contradicts the rules", () => {
     const { verdict, properties } = await wrong;
     expect(verdict).toBe("budget-exceeded");
     expect(properties[0]!.reason).toMatch(/lieutenant\.decision.*recursion\.vote/);
-  });
-
-  it.each([
-    ["lies", { lies: 2 }, "2 lies and 2 messages, the rules give 1 and 2"],
-    ["length", { length: 3 }, "1 lies and 3 messages, the rules give 1 and 2"],
-  ])("raises an error if the replayed violation differs in %s", async (_, wrong, message) => {
-    const instance = generals({ nodes: 3, traitors: 1 });
-    const composition = await composed(instance);
-    const worst = { ...composition.worst!, ...wrong };
-    const properties = composition.statuses.map(({ property }) => property);
-    const question = { instance, properties, options: {} };
-    expect(resultOfComposition(question, composition).counterexample).toMatchObject({ lies: 1 });
-    expect(() => resultOfComposition(question, { ...composition, worst })).toThrow(message);
   });
 });

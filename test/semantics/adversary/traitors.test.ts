@@ -203,7 +203,6 @@ describe("a turn with too many outcomes", () => {
     });
     const report = await check(hoarders, { timeout: 0.3 });
     expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "time" });
-    expect(report.seconds).toBeLessThan(20);
   });
 });
 

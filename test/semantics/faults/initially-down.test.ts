@@ -42,6 +42,16 @@ describe("a node that is initially down", () => {
     expect(await searchCounts(club(perfect))).toEqual([4, 5, 3]);
   });
 
+  it("makes the model invalid for every method and simulation if `initially` excludes it", async () => {
+    const initially = within(seen, ({ member }) => member.every(({ up }) => up));
+    const model = club({ down }, { initially, properties: { any: always(seen, () => true) } });
+    const invalid = { verdict: "invalid-model", problem: { rule: "initially" } };
+
+    expect(await check(model, { method: "lemmas" })).toMatchObject(invalid);
+    expect(await simulate(model, { guided: false })).toMatchObject(invalid);
+    expect(await simulate(model, { guided: true })).toMatchObject(invalid);
+  });
+
   it("is named in the trace, which violates again after a round trip through JSON", async () => {
     const properties = { deaf: always(seen, ({ member }) => member[0]!.heard === 0) };
     const joins = club({ down, faults }, { properties });

@@ -127,7 +127,7 @@ describe.each([
   it("in random scripts", async () => {
     const prng = prngOf(1, 1);
     const weighted: readonly Move[] = [...MOVES, "client sends", "server sends", "server restarts"];
-    for (let run = 0; run < runs({ usual: 12, nightly: 600 }); run++) {
+    for (let run = 0; run < runs({ usual: 30, nightly: 600 }); run++) {
       const script = Array.from({ length: LENGTH }, (): readonly Move[] => [
         prng.pick(weighted),
         ...(prng.chance(0.5) ? (["time passes"] as const) : []),

@@ -1,0 +1,15 @@
+/** Limits the work of a search that verifies a pass in rounds, where one turn can take very long. */
+import { TooManyReadings } from "../../../engine/rounds/sequences.ts";
+import type { CheckTask } from "../task.ts";
+
+/** The partial results of turns that such a search may compute, in about a second. */
+const MAX_READINGS = 100_000;
+
+export const maxReadingsOf = ({ options }: CheckTask): number =>
+  options.verifyReductions === true ? Infinity : MAX_READINGS;
+
+export const unlessTooManyReadings = <T>(search: Promise<T>): Promise<T | null> =>
+  search.catch((error: unknown) => {
+    if (error instanceof TooManyReadings) return null;
+    throw error;
+  });

@@ -1,0 +1,84 @@
+/**
+ * Verifies the two simplifications of a search in synchronous rounds: it distinguishes only a few
+ * copies of a message, and it orders each inbox and the turns of a round as the model is declared.
+ */
+import { isOrderIndependent } from "../../../engine/rounds/order-independence.ts";
+import type { Tables } from "../../../engine/states/tables.ts";
+import { assume, partlyVerified } from "../../../results/assumptions.ts";
+import { assuming, claimsAbsence, confirming } from "../caveats.ts";
+import type { Confirmation } from "../evidence/ledger.ts";
+import type { InstanceResult } from "../result.ts";
+import { verifyBySecondSearch } from "../second-search.ts";
+import type { CheckTask } from "../task.ts";
+import { isCatalogueRecursion } from "./catalogue-recursion.ts";
+import { verifyInboxOrder, verifyTurnOrder } from "./other-orders.ts";
+import { maxReadingsOf, unlessTooManyReadings } from "./reading-limit.ts";
+
+/** The version of the semantics of rounds in which a traitor can repeat and reorder its messages. */
+const ROUNDS_VERSION = 2;
+const MAX_COPIES = 16;
+/** The most rule calls that may be spent on showing that the order of an inbox cannot matter. */
+const MAX_CALLS = 200_000;
+
+/** @param tables those of the search or the abstraction that has given `first`. */
+export const verifyRounds = async (
+  first: InstanceResult,
+  task: CheckTask,
+  tables: Tables,
+): Promise<InstanceResult> => {
+  if (!task.instance.inRounds) return first;
+
+  const hasSequences = tables.copies.findings.has("sequences");
+  const versioned = { ...first, ...(hasSequences && { roundsVersion: ROUNDS_VERSION }) };
+  // Each verification adds what it cannot confirm as an assumption.
+  const confirmed = confirming(versioned, "copies", "roundOrder");
+  return verifyOrders(await verifyCopies(confirmed, task, tables), task, tables);
+};
+
+/** Confirms what the tables of a complete search show, for a caller that cannot search again. */
+export const confirmTurns = (tables: Tables): readonly Confirmation[] => {
+  const isOrderSettled =
+    tables.instance.scenario.inboxOrder !== undefined || isOrderIndependent(tables, MAX_CALLS);
+  return [
+    { technique: "copies", answer: "no-run", covers: () => !tables.copies.mayHideRuns },
+    { technique: "roundOrder", answer: "no-run", covers: () => isOrderSettled },
+  ];
+};
+
+/** The second search verifies its own bound in turn, so the bound doubles until it is exact. */
+const verifyCopies = async (
+  first: InstanceResult,
+  task: CheckTask,
+  { copies }: Tables,
+): Promise<InstanceResult> => {
+  if (!copies.mayHideRuns || !claimsAbsence(first)) return first;
+  const assumption = assume("few-copies");
+  if (copies.max >= MAX_COPIES) return assuming(first, assumption);
+
+  const turnLimits = { copies: 2 * copies.max, readings: maxReadingsOf(task) };
+  const instance = { ...task.instance, turnLimits };
+  // An abstraction could combine very many results of turns without reaching its limit on states.
+  const options = { ...task.options, method: "search" } as const;
+  const second = await unlessTooManyReadings(
+    verifyBySecondSearch(first, { instance, assumption }, { ...task, options }),
+  );
+  return second?.result ?? assuming(first, partlyVerified(assumption));
+};
+
+const verifyOrders = async (
+  first: InstanceResult,
+  task: CheckTask,
+  tables: Tables,
+): Promise<InstanceResult> => {
+  const { instance, options } = task;
+  // Only the searches that verify a pass have `turnLimits`. They start no searches of other orders.
+  if (first.verdict !== "holds-within-bounds" || instance.turnLimits !== undefined) return first;
+
+  const maxCalls = options.verifyReductions === true ? Infinity : MAX_CALLS;
+  const isSettled =
+    instance.scenario.inboxOrder !== undefined ||
+    (await isCatalogueRecursion(instance)) ||
+    (first.method === "search" && isOrderIndependent(tables, maxCalls));
+  const result = isSettled ? first : await verifyInboxOrder(first, task);
+  return verifyTurnOrder(result, task, tables);
+};

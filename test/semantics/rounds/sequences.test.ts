@@ -1,0 +1,114 @@
+/** A run in which a traitor repeats or reorders its messages works wherever runs are used. */
+import { describe, expect, it } from "vitest";
+import { Game } from "../../../checks/analyses/play/game.ts";
+import { whyOutdated } from "../../../checks/engine/checkpoint/format-changes.ts";
+import { check, checkAll, follow, replay } from "../../../checks/index.ts";
+import { instanceOf } from "../../../checks/model/instance.ts";
+import type { CheckpointLog } from "../../../checks/results/checkpoints.ts";
+import { always, type Model, type Scenario } from "../../../models/language/protocol.ts";
+import { calls, heard } from "../round-toys.ts";
+
+const never = (...log: readonly string[]) => ({
+  never: always(heard, ({ listener }) => listener.every((other) => other.join() !== log.join())),
+});
+const TWICE = { notes: [[1]], listeners: 2, traitors: 1, copies: 2 };
+const REPEATED = calls({ ...TWICE, properties: never("speaker:1", "speaker:1") });
+const REORDERED = calls({
+  notes: [[0, 1]],
+  listeners: 2,
+  traitors: 1,
+  isMarked: true,
+  properties: never("speaker:1", "speaker:0"),
+});
+const OVERTAKEN = { notes: [[0], [1]], properties: never("speaker2:1", "speaker1:0") };
+
+describe.each([
+  ["a repeated message", REPEATED, 1],
+  ["two true messages in the wrong order", REORDERED, 1],
+  ["loyal messages in any order", calls({ ...OVERTAKEN, inboxOrder: "any" }), 0],
+])("a counterexample with %s", (_, model, lies) => {
+  it("has the fewest lies, and marks them", async () => {
+    const { counterexample } = await check(model);
+    expect(counterexample).toMatchObject({ lies, length: 2, minimal: true });
+    expect(
+      counterexample!.steps.flatMap(({ reads }) => reads).filter(({ lie }) => lie),
+    ).toHaveLength(lies);
+  });
+
+  it("replays from its document, from its path, and in the playground", async () => {
+    const report = await check(model);
+    const trace = report.counterexample!;
+    expect(replay(model, JSON.parse(JSON.stringify(report))).outcome).toBe("violates");
+    expect(follow(model, trace.path!)).toMatchObject({ outcome: "violates", trace: { lies } });
+
+    const game = new Game(model, {});
+    let position = game.play([]);
+    for (let left = trace.steps.length + 1; left > 0 && position.end === null; left--)
+      position = game.play([...position.moves, position.run.nextMoveIn(trace)!]);
+    expect(position.end?.trace.lies).toBe(lies);
+  });
+});
+
+it("a state that only repetition takes outside its schema is reported with its run", async () => {
+  const { verdict, problem } = await check(calls({ ...TWICE, copies: 7 }));
+  expect(verdict).toBe("invalid-model");
+  expect(problem!.trace!.steps.at(-1)!.reads).toHaveLength(7);
+});
+
+describe("a pass that needs the fixed order of an inbox", () => {
+  it.each(["search", "abstraction"] as const)("says so after the method %s", async (method) => {
+    expect(await check(calls(OVERTAKEN), { method })).toMatchObject({
+      verdict: "holds-within-bounds",
+      assumed: [{ kind: "inbox-order", verification: { kind: "other-inbox-order" } }],
+    });
+  });
+
+  it("says so if the states of a node are few enough to test whether its messages commute", async () => {
+    const model = calls({ ...OVERTAKEN, takes: (before) => before.length < 2 });
+    expect(await check(model, { method: "search" })).toMatchObject({
+      verdict: "holds-within-bounds",
+      assumed: [{ kind: "inbox-order" }],
+    });
+  });
+
+  it("has no assumption if the scenario states that order", async () => {
+    const { verdict, assumed } = await check(calls({ ...OVERTAKEN, inboxOrder: "fixed" }));
+    expect([verdict, assumed]).toEqual(["holds-within-bounds", undefined]);
+  });
+});
+
+describe("what was stored before traitors could repeat themselves", () => {
+  const pinned = async (copies: number, pin: object) => {
+    const expect: Scenario["expect"] = { verdict: "holds-within-bounds", states: 1, ...pin };
+    const model: Model = calls({
+      ...TWICE,
+      copies,
+      takes: (_, note, round) => note === 1 && round === 1,
+      expect,
+    });
+    return (await checkAll(model)).results[0]!;
+  };
+
+  it("only warns of a pinned count that repetition may have changed", async () => {
+    expect(await pinned(2, {})).toMatchObject({
+      ok: true,
+      roundsVersion: 2,
+      warnings: expect.arrayContaining([expect.stringContaining("not enforced")]),
+    });
+  });
+
+  it("enforces a count with the current version, or one that repetition cannot change", async () => {
+    expect((await pinned(2, { roundsVersion: 2 })).ok).toBe(false);
+    expect((await pinned(1, {})).ok).toBe(false);
+  });
+
+  it("replaces a checkpoint of format 4, whose states may lack successors", () => {
+    const outdated = (format: number, model: Model) =>
+      whyOutdated({ format } as CheckpointLog, instanceOf(model, {})) !== null;
+    expect([outdated(4, REPEATED), outdated(5, REPEATED), outdated(4, calls(OVERTAKEN))]).toEqual([
+      true,
+      false,
+      false,
+    ]);
+  });
+});
