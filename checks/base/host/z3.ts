@@ -1,8 +1,6 @@
 /** Loads `z3-solver`, Z3's own WebAssembly build, which is an optional peer dependency. */
-import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { Worker } from "node:worker_threads";
 import type * as Package from "z3-solver";
 import { orNull } from "../values.ts";
 
@@ -41,12 +39,8 @@ export const loadZ3 = (): Promise<Z3> | null => {
 
   // By default Z3 takes the path of the main script as its name, and aborts unless that is Latin-1.
   loaded ??= (require(PACKAGE) as typeof Package)
-    .init({
-      thisProgram: "z3",
-      ...(isKnown(require) && { instantiateWasm: fasterInstantiation(require) }),
-    })
-    .then(({ Z3: api, em }) => {
-      if (isKnown(require)) useFasterThreads(require, em);
+    .init({ thisProgram: "z3" })
+    .then(({ Z3: api }) => {
       // Select Z3's older, simplex-based arithmetic solver. It is several times faster on the
       // prover's queries, which count nodes and votes.
       api.global_param_set("smt.arith.solver", "2");
@@ -62,70 +56,6 @@ export const loadZ3 = (): Promise<Z3> | null => {
     });
   return loaded;
 };
-
-/** The memoisation of function tables relies on the internals of this version of Z3. */
-const KNOWN_VERSION = "5.2.0";
-
-const isKnown = (require: NodeJS.Require): boolean =>
-  orNull(() => require(`${PACKAGE}/package.json`).version) === KNOWN_VERSION;
-
-/**
- * Source code that memoises lookups in WebAssembly's function tables. That is safe, since Z3's table
- * changes only when a callback is registered, and we register none.
- */
-const MEMOISE_TABLES = `
-  const { get } = WebAssembly.Table.prototype;
-  WebAssembly.Table.prototype.get = function (first) {
-    const entries = new Array(this.length);
-    this.get = (index) => (entries[index] ??= get.call(this, index));
-    return this.get(first);
-  };`;
-
-interface Emscripten {
-  readonly PThread: { readonly unusedWorkers: Worker[]; allocateUnusedWorker: () => void };
-}
-
-/**
- * Saves a third of the time of a hard query. The package is built with assertions, one of which calls
- * the slow `WebAssembly.Table.get` before most C++ calls. Only the solver's own threads are changed.
- */
-const useFasterThreads = (require: NodeJS.Require, { PThread: pool }: Emscripten): void => {
-  const script = require.resolve(`${PACKAGE}/build/z3-built.js`);
-  const source = `${MEMOISE_TABLES} require(${JSON.stringify(script)});`;
-  pool.allocateUnusedWorker = () => {
-    pool.unusedWorkers.push(
-      new Worker(source, { eval: true, workerData: "em-pthread", execArgv: [] }),
-    );
-  };
-};
-
-interface FunctionTable {
-  readonly length: number;
-  get: (index: number) => unknown;
-}
-
-declare const WebAssembly: {
-  readonly Module: new (bytes: Uint8Array) => object;
-  readonly Instance: new (module: object, imports: object) => { readonly exports: object };
-};
-
-/**
- * Returns Emscripten's hook `instantiateWasm`, which here memoises Z3's function table on the calling
- * thread, where queries are parsed.
- */
-const fasterInstantiation =
-  (require: NodeJS.Require) =>
-  (imports: object, receive: (instance: object, module: object) => object): object => {
-    const bytes = readFileSync(require.resolve(`${PACKAGE}/build/z3-built.wasm`));
-    const module = new WebAssembly.Module(bytes);
-    const instance = new WebAssembly.Instance(module, imports);
-
-    const table: FunctionTable = Reflect.get(instance.exports, "__indirect_function_table");
-    const get = table.get.bind(table);
-    const entries = Array.from({ length: table.length });
-    table.get = (index) => (entries[index] ??= get(index));
-    return receive(instance, module);
-  };
 
 const checkWith = async (
   api: Package.Z3Core,

@@ -3,6 +3,7 @@
  * sizes, inside and just outside the resilience condition. Every violation that it finds must also
  * be possible according to the solver.
  */
+import type { Confirmation } from "../../analyses/check/evidence/ledger.ts";
 import { distinctBy, range } from "../../base/collections.ts";
 import type { FaultSize } from "../../results/prove-report.ts";
 import type { CheckReport } from "../../results/report.ts";
@@ -27,13 +28,14 @@ export interface SmallSearch {
 }
 
 /**
- * Compares the solver with the explicit-state search at up to three small sizes.
+ * Compares the solver with the explicit-state search at up to three small sizes. Only its confirmation
+ * lets a proof count.
  * @throws Error if the search finds a violation that the solver excludes: a bug in Strategos.
  */
 export const crossCheck = async (
   prover: Prover,
   condition: Formula,
-): Promise<readonly SmallSearch[]> => {
+): Promise<{ readonly searches: readonly SmallSearch[]; readonly confirmation: Confirmation }> => {
   const { domain, faults } = prover.family;
   const outside = and(domain, not(condition));
   const inside = smallestFaultySize(condition);
@@ -58,7 +60,7 @@ export const crossCheck = async (
     const report = await compareAt(prover, size);
     if (report !== null) searches.push({ size, isInside: size !== justOutside, report });
   }
-  return searches;
+  return { searches, confirmation: { technique: "proof", answer: "no-run" } };
 };
 
 const compareAt = async (prover: Prover, size: FaultSize): Promise<CheckReport | null> => {

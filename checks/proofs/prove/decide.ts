@@ -16,6 +16,7 @@ import { and, type Formula, not } from "../solver/formula.ts";
 import { hasGivenUp, Undecided } from "../solver/solver.ts";
 import type { ConfirmedRun } from "./concrete-run.ts";
 import type { PropertyGoal } from "./abstraction.ts";
+import { provesRequestedRounds } from "./all-rounds/evidence.ts";
 import { isSize } from "./encoding/terms.ts";
 import type { Prover } from "./prover.ts";
 import { faultSizeText, isBelow, smallestFaultySize } from "./sizes.ts";
@@ -133,7 +134,7 @@ const proveByInduction = async (
     if (share.isPast) throw new Undecided(null, "the induction takes too long");
   };
   try {
-    return (await prover.induct(name, { ...tools, pause })).status === "proved";
+    return provesRequestedRounds(name, await prover.induct(name, { ...tools, pause }));
   } catch (error) {
     if (hasGivenUp(error)) return false;
     throw error;

@@ -30,6 +30,7 @@ import { callModel } from "../../model/apply.ts";
 import { traitorParametersOf, traitorRolesOf } from "../../model/byzantine/traitors.ts";
 import { type Instance, instanceOf, instanceWithout, type Node } from "../../model/instance.ts";
 import { leastValueOf, rangesOf, withDefaults } from "../../model/instance/parameters.ts";
+import { roundingWarningsOf } from "../../model/instance/rounding.ts";
 import {
   mentionsCrashes,
   sizeNamesOf,
@@ -38,6 +39,7 @@ import {
 } from "../../model/instance/thresholds.ts";
 import { REDUCTIONS } from "../../results/constants.ts";
 import type { FamilyOptions, FaultSize, ProveReport } from "../../results/prove-report.ts";
+import { modelWarningText } from "../../results/warnings.ts";
 import { type DomainClause, isMinimumOf, minimumClause, variablesIn } from "../solver/domain.ts";
 import { and, eq, type Formula, ge, isTrue } from "../solver/formula.ts";
 import { populationOf } from "../../analyses/suite/node-count.ts";
@@ -268,6 +270,12 @@ export class Family {
     const usual = withDefaults(this.model, { ...this.#given, ...sized });
     const others = Object.entries(all).filter(([name, value]) => value !== usual[name]);
     return { ...sized, ...Object.fromEntries(others) };
+  }
+
+  /** Returns the warnings about integer division that a check at this size would give. */
+  roundingWarningsAt(size: FaultSize): readonly string[] {
+    const given = { ...this.#given, ...this.overridesAt(size) };
+    return roundingWarningsOf(this.model, given, this.parametersAt(size)).map(modelWarningText);
   }
 
   /** Instantiates the model at a size, even if the schema of its parameters rejects that size. */

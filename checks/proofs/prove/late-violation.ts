@@ -2,6 +2,7 @@
  * Looks for a violation in more rounds than a proof covers. Guided simulation comes first, since the
  * solver's time grows steeply with the rounds. Finding nothing proves nothing.
  */
+import type { Confirmation } from "../../analyses/check/evidence/ledger.ts";
 import { validParametersOf } from "../../analyses/suite/node-count.ts";
 import { distinctBy } from "../../base/collections.ts";
 import type { Deadline } from "../../base/deadline.ts";
@@ -21,6 +22,8 @@ import { type AssumedSizes, faultSizeText, smallestSizes } from "./sizes.ts";
 const MAX_ROUNDS = 32;
 /** The `maxWork` of each simulation, which takes a few seconds. */
 const SIMULATION_WORK = 600;
+/** The `maxWork` of a simulation that checks a successful induction. */
+const CHECKING_WORK = 30;
 
 interface LateSearch {
   readonly family: Family;
@@ -32,31 +35,63 @@ interface LateSearch {
 
 /** @param countedRounds a constant with which a rule compares rounds, or 0. */
 export const findLateViolation = async (search: LateSearch, countedRounds: number) => {
-  const { family } = search;
-  const { onQuery: _, onAutomaton: __, ...options } = search.options;
+  const { options } = search;
+  const { parameter, proved, isAllowed } = moreRoundsOf(search.family);
+  // The test `round < 8` yields the constant 7. Rounds count from 0, so it takes 7 + 2 to fail it.
+  const guesses = new Set([countedRounds + 2, countedRounds + 1, proved + 1, proved + 2]);
+  const counts = [...guesses].filter(isAllowed).slice(0, 3);
+  const simulations = simulatedSizesOf(search).map((size) => simulationAt(size, SIMULATION_WORK));
+
+  for (const method of [...simulations, askSolver])
+    for (const rounds of counts) {
+      if (cancellationAt(options.deadline, options.signal)() !== null) return null;
+
+      const found = await method(withRounds(search, parameter, rounds)).catch(nullIfInconclusive);
+      if (found !== null) return { parameter, rounds, ...found };
+    }
+  return null;
+};
+
+/**
+ * Checks a successful induction by a brief simulation, with up to three rounds more than the bounded
+ * proof had. Returns a violation, or else the confirmation that the induction needs.
+ * @throws Undecided if a limit stops the simulation.
+ */
+export const simulateMoreRounds = async (search: LateSearch) => {
+  const { parameter, proved, isAllowed } = moreRoundsOf(search.family);
+  const rounds = [proved + 3, proved + 2, proved + 1].find(isAllowed) ?? proved;
+  for (const size of simulatedSizesOf(search).slice(0, 1)) {
+    const found = await simulationAt(
+      size,
+      CHECKING_WORK,
+    )(withRounds(search, parameter, rounds)).catch((error: unknown) =>
+      error instanceof Undecided ? Promise.reject(error) : nullIfInconclusive(error),
+    );
+    if (found !== null) return { parameter, rounds, ...found };
+  }
+  return { technique: "induction", answer: "no-run" } satisfies Confirmation;
+};
+
+const moreRoundsOf = (family: Family) => {
   const [parameter, proved] = Object.entries(roundParametersOf(family)!)[0]!;
   const isAllowed = (rounds: number): boolean =>
     rounds > proved &&
     rounds <= MAX_ROUNDS &&
     validParametersOf(family.model, family.instance.parameters, { [parameter]: rounds }) !== null;
-  // The test `round < 8` yields the constant 7. Rounds count from 0, so it takes 7 + 2 to fail it.
-  const guesses = new Set([countedRounds + 2, countedRounds + 1, proved + 1, proved + 2]);
-  const counts = [...guesses].filter(isAllowed).slice(0, 3);
+  return { parameter, proved, isAllowed };
+};
 
-  for (const method of [...simulatedSizesOf(search).map(simulationAt), askSolver])
-    for (const rounds of counts) {
-      if (cancellationAt(options.deadline, options.signal)() !== null) return null;
-
-      const longer = {
-        ...options,
-        parameters: { ...options.parameters, [parameter]: rounds },
-        properties: [search.name],
-        onStage: (stage: string) => options.onStage?.(`${parameter} = ${rounds}: ${stage}`),
-      };
-      const found = await method({ ...search, options: longer }).catch(nullIfInconclusive);
-      if (found !== null) return { parameter, rounds, ...found };
-    }
-  return null;
+const withRounds = (search: LateSearch, parameter: string, rounds: number): LateSearch => {
+  const { onQuery: _, onAutomaton: __, ...options } = search.options;
+  return {
+    ...search,
+    options: {
+      ...options,
+      parameters: { ...options.parameters, [parameter]: rounds },
+      properties: [search.name],
+      onStage: (stage: string) => options.onStage?.(`${parameter} = ${rounds}: ${stage}`),
+    },
+  };
 };
 
 /** With more rounds, the model may be refused, invalid or too slow. What is proved stays valid. */
@@ -78,10 +113,10 @@ const simulatedSizesOf = ({ family, sizes }: LateSearch): readonly FaultSize[] =
 };
 
 const simulationAt =
-  (size: FaultSize) =>
+  (size: FaultSize, maxWork: number) =>
   async ({ family: { model }, name, options }: LateSearch) => {
     const checker = new SizeChecker(new Family(model, options), options, options.deadline);
-    const violation = await checker.simulate(name, size, SIMULATION_WORK);
+    const violation = await checker.simulate(name, size, maxWork);
     return violation?.verdict === "violated" && violation.property === name
       ? { size, violation }
       : null;

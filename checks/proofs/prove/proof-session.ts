@@ -14,16 +14,23 @@ import { Stuck, unlessStuck } from "../../model/stuck.ts";
 import { nameCheckerIn } from "../../model/validation/assertions.ts";
 import { lookUpModelPart } from "../../model/validation/named.ts";
 import { validateParts } from "../../model/validation/parts.ts";
-import type { FamilyReport, PropertyProof, CrossCheck } from "../../results/prove-report.ts";
+import type {
+  CrossCheck,
+  FamilyReport,
+  FaultSize,
+  PropertyProof,
+} from "../../results/prove-report.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { modelWarning, modelWarningText } from "../../results/warnings.ts";
 import { type Narrowing, findDomainNarrowing } from "../solver/domain.ts";
 import { and, type Formula, TRUE } from "../solver/formula.ts";
 import { type Ambiguity, findAmbiguity, type ReadingFormulas } from "../solver/readings.ts";
 import { Solver, Undecided } from "../solver/solver.ts";
+import type { Confirmation } from "../../analyses/check/evidence/ledger.ts";
 import { reportIdentityOf } from "../../analyses/check/identity.ts";
 import { inactivityOf } from "./activity/inactivity.ts";
 import { type ActiveStep, findPossibleSteps } from "./activity/possible-steps.ts";
+import { blindPropertiesUnder } from "./blind-properties.ts";
 import { checkReportOf, minimiseRefutation } from "./check-report.ts";
 import { crossCheck, type SmallSearch } from "./cross-check.ts";
 import { type PropertyDecision, decideProperty, type Refutation, unknownFor } from "./decide.ts";
@@ -242,26 +249,28 @@ export class ProofSession {
   }
 
   /**
-   * Compares the solver with the explicit-state search at a few small sizes. Returns false if the
+   * Compares the solver with the explicit-state search at a few small sizes. Returns null if the
    * comparison could not finish, as after a timeout.
    */
-  async crossCheck(condition: Formula): Promise<boolean> {
-    this.#crossChecks = await this.attempt(
+  async crossCheck(condition: Formula): Promise<Confirmation | null> {
+    const result = await this.attempt(
       (prover) => crossCheck(prover, condition),
       () => null,
     );
-    return this.#crossChecks !== null;
+    this.#crossChecks = result?.searches ?? null;
+    return result?.confirmation ?? null;
   }
 
   /**
    * Reviews the solver's proofs: finds the steps that no run takes, compares the solver with the
    * explicit-state search, and checks that each of the `proved` properties is ever evaluated.
+   * @param proved may include witnesses that are met.
    */
   async review(proved: readonly string[], condition: Formula, text: string): Promise<ProofReview> {
     const findSteps = (solver: Solver) =>
       findPossibleSteps(this.prover!.abstraction.describeSteps(), condition, solver);
     this.#possibleSteps = proved.length === 0 ? null : await this.#inspect(findSteps, null);
-    const isCrossChecked = await this.crossCheck(condition);
+    const confirmation = await this.crossCheck(condition);
 
     // A search passes only if its runs evaluate every property.
     const hasPassed = this.#searchesInside.some(
@@ -272,23 +281,38 @@ export class ProofSession {
     const premises = new Map<string, PremiseStatus>();
     for (const name of proved)
       premises.set(name, await this.attemptProperty<PremiseStatus>(name, decide, () => "unknown"));
-    return { isCrossChecked, premises };
+    const blind = blindPropertiesUnder(this.family, proved, condition);
+    return { crossCheck: confirmation, premises, blind };
   }
 
   get #searchesInside(): readonly SmallSearch[] {
     return (this.#crossChecks ?? []).filter(({ isInside }) => isInside);
   }
 
-  /** Repeats the warnings, and any reasons for vacuity, of the last search that cross-checks the proof. */
+  /**
+   * Returns the warnings of a pass at one size. The solver finds none, so they come from the search
+   * that has cross-checked it, or, if the model fails at that size, from a search at this one.
+   */
+  async findWarningsAt(size: FaultSize): Promise<readonly string[]> {
+    const crossChecked = this.#searchesInside.at(-1);
+    const verdict = crossChecked?.report.verdict;
+    if (verdict !== "holds-within-bounds" && verdict !== "budget-exceeded") {
+      const report = await this.attempt(
+        ({ checker }) => checker.search(size, { verifyReductions: "never" }),
+        () => null,
+      );
+      if (report !== null) return warningsOf({ size, report });
+    }
+
+    // The warnings about integer division state the values at one size.
+    const ofOtherSize = crossChecked ? this.family.roundingWarningsAt(crossChecked.size) : [];
+    const others = this.#warnings.filter((text) => !ofOtherSize.includes(text));
+    return [...this.family.roundingWarningsAt(size), ...others];
+  }
+
+  /** Repeats the warnings of the last search that cross-checks the proof. */
   get #warnings(): readonly string[] {
-    return this.#searchesInside
-      .slice(-1)
-      .flatMap(({ size, report: { warnings, vacuity } }) => [
-        ...warnings,
-        ...vacuity.map((reason) =>
-          modelWarningText(modelWarning("vacuous-at-size", faultSizeText(size), reason)),
-        ),
-      ]);
+    return this.#searchesInside.slice(-1).flatMap(warningsOf);
   }
 
   /** Turns a violating run into a report of `check`, and minimises the run first if time allows. */
@@ -419,3 +443,11 @@ const validateProofDefaults = (model: Model, options: ProverOptions): void => {
 
 const invalidModelError = ({ name }: Model, { rule, message }: InvalidModel): UsageError =>
   new UsageError(`${name} is invalid: ${rule}: ${message}`);
+
+/** Lists the warnings of a search, and as further warnings its reasons for vacuity. */
+const warningsOf = ({ size, report }: Pick<SmallSearch, "size" | "report">): readonly string[] => [
+  ...report.warnings,
+  ...report.vacuity.map((reason) =>
+    modelWarningText(modelWarning("vacuous-at-size", faultSizeText(size), reason)),
+  ),
+];

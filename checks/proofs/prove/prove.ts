@@ -97,25 +97,31 @@ const proveBySolver = async (model: Model, options: ProverOptions): Promise<Prov
   );
   const violation = refutation ? await session.reportViolation(refutation) : null;
 
-  const readings = await decideReadings(ambiguity, readingResultOf(result), (integer) =>
-    proveWithIntegerDivision(model, session.optionsFor(integer)),
-  );
   const violationWithFaults =
     refutation?.size.t === 0 &&
     (await findSizeWithFaults(session, refutation.goal.name, condition));
-  const report: ProveReport = {
+  let report: ProveReport = {
     ...session.report,
     ...result,
     violation,
     ...(violationWithFaults && { violationWithFaults }),
-    ...readings,
   };
 
   const hasMoreRounds = report.rounds !== undefined && !session.family.instance.inRounds;
-  if (options.bounded || report.verdict !== "proved" || !hasMoreRounds) return report;
-  const { extendToAllRounds } = await import("./more-rounds.ts");
-  return extendToAllRounds(report, session.prover!, condition, options);
+  if (!options.bounded && report.verdict === "proved" && hasMoreRounds) {
+    const { extendToAllRounds } = await import("./more-rounds.ts");
+    const share = ambiguity === null ? 1 : SHARE_BEFORE_READINGS;
+    report = await extendToAllRounds(report, session.prover!, condition, options, share);
+  }
+
+  const readings = await decideReadings(ambiguity, readingResultOf(result), (integer) =>
+    proveWithIntegerDivision(model, session.optionsFor(integer)),
+  );
+  return { ...report, ...readings, seconds: session.report.seconds };
 };
+
+/** The part of the remaining time that the induction may take, if a proof with integer division follows. */
+const SHARE_BEFORE_READINGS = 2 / 3;
 
 type ProofResult = Pick<ProveReport, "condition" | "verdict" | "vacuity" | "properties">;
 
@@ -157,11 +163,18 @@ const proveExtracted = async (
   if (refutation === undefined)
     refuseExceeded(`${condition.origin} "${condition.text}"`, narrowing);
 
-  const proved = decisions.filter(({ status }) => status === "proved").map(({ name }) => name);
-  const review =
-    proved.length === 0
-      ? NO_REVIEW
-      : await session.review(proved, condition.formula, condition.text);
+  const passed = decisions.filter(({ status }) => status === "proved" || status === "met");
+  // Witnesses that are all met make a pass too, which needs the warnings and notes of the review.
+  const needsReview =
+    passed.some(({ status }) => status === "proved") ||
+    (passed.length > 0 && passed.length === decisions.length);
+  const review = needsReview
+    ? await session.review(
+        passed.map(({ name }) => name),
+        condition.formula,
+        condition.text,
+      )
+    : NO_REVIEW;
   const properties = decisions.map((decision) => reviewedProofOf(decision, review));
   const result: ProofResult = {
     condition: narrowedText(condition.written ?? null, narrowing),

@@ -206,7 +206,7 @@ const deriveExtracted = async (
       status: suffices === null ? "unknown" : suffices ? "proved" : "violated",
     },
   ] as const;
-  const isKnown = isDerived && review.isCrossChecked;
+  const isKnown = isDerived && review.crossCheck !== null;
   if (isKnown) refuseExceeded(`assumption "${options.assume}"`, narrowing);
   if (suffices === true)
     refuseExceeded(`${model.name}: resilience "${model.resilience}"`, declaredNarrowing);

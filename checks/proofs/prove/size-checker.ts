@@ -37,7 +37,7 @@ export class SizeChecker {
    * the machine. Returns null where `search` does.
    */
   simulate(name: string, size: FaultSize, maxWork: number): Promise<CheckReport | null> {
-    return this.search(size, { properties: [name], bySimulation: true, maxWork });
+    return this.search(size, { properties: [name], request: { method: "simulation", maxWork } });
   }
 
   /** Whether one of some random runs meets a witness. They go deeper than `search` does. */
@@ -68,7 +68,7 @@ export class SizeChecker {
   }
 
   async #check(size: FaultSize, options: InternalCheckOptions, model: Model) {
-    const verb = options.bySimulation ? "simulating" : "searching";
+    const verb = options.request?.method === "simulation" ? "simulating" : "searching";
     this.#options.onStage?.(`${verb} ${faultSizeText(size)}`);
     const bySearch: InternalCheckOptions = {
       ...this.#optionsAt(size),

@@ -1,51 +1,37 @@
 /** Enters the results of a proof in a ledger, in which every property starts open, for its verdict. */
 import type { Property } from "../../../models/language/protocol.ts";
-import { Ledger } from "../../analyses/check/evidence/ledger.ts";
+import type { BlindProperty } from "../../analyses/check/empty-roles.ts";
+import { type Confirmation, Ledger } from "../../analyses/check/evidence/ledger.ts";
 import {
   isPropertyObligation,
+  obligationOfBlindProperty,
   obligationsOfProof,
 } from "../../analyses/check/evidence/obligations.ts";
 import { decideVerdict, vacuityReasonsOf } from "../../analyses/check/evidence/verdict.ts";
 import type { PropertyProof, ProveReport } from "../../results/prove-report.ts";
 import type { Family } from "./family.ts";
 import type { PremiseStatus } from "./premises.ts";
-import type { Prover } from "./prover.ts";
 
 type NamedStatus = Pick<PropertyProof, "name" | "status">;
 
 /** What the steps after the solver's proofs have found. */
 export interface ProofReview {
-  /** Whether searches at small sizes have agreed with the solver. */
-  readonly isCrossChecked: boolean;
+  /** The result of `crossCheck`; null unless searches at small sizes have agreed with the solver. */
+  readonly crossCheck: Confirmation | null;
   /** For each proved property, whether some run evaluates it. */
   readonly premises: ReadonlyMap<string, PremiseStatus>;
+  /** The proved properties that see no node at any size of the proof. */
+  readonly blind?: readonly BlindProperty[];
 }
 
-export const NO_REVIEW: ProofReview = { isCrossChecked: false, premises: new Map() };
+export const NO_REVIEW: ProofReview = { crossCheck: null, premises: new Map() };
 
 /** Says why the solver's proof of a property does not count; null if it does. */
-export const whyUnconfirmed = (name: string, { isCrossChecked, premises }: ProofReview) => {
-  if (!isCrossChecked) return "a limit stopped the cross-check";
+export const whyUnconfirmed = (name: string, { crossCheck, premises }: ProofReview) => {
+  if (crossCheck === null) return "a limit stopped the cross-check";
   return premises.get(name) === "unknown"
     ? "no run violates it, but no run was found that triggers or evaluates it"
     : null;
-};
-
-/**
- * Says why a passing proof may not be extended to any number of rounds; null if it may. The induction
- * would hold vacuously for a model that never leaves its first round.
- */
-export const whyOnlyBounded = (
-  { sampled, unreachedRounds, rounds = {} }: ProveReport,
-  { abstraction }: Prover,
-): string | null => {
-  if (sampled) return "part of the model was only sampled";
-  if (unreachedRounds) return "some rounds are never reached";
-  if (Object.values(rounds).some((count) => count < 2))
-    return "the induction needs a proof for at least 2 rounds";
-  return abstraction.extraction
-    ? null
-    : "the induction needs a proof by flows, which decide only invariants and witnesses";
 };
 
 /**
@@ -55,13 +41,14 @@ export const whyOnlyBounded = (
 export const ledgerOfProof = (
   { properties, model }: Family,
   results: readonly NamedStatus[],
-  { isCrossChecked, premises }: ProofReview,
+  { crossCheck, premises, blind = [] }: ProofReview,
   claims: readonly (NamedStatus & Pick<Property, "kind">)[] = [],
 ): Ledger => {
   const statuses = new Map([...results, ...claims].map(({ name, status }) => [name, status]));
   const obligations = [
     ...properties.flatMap((name) => obligationsOfProof(name, model.properties[name]!.kind)),
     ...claims.flatMap(({ name, kind }) => obligationsOfProof(name, kind)),
+    ...blind.map(obligationOfBlindProperty),
   ];
   return (
     Ledger.open(obligations)
@@ -75,8 +62,9 @@ export const ledgerOfProof = (
       .confirm({
         technique: "proof",
         answer: "no-run",
-        covers: ({ requires }) => isCrossChecked || requires === "run",
+        covers: ({ requires }) => requires === "run",
       })
+      .confirm(...(crossCheck ? [crossCheck] : []))
   );
 };
 

@@ -32,6 +32,27 @@ export const coversAllRounds = ({ properties }: AnyProof): boolean =>
   properties.some(holdsInAllRounds) &&
   properties.every((property) => property.status === "met" || holdsInAllRounds(property));
 
+/** Names the parameter that an induction has made unbounded, as in "any number of views". */
+const unboundedText = ({ rounds = {} }: FamilyReport): string =>
+  listed(
+    Object.keys(rounds).map((name) =>
+      isPluralParameter(name) ? `any number of ${name}` : `any value of ${name}`,
+    ),
+  );
+
+const fixedIn = ({ properties }: ProveReport): Readonly<Record<string, number>> =>
+  Object.fromEntries(
+    properties.flatMap(({ allRounds }) =>
+      allRounds?.status === "proved" ? Object.entries(allRounds.fixed ?? {}) : [],
+    ),
+  );
+
+/** Words what an induction covers, as in ", in any number of views, for 1 slot and 2 values". */
+export const allRoundsExtentText = (report: ProveReport): string => {
+  const preposition = Object.keys(report.rounds!).every(isPluralParameter) ? "in" : "with";
+  return `, ${preposition} ${unboundedText(report)}${proofExtentText({ ...report, rounds: fixedIn(report) })}`;
+};
+
 /** The induction covers only exact division. If it succeeds, the other reading must name its rounds. */
 export const integerExtentText = (report: AnyProof): string =>
   report.properties.some(holdsInAllRounds) ? proofExtentText(report) : "";
@@ -44,10 +65,11 @@ export const allRoundsSentences = (report: ProveReport): readonly string[] => {
   const proved = results.filter((result) => result.status === "proved");
   const open = results.filter((result) => result.status !== "proved");
   const namesOf = (some: Readonly<typeof results>): string => listed(some.map(({ name }) => name));
+  const fixedText = proofExtentText({ ...report, rounds: fixedIn(report), values: 0 });
   return nonEmptyTexts([
     proved.length > 0 &&
       !coversAllRounds(report) &&
-      `The proof of ${namesOf(proved)} covers any number of rounds.`,
+      `The proof of ${namesOf(proved)} covers ${unboundedText(report)}${fixedText}.`,
     ...new Set(proved.flatMap(({ lemmas }) => lemmas.map((lemma) => `Lemma: ${lemma}.`))),
     ...Array.from(
       groupedBy(open, ({ reason }) => reason),

@@ -17,6 +17,7 @@ import type { Wording } from "../render/summary.ts";
 import { nonBreaking } from "../render/terminal.ts";
 import { violationDetails } from "../trace/violation-details.ts";
 import {
+  allRoundsExtentText,
   allRoundsSentences,
   coversAllRounds,
   integerExtentText,
@@ -133,9 +134,8 @@ const holdText = (properties: readonly { readonly name: string }[]): string =>
 const wordingOfProof = (report: ProveReport): Wording => {
   const { verdict, properties, condition, violation, sampled } = report;
   const proved = properties.filter(({ status }) => status === "proved");
-  const extent = coversAllRounds(report)
-    ? `${forAll(condition)}, in any number of rounds${proofExtentText({ ...report, rounds: {} })}`
-    : forAll(condition) + proofExtentText(report);
+  const extent =
+    forAll(condition) + (coversAllRounds(report) ? allRoundsExtentText : proofExtentText)(report);
   if (verdict === "proved") {
     if (proved.length === 0)
       return [

@@ -210,7 +210,7 @@ const choices = observe({
 
 describe("the induction proves", () => {
   it("agreement, and words its lemmas", async () => {
-    expect(await induct(faithful())).toEqual({
+    expect(await induct(faithful())).toMatchObject({
       status: "proved",
       lemmas: [
         "once a is decided, no loyal replica sees a quorum of votes for b in a later round",

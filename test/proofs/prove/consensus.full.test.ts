@@ -40,7 +40,7 @@ describe("agreement", () => {
     const rounds = runs({ usual: 2, nightly: byDefault });
     // Each of Paxos's three proposers has a value of its own, but needs a ballot to propose it.
     const values = model === paxos ? Math.min(3, rounds) : 2;
-    const extent = bounded ? `for ${rounds} ${noun} and` : "in any number of rounds, for";
+    const extent = bounded ? `for ${rounds} ${noun} and` : `in any number of ${noun}, for`;
     expect(textOfProof(report)).toContain(
       `proved that agreement holds ${sizes}, ${extent} ${values} values`,
     );

@@ -142,7 +142,10 @@ it("a verdict is unknown without a result for each property, or without the cros
   const results = family.properties.map((name) => ({ name, status: "proved" as const }));
   const premises = new Map(family.properties.map((name) => [name, "met" as const]));
   const verdictOf = (count: number, isCrossChecked: boolean) =>
-    decideProofVerdict(family, results.slice(0, count), { isCrossChecked, premises }).verdict;
+    decideProofVerdict(family, results.slice(0, count), {
+      crossCheck: isCrossChecked ? { technique: "proof", answer: "no-run" } : null,
+      premises,
+    }).verdict;
 
   expect([verdictOf(2, true), verdictOf(1, true), verdictOf(2, false)]).toEqual([
     "proved",

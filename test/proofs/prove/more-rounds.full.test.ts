@@ -45,6 +45,15 @@ describe("a proof for any number of rounds", () => {
     expect(text).toContain("with integer division; then: proved, for 2 rounds");
   });
 
+  it("is tried before the proof with integer division, which could use up its time", async () => {
+    const stages: string[] = [];
+    const thresholds = { quorum: "n/2 + 1" };
+    await prove(oneChoice, { thresholds, timeout, onStage: (stage) => stages.push(stage) });
+
+    const afterInduction = stages.slice(stages.indexOf("agreement: any number of rounds"));
+    expect(afterInduction).toContain("extracting the automaton");
+  });
+
   it.each([
     [{ bounded: true }, undefined],
     [{ stake: true }, "unsupported"],

@@ -1,5 +1,5 @@
 /**
- * `npm run nightly -- recheck`: proves the catalogue's models, or those that the arguments name, and
+ * `npm run recheck`: proves the catalogue's models, or those that the arguments name, and
  * has cvc5 confirm each `unsat` of Z3. A `sat` needs no second solver, since `prove` evaluates the
  * solution. A query that cvc5 does not answer is a failure.
  */

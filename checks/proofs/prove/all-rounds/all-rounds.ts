@@ -9,9 +9,11 @@
  *     fold all rounds into five classes around D and B      rounds/
  *     run the rules on opaque rounds of those classes       extraction/
  *     find the conflicting decisions, and a lemma for each  induction/
+ *     confirm each premise of the claim                     evidence.ts
  *
  * `docs/decisions/34-all-rounds.md` has the argument for soundness.
  */
+import type { Confirmation } from "../../../analyses/check/evidence/ledger.ts";
 import type { AbstractionTools, BoundedExtraction } from "../abstraction.ts";
 import { roundParametersOf } from "../extent.ts";
 import { Alphabet } from "../flows/extraction/alphabet.ts";
@@ -30,11 +32,18 @@ import { labelledGraphOf } from "./induction/labelled-graph.ts";
 import { valueChangesOf } from "./induction/value-changes.ts";
 import { LabelKinds, labelSubjectText } from "./labels.ts";
 import { type Distance, DISTANCES, ROUND_CLASSES, roundsWithin } from "./rounds/classes.ts";
-import { RoundFields } from "./rounds/round-fields.ts";
+import { fixedLimitsOf, RoundFields } from "./rounds/round-fields.ts";
 import { ROUND_BOUND, RoundVariables } from "./rounds/round-path.ts";
 
 export type AllRoundsResult =
-  | { readonly status: "proved"; readonly lemmas: readonly string[] }
+  /** The solver has proved lemmas. They count only as far as `evidence.ts` allows. */
+  | {
+      readonly status: "proved";
+      readonly lemmas: readonly string[];
+      /** The other parameters that limit rounds or other integer fields, with their values. */
+      readonly fixed: Readonly<Record<string, number>>;
+      readonly confirmations: readonly Confirmation[];
+    }
   /** The method does not apply to the model or to the property. */
   | { readonly status: "unsupported"; readonly reason: string }
   /**
@@ -46,6 +55,7 @@ export type AllRoundsResult =
 interface Folding {
   readonly automaton: FoldedAutomaton;
   readonly calls: FoldedCalls;
+  readonly noForgery: Confirmation;
 }
 
 export class AllRoundsProver {
@@ -76,11 +86,13 @@ export class AllRoundsProver {
   async #induct(name: string): Promise<AllRoundsResult> {
     const readings = [];
     for (const distance of DISTANCES) {
-      const { automaton, calls } = await (this.#foldings[distance] ??= this.#fold(distance));
+      const { automaton, calls, noForgery } = await (this.#foldings[distance] ??=
+        this.#fold(distance));
       const decisions = new Decisions(automaton, calls, name);
       readings.push({
         automaton,
         calls,
+        noForgery,
         decisions,
         conflicts: await decisions.findConflicts(this.#tools),
       });
@@ -109,7 +121,20 @@ export class AllRoundsProver {
       }
       lemmas.push(roundLemmaText(automaton, lemma));
     }
-    return { status: "proved", lemmas: [...new Set(lemmas)] };
+
+    // A confirmation counts only if both cases of the induction have it.
+    const [same, later] = readings.map((reading) => [
+      reading.noForgery,
+      ...reading.calls.native.confirmations,
+    ]);
+    return {
+      status: "proved",
+      lemmas: [...new Set(lemmas)],
+      fixed: fixedLimitsOf(automaton.family, automaton.variables.fields.parameter),
+      confirmations: same!.filter((one) =>
+        later!.some((other) => other.technique === one.technique),
+      ),
+    };
   }
 
   async #fold(distance: Distance): Promise<Folding> {
@@ -137,8 +162,7 @@ export class AllRoundsProver {
     const model = { family, parties, sources, labels: this.#labels, distance, variables, alphabet };
     const calls = new FoldedCalls(model);
     const automaton = withHoldings(model, await exploreFolded(model, calls, bounded, pause));
-    await refuseLateForgeries(automaton, scope, solver);
-    return { automaton, calls };
+    return { automaton, calls, noForgery: await refuseLateForgeries(automaton, scope, solver) };
   }
 
   #roundFields(): RoundFields {

@@ -16,7 +16,8 @@ import { catchError } from "../../../base/errors.ts";
 import { knownVotesOf } from "../extraction/opaque-votes.ts";
 import { areEqualData } from "./equality.ts";
 import { Execution, type Oracle } from "./execution.ts";
-import { type Apply, callListMethod, opaqueLengthOf } from "./lists.ts";
+import { readField, writeField } from "./fields.ts";
+import { type Apply, callListMethod } from "./lists.ts";
 import {
   callNative,
   constructNative,
@@ -28,9 +29,7 @@ import {
 import {
   giveUp,
   isOpaqueRound,
-  LazyField,
   listOfItems,
-  Opaque,
   OpaqueItems,
   OpaqueList,
   OpaqueSet,
@@ -38,7 +37,7 @@ import {
   requirePlainKeys,
   UnsupportedOperation,
 } from "./opaque.ts";
-import { applyBinary, applyUnary } from "./operators.ts";
+import { applyBinary, applyUnary, typeOf } from "./operators.ts";
 import { type ScopeOrigin, Scope } from "./scope.ts";
 import { type BuiltIn, builtInOf } from "../../../model/functions/syntax/built-ins.ts";
 import type { Sources } from "../../../model/functions/syntax/sources.ts";
@@ -48,6 +47,7 @@ import type {
   Expression,
   FunctionNode,
   Member,
+  PatternNode,
   Spread,
 } from "../../../model/functions/syntax/tree.ts";
 
@@ -56,6 +56,12 @@ type Of<Type> = Extract<Expression, { type: Type }>;
 interface Closure {
   readonly node: FunctionNode;
   readonly outer: Scope | ScopeOrigin;
+}
+
+/** The variable or field on the left of an assignment. */
+interface Place {
+  read(): unknown;
+  write(value: unknown): void;
 }
 
 /**
@@ -103,7 +109,7 @@ class Evaluator implements Expressions {
     this.#statements = new Statements(this);
   }
 
-  readonly apply: Apply = (callee, given) => this.#call(callee, undefined, null, given);
+  readonly apply: Apply = (callee, given, receiver) => this.#call(callee, receiver, null, given);
 
   evaluate(node: Expression, scope: Scope): unknown {
     const value = this.#evaluateInChain(node, scope);
@@ -117,20 +123,26 @@ class Evaluator implements Expressions {
   }
 
   readField(target: unknown, key: PropertyKey): unknown {
-    if (target instanceof OpaqueList) return opaqueLengthOf(target, key);
-    if (target instanceof Opaque) return target.refuse(`reads [${String(key)}] of`);
-    if (target === null || target === undefined) giveUp(`it reads ${String(key)} of ${target}`);
-    if (knownVotesOf(target)) giveUp("it reads a set of votes; use atLeast, hasVoted and add");
-    if (key === "size" && (target instanceof Set || target instanceof Map))
-      return requirePlainKeys(target, "counts").size;
+    // An interpreted function is only a placeholder, with another name and length.
+    if (this.#closures.has(target as object) && key !== "call" && key !== "apply")
+      giveUp(`it reads ${String(key)} of a function`);
+    return readField(this.apply, target, key);
+  }
 
-    // Look for the property's descriptor, since a getter must be interpreted, not run natively.
-    let holder = Object(target) as object | null;
-    while (holder !== null && !Object.hasOwn(holder, key)) holder = Reflect.getPrototypeOf(holder);
-    const field = holder === null ? undefined : Reflect.getOwnPropertyDescriptor(holder, key);
-    if (field === undefined) return Reflect.get(Object(target) as object, key);
-    if (field.value instanceof LazyField) return field.value.read();
-    return "value" in field ? field.value : this.#call(Reflect.get(field, "get"), target, null, []);
+  /** Evaluates the object and the key of a field at once, as JavaScript does before the right side. */
+  placeOf(pattern: PatternNode, scope: Scope): Place {
+    if (pattern.type !== "MemberExpression")
+      return {
+        read: () => this.evaluate(pattern as Expression, scope),
+        write: (value) => this.#statements.bind(pattern, value, scope, false),
+      };
+
+    const target = this.evaluate(pattern.object, scope);
+    const key = this.keyOf(pattern.property, pattern.computed, scope);
+    return {
+      read: () => this.readField(target, key),
+      write: (value) => writeField(this.execution, this.apply, target, key, value),
+    };
   }
 
   closureOf(node: FunctionNode, outer: Scope): unknown {
@@ -166,7 +178,9 @@ class Evaluator implements Expressions {
       case "ThisExpression":
         return scope.read("this");
       case "TemplateLiteral": {
-        const parts = requirePlain(node.expressions.map(valueOf), "makes a text of");
+        const parts = node.expressions.map((part) =>
+          "".concat(requirePlain(valueOf(part), "makes a text of") as string),
+        );
         return String.raw({ raw: node.quasis.map(({ value }) => value.cooked) }, ...parts);
       }
       case "ArrayExpression":
@@ -202,9 +216,10 @@ class Evaluator implements Expressions {
       case "AssignmentExpression":
         return this.#assign(node, scope);
       case "UpdateExpression": {
-        const before = applyUnary(execution, "+", this.#readAssignmentTarget(node.argument, scope));
+        const place = this.placeOf(node.argument, scope);
+        const before = applyUnary(execution, "+", place.read());
         const after = applyBinary(execution, node.operator[0]!, before, 1);
-        this.#statements.bind(node.argument, after, scope, false);
+        place.write(after);
         return node.prefix ? after : before;
       }
       case "RegExpLiteral":
@@ -223,24 +238,16 @@ class Evaluator implements Expressions {
 
   #assign({ operator: written, left, right }: Of<"AssignmentExpression">, scope: Scope): unknown {
     const operator = written.slice(0, -1);
-    const before =
-      operator === "" ? undefined : this.#readAssignmentTarget(left as Expression, scope);
+    const place = this.placeOf(left, scope);
+    const before = operator === "" ? undefined : place.read();
     const isLogical = ["&&", "||", "??"].includes(operator);
     if (isLogical && this.#shortCircuits(operator, before)) return before;
 
     const operand = this.evaluate(right, scope);
     const isReplaced = operator === "" || isLogical;
     const value = isReplaced ? operand : applyBinary(this.execution, operator, before, operand);
-    this.#statements.bind(left, value, scope, false);
+    place.write(value);
     return value;
-  }
-
-  /**
-   * Reads the target of a compound assignment, such as `a[i]` in `a[i] += 1`. Its subexpressions
-   * are evaluated again for the write, so side effects in them are rejected.
-   */
-  #readAssignmentTarget(target: Expression, scope: Scope): unknown {
-    return this.execution.visitEntry(() => this.evaluate(target, scope));
   }
 
   #itemsOf(nodes: readonly (Expression | Spread)[], scope: Scope): readonly unknown[] {
@@ -259,7 +266,9 @@ class Evaluator implements Expressions {
     const record = this.execution.markCreated({});
     for (const field of properties) {
       if (field.type === "SpreadElement") {
-        Object.assign(record, requireLazyFields(this.evaluate(field.argument, scope)));
+        const fields = requireLazyFields(this.evaluate(field.argument, scope));
+        if (Object.hasOwn(fields, "__proto__")) giveUp("it copies a field named __proto__");
+        Object.assign(record, fields);
         continue;
       }
       const key = this.keyOf(field.key, field.computed, scope);
@@ -272,7 +281,9 @@ class Evaluator implements Expressions {
     return record;
   }
 
-  #targetOf({ object, optional }: Member, scope: Scope): unknown {
+  #targetOf({ type, object, optional }: Member, scope: Scope): unknown {
+    // Parentheses end an optional chain, as in `(a?.b).c`.
+    if (type === "MemberExpression") return this.evaluate(object, scope);
     const target = this.#evaluateInChain(object, scope);
     return optional === true ? (target ?? SKIPPED) : target;
   }
@@ -280,15 +291,16 @@ class Evaluator implements Expressions {
   #evaluateCall(node: CallNode, scope: Scope): unknown {
     const { callee: written, optional } = node;
     const given = (): readonly unknown[] => this.#itemsOf(node.arguments, scope);
+    const isInChain = node.type === "OptionalCallExpression";
     const invoke = (callee: unknown, receiver: unknown, key: PropertyKey | null): unknown =>
-      (optional === true ? (callee ?? SKIPPED) : callee) === SKIPPED
+      isInChain && (optional === true ? (callee ?? SKIPPED) : callee) === SKIPPED
         ? SKIPPED
         : this.#call(callee, receiver, key, given());
     if (!("property" in written))
       return invoke(this.#evaluateInChain(written, scope), undefined, null);
 
     const receiver = this.#targetOf(written, scope);
-    if (receiver === SKIPPED) return SKIPPED;
+    if (receiver === SKIPPED) return invoke(SKIPPED, undefined, null);
     const key = this.keyOf(written.property, written.computed, scope);
     if (receiver instanceof OpaqueList)
       return callListMethod(this.execution, this.apply, receiver, String(key), given());
@@ -310,7 +322,9 @@ class Evaluator implements Expressions {
     const { execution, apply } = this;
     if ((key === "call" || key === "apply") && callee === Reflect.get(Function.prototype, key)) {
       const [self, ...rest] = requireNoSpread(given);
-      const passed = key === "call" ? rest : itemsOf(rest[0] ?? []);
+      const list = key === "call" ? rest : (rest[0] ?? []);
+      const passed = [...itemsOf(list)];
+      if (!Array.isArray(list)) giveUp("it passes apply a value that is no list");
       return this.#call(receiver, self, (receiver as Function).name, passed);
     }
 
@@ -330,6 +344,8 @@ class Evaluator implements Expressions {
 
   #callBuiltIn(name: BuiltIn, given: readonly unknown[]): unknown {
     const { execution, apply } = this;
+    // An oracle keeps a copy of a vote, which would miss a later change.
+    if (name === "add") execution.markFrozen(given[1]);
     return execution.oracle.callBuiltIn(name, given, (...call) =>
       execution.visitEntry(() => apply(...call)),
     );
@@ -338,13 +354,17 @@ class Evaluator implements Expressions {
   #construct(callee: unknown, given: readonly unknown[]): unknown {
     const native = constructNative(this.execution, callee, given);
     if (native !== NOT_NATIVE) return native;
-    if (typeof callee !== "function" || this.#sources.of(callee)?.node.type !== "ClassMethod")
-      return giveUp("it creates an object of a class that cannot be read");
+    const isReadable =
+      typeof callee === "function" &&
+      this.#sources.of(callee)?.node.type === "ClassMethod" &&
+      Object.getPrototypeOf(callee.prototype) === Object.prototype;
+    if (!isReadable) return giveUp("it creates an object of a class that cannot be read");
 
     const instance = this.execution.markCreated(
       Object.create(callee.prototype as object) as object,
     );
-    return this.#run(callee, instance, given) ?? instance;
+    const result = this.#run(callee, instance, given);
+    return result !== null && ["object", "function"].includes(typeOf(result)) ? result : instance;
   }
 
   #run(callee: Function, receiver: unknown, given: readonly unknown[]): unknown {

@@ -77,6 +77,7 @@ export class Execution {
   steps = 0;
   #visits = 0;
   readonly #createdIn = new WeakMap<object, number>();
+  readonly #frozen = new WeakSet<object>();
 
   constructor(oracle: Oracle) {
     this.oracle = oracle;
@@ -109,8 +110,15 @@ export class Execution {
     return value;
   }
 
+  /** Forbids any further mutation of an object, and returns it. */
+  markFrozen<T>(value: T): T {
+    if (isObject(value)) this.#frozen.add(value);
+    return value;
+  }
+
   requireMutable(target: unknown): void {
     if (target instanceof Opaque) target.refuse("changes");
+    if (this.#frozen.has(target as object)) giveUp("it changes a frozen value, or a counted vote");
     this.requireCurrent(isObject(target) ? this.#createdIn.get(target) : undefined);
   }
 

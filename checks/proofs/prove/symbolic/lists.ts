@@ -17,8 +17,8 @@ import {
   requirePlain,
 } from "./opaque.ts";
 
-/** Calls a function, such as the callback of `map`, in the symbolic interpreter. */
-export type Apply = (callee: unknown, given: readonly unknown[]) => unknown;
+/** Calls a function, such as the callback of `map`, in the interpreter. `receiver` is its `this`. */
+export type Apply = (callee: unknown, given: readonly unknown[], receiver?: unknown) => unknown;
 
 const LIST_METHODS = new Set([
   "some",

@@ -11,6 +11,7 @@ import {
 } from "../../../model/functions/syntax/natives.ts";
 import { knownVotesOf } from "../extraction/opaque-votes.ts";
 import type { Execution } from "./execution.ts";
+import { copiedKeysOf, hasInternalSlots, writeField } from "./fields.ts";
 import { roundFraction, ROUNDING_NATIVES } from "./fractions.ts";
 import { type Apply, flatten, isSameItem, setOf } from "./lists.ts";
 import {
@@ -35,6 +36,7 @@ const words = (text: string): readonly string[] => text.split(" ");
 const TESTING = words("some every filter find findIndex findLast findLastIndex");
 /** Methods of arrays that call their first argument, and do not look at its result. */
 const MAPPING = words("map forEach reduce reduceRight");
+const CALLING = new Set([...TESTING, ...MAPPING, "flatMap"]);
 /** Methods of arrays that only move items and arguments, so both may be symbolic values. */
 const MOVING = words("push unshift pop shift reverse toReversed entries keys values");
 /** Methods of arrays that select items by index. The items may be symbolic, but the indices not. */
@@ -79,7 +81,7 @@ export const callNative = (call: NativeCall, name: PropertyKey | null): unknown 
   }
 
   if (FIELD_TESTS.has(callee))
-    return Reflect.apply(callee, requireFields(receiver), requirePlain(call.given, "looks up"));
+    return Reflect.apply(callee, requireOwner(receiver), requirePlain(call.given, "looks up"));
 
   const prototype = prototypeOf(receiver);
   const isMethod = typeof name === "string" && prototype && Reflect.get(prototype, name) === callee;
@@ -121,7 +123,7 @@ const callFunction = ({ execution, apply, callee, given }: NativeCall): unknown 
   if (first instanceof Opaque && ROUNDING_NATIVES.has(callee))
     return roundFraction(execution, callee, first) ?? first.refuse(`calls ${callee.name} with`);
   if (PURE_NATIVES.has(callee)) return run(...requirePlain(given, `calls ${callee.name} with`));
-  if (LISTING_NATIVES.has(callee)) return execution.markCreated(run(requireFields(first)));
+  if (LISTING_NATIVES.has(callee)) return execution.markCreated(run(requireOwner(first)));
 
   switch (callee) {
     case Number:
@@ -141,17 +143,20 @@ const callFunction = ({ execution, apply, callee, given }: NativeCall): unknown 
             !hasOneNegativeZero(first, second)
         : Object.is(first, second);
     case Object.freeze:
-      return requireNoSpread(given)[0];
+      return execution.markFrozen(requireNoSpread(given)[0]);
     case Object.getOwnPropertyDescriptors:
-      return run(requireFields(first));
+      return run(requireOwner(first));
     case Object.getOwnPropertyDescriptor:
     case Object.hasOwn:
-      return run(requireFields(first), requirePlain(second, "looks up"));
+      return run(requireOwner(first), requirePlain(second, "looks up"));
     case Object.assign:
       execution.requireMutable(first);
-      return run(...given.map(requireFields));
+      for (const fields of given.slice(1).map(requireFields))
+        for (const key of copiedKeysOf(fields))
+          writeField(execution, apply, first, key, Reflect.get(fields, key));
+      return first;
     case Object.fromEntries:
-      return execution.markCreated(run(itemsOf(first).map(requirePair)));
+      return execution.markCreated(run(Array.from(itemsOf(first), requirePair)));
     case Array.from:
       return copyOf(execution, apply, requireNoSpread(given));
     case Reflect.get(globalScope, "structuredClone"):
@@ -181,7 +186,12 @@ const defineFields = (execution: Execution, record: unknown, descriptors: object
   execution.requireMutable(record);
   for (const key of Reflect.ownKeys(descriptors)) {
     const descriptor: PropertyDescriptor = requireFields(Reflect.get(descriptors, key));
-    if (Array.isArray(record) || !("value" in descriptor) || descriptor.enumerable !== true)
+    if (
+      Array.isArray(record) ||
+      hasInternalSlots(record) ||
+      !("value" in descriptor) ||
+      descriptor.enumerable !== true
+    )
       giveUp("it defines a getter, a setter or a hidden field; use a plain field");
     requirePlain([descriptor.writable, descriptor.configurable], "defines a field with");
   }
@@ -204,7 +214,8 @@ const callMethod = (call: NativeCall, name: string): unknown => {
   const { execution, apply, callee, receiver, given } = call;
   const [first, ...others] = given;
   const run = (...values: readonly unknown[]): unknown => Reflect.apply(callee, receiver, values);
-  const callback = (...values: readonly unknown[]): unknown => apply(first, values);
+  const thisArgument = name === "map" || name === "forEach" ? others[0] : undefined;
+  const callback = (...values: readonly unknown[]): unknown => apply(first, values, thisArgument);
   const verb = `calls ${name} with`;
 
   if (isPattern(receiver)) {
@@ -220,13 +231,21 @@ const callMethod = (call: NativeCall, name: string): unknown => {
   if (MUTATING_METHODS.includes(name)) execution.requireMutable(receiver);
 
   if (Array.isArray(receiver)) {
-    if (name === "concat") return joinLists(execution, [receiver, ...given]);
+    if (name === "concat")
+      return given.some((part) => part instanceof OpaqueList)
+        ? joinLists(execution, [receiver, ...given])
+        : execution.markCreated(run(...given));
     requireNoSpread(given);
+    if (CALLING.has(name) && typeof first !== "function")
+      giveUp(`it calls ${name} without a function`);
     if (name === "flat" && given.length === 0) return joinLists(execution, receiver);
     if (name === "flatMap" && given.length === 1)
-      return joinLists(execution, receiver.map(callback));
+      return joinLists(
+        execution,
+        receiver.map((...values) => copyIfList(callback(...values))),
+      );
     if (name === "includes" && given.length === 1)
-      return receiver.some((item) => isSameItem(execution, item, first));
+      return [...itemsOf(receiver)].some((item) => isSameItem(execution, item, first));
     if (TESTING.includes(name) && given.length === 1)
       return run((...values: readonly unknown[]) => execution.isTruthy(callback(...values)));
     if (MAPPING.includes(name)) return run(callback, ...others);
@@ -245,6 +264,9 @@ const callMethod = (call: NativeCall, name: string): unknown => {
   return trackIterator(execution, name, run(...requirePlain(given, verb)));
 };
 
+/** `flatMap` takes the items of each result at once, before a later call can change them. */
+const copyIfList = (value: unknown): unknown => (Array.isArray(value) ? value.slice() : value);
+
 /**
  * Maps each iterator that interpreted code has created to a check, which must run before the
  * iterator is consumed. Consuming an iterator mutates it. As with any mutation, a callback over a
@@ -260,20 +282,28 @@ const trackIterator = (execution: Execution, name: string, result: unknown): unk
 };
 
 /**
- * Returns the items that `for...of` or a spread takes from a value. Aborts symbolic execution for a
- * symbolic list, whose order is unknown, and for custom iterables.
+ * Returns the items that `for...of` or a spread takes from a value. As in JavaScript, an iteration
+ * sees the items that are added while it runs. Aborts symbolic execution for a symbolic list, whose
+ * order is unknown, and for custom iterables.
  */
-export const itemsOf = (value: unknown): readonly unknown[] => {
+export const itemsOf = (value: unknown): Iterable<unknown> => {
   if (value instanceof Opaque) return value.refuse("takes the items, in order, of");
-  if (Array.isArray(value)) return value;
+
+  // Under Jest, a list that `structuredClone` returns has the `Array` of another realm.
+  if (Array.isArray(value) && prototypeOf(value) === undefined) return value;
 
   const requireFresh = ITERATORS.get(value as object);
   requireFresh?.();
-  const isCollection = (value instanceof Set || value instanceof Map) && !knownVotesOf(value);
-  if (!isCollection && typeof value !== "string" && requireFresh === undefined)
+  const prototype = knownVotesOf(value) ? undefined : prototypeOf(value);
+  const native: unknown = prototype && Reflect.get(prototype, Symbol.iterator);
+  if (!requireFresh && !(native && native === (value as Iterable<unknown>)[Symbol.iterator]))
     giveUp("it iterates over a value that is no list, set or map");
-  return [...(value as Iterable<unknown>)];
+  return value as Iterable<unknown>;
 };
+
+/** Like `requireFields`, for the operations that throw for null and undefined. */
+const requireOwner = (value: unknown): object =>
+  requireFields(value ?? giveUp(`it lists the fields of ${String(value)}`));
 
 /**
  * Returns a value as an object whose fields can be copied natively. Aborts symbolic execution if
@@ -292,14 +322,15 @@ export const requireFields = (value: unknown): object => {
 export const requireLazyFields = (value: unknown): object => {
   if (value instanceof Opaque) value.refuse("lists the fields of");
   const fields = Object(value) as object;
-  for (const name of Object.getOwnPropertyNames(fields))
+  for (const name of Reflect.ownKeys(fields))
     if (!("value" in Reflect.getOwnPropertyDescriptor(fields, name)!))
       giveUp("it copies an object with a getter or a setter");
   return fields;
 };
 
 const requirePair = (pair: unknown): readonly unknown[] => {
-  const [key, value] = itemsOf(pair);
+  if (pair instanceof Opaque) pair.refuse("takes a key from");
+  const [key, value] = Array.isArray(pair) ? pair : giveUp("it has an entry that is no list");
   return [requirePlain(key, "looks up"), value];
 };
 
@@ -322,7 +353,9 @@ const joinLists = (execution: Execution, parts: readonly unknown[]): unknown =>
     : execution.markCreated(parts.flat());
 
 /** Evaluates `Array.from(source, map)`. A symbolic list can only be copied without `map`. */
-const copyOf = (execution: Execution, apply: Apply, [source, map]: readonly unknown[]): unknown => {
+const copyOf = (execution: Execution, apply: Apply, given: readonly unknown[]): unknown => {
+  const [source, map, receiver] = given;
+  if (map !== undefined && typeof map !== "function") giveUp("it calls from without a function");
   if (source instanceof OpaqueList && map === undefined) return new OpaqueList(source.entries);
 
   const isIterable = source instanceof Opaque || Symbol.iterator in Object(source);
@@ -330,7 +363,9 @@ const copyOf = (execution: Execution, apply: Apply, [source, map]: readonly unkn
     ? itemsOf(source)
     : Array.from(requirePlain(source, "makes a list as long as") as ArrayLike<unknown>);
   return execution.markCreated(
-    Array.from(items, (item, index) => (map === undefined ? item : apply(map, [item, index]))),
+    Array.from(items, (item, index) =>
+      map === undefined ? item : apply(map, [item, index], receiver),
+    ),
   );
 };
 
@@ -355,7 +390,9 @@ export const constructNative = (
 
   const [source] = requireNoSpread(given);
   if (callee === Set && source instanceof OpaqueList) return setOf(execution, source);
-  const items = itemsOf(source ?? []);
+  const items = Array.from(itemsOf(source ?? []), (item) =>
+    callee === Map ? requirePair(item) : item,
+  );
   // A native `Set` cannot tell whether two symbolic node ids are equal. But a single id is safe, as
   // in `new Set([self])`, with which a node starts to count its own vote.
   const isOwnVote = (part: object): boolean =>

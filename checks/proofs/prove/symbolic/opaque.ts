@@ -32,6 +32,11 @@ export abstract class Opaque {
    * @param verb names the operation, to complete a message such as "it {verb} a list of nodes".
    */
   abstract refuse(verb: string): never;
+
+  /** Ends the execution if native code ever converts this value, and would compare it as NaN. */
+  [Symbol.toPrimitive](): never {
+    return this.refuse("passes to native code");
+  }
 }
 
 /** A symbolic node id, which interpreted code can only compare for equality. */
@@ -105,10 +110,16 @@ export const isOpaqueRound = (value: unknown): value is OpaqueNumber =>
  */
 export class LazyField extends Opaque {
   readonly read: () => unknown;
+  /** Returns the field's value without counting as a read. */
+  readonly peek: () => unknown;
 
-  constructor(read: () => unknown) {
+  constructor(peek: () => unknown, onRead?: () => void) {
     super();
-    this.read = read;
+    this.peek = peek;
+    this.read = () => {
+      onRead?.();
+      return peek();
+    };
   }
 
   refuse(verb: string): never {
@@ -223,7 +234,7 @@ const hiddenPartOf = (
 };
 
 const fieldsOrGettersOf = (value: object): readonly unknown[] =>
-  Object.getOwnPropertyNames(value).map((name): unknown => {
+  Reflect.ownKeys(value).map((name): unknown => {
     const field = Reflect.getOwnPropertyDescriptor(value, name)!;
     return "value" in field ? field.value : Reflect.get(field, "get");
   });

@@ -146,7 +146,7 @@ export const applyUnary = (execution: Execution, operator: string, value: unknow
   return giveUp(`it uses the operator ${operator}`);
 };
 
-const typeOf = (value: unknown): string => {
+export const typeOf = (value: unknown): string => {
   if (value instanceof OpaqueNode) return "string";
   if (value instanceof OpaqueSet) return "object";
   return value instanceof Opaque && !(value instanceof OpaqueList) ? "number" : typeof value;

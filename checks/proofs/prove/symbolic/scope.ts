@@ -26,6 +26,7 @@ export class Scope {
   readonly #parent: Scope | null;
   readonly #visit: number;
   readonly #values = new Map<string, unknown>();
+  #constants: readonly string[] = [];
 
   constructor(execution: Execution, outer: Scope | ScopeOrigin) {
     this.origin = outer instanceof Scope ? outer.origin : outer;
@@ -42,11 +43,21 @@ export class Scope {
   copy(): Scope {
     const next = new Scope(this.#execution, this.#parent ?? this.origin);
     for (const [name, value] of this.#values) next.declare(name, value);
+    next.#constants = this.#constants;
     return next;
   }
 
   declare(name: string, value: unknown): void {
     this.#values.set(name, value);
+  }
+
+  /** Forbids assignments to some variables of this scope. */
+  markConstant(names: readonly string[]): void {
+    this.#constants = names;
+  }
+
+  hasOwn(name: string): boolean {
+    return this.#values.has(name);
   }
 
   read(name: string): unknown {
@@ -65,6 +76,8 @@ export class Scope {
   write(name: string, value: unknown): void {
     const scope = this.#declaring(name);
     this.#execution.requireCurrent(scope === null ? undefined : scope.#visit);
+    if (scope!.#constants.includes(name) || scope!.#values.get(name) === UNINITIALISED)
+      giveUp(`it assigns to ${name}, which is constant or not yet declared`);
     scope!.declare(name, value);
   }
 

@@ -12,7 +12,6 @@ import {
   isOpaqueRound,
   listOfItems,
   OpaqueList,
-  requirePlain,
   UnsupportedOperation,
 } from "./opaque.ts";
 import { type Scope, UNINITIALISED } from "./scope.ts";
@@ -22,6 +21,7 @@ import {
   descendantsOf,
   type Expression,
   type FunctionNode,
+  type Identifier,
   identifiersIn,
   isFunctionNode,
   type PatternNode,
@@ -38,6 +38,7 @@ export interface Expressions {
   evaluate(node: Expression, scope: Scope): unknown;
   keyOf(key: Expression, isComputed: boolean, scope: Scope): PropertyKey;
   readField(target: unknown, key: PropertyKey): unknown;
+  placeOf(pattern: PatternNode, scope: Scope): { write(value: unknown): void };
   closureOf(node: FunctionNode, scope: Scope): unknown;
 }
 
@@ -68,30 +69,43 @@ export const withSite = (
 export const giveUpAt = ({ type }: { readonly type: string }): never =>
   giveUp(`it uses a ${type.replaceAll(/\B[A-Z]/g, " $&").toLowerCase()}; write it without`);
 
-const namesDeclaredBy = (nodes: readonly SyntaxNode[], isVar: boolean): readonly string[] =>
+const namesDeclaredBy = (nodes: readonly SyntaxNode[], ...kinds: string[]): readonly string[] =>
   nodes.flatMap((node) =>
-    node.type === "VariableDeclaration" && (node.kind === "var") === isVar
+    node.type === "VariableDeclaration" && kinds.includes(node.kind)
       ? node.declarations.flatMap(({ id }) => identifiersIn(id)).map(({ name }) => name)
       : [],
   );
 
+const PARAMETERS = new WeakMap<readonly PatternNode[], readonly Identifier[]>();
+
 /** The names that each function's body declares with `var`. */
 const HOISTED = new WeakMap<BlockNode, readonly string[]>();
 
-/** The names that each block declares with `let` and `const`. */
-const BLOCK_SCOPED = new WeakMap<readonly StatementNode[], readonly string[]>();
+/** The names that each block or head of a loop declares with `let` or `const`, and with `const`. */
+const BLOCK_SCOPED = new WeakMap<object, readonly [all: readonly string[], readonly string[]]>();
 
-/** The keys that `for...in` visits. */
-const enumerableKeysOf = (value: unknown): readonly string[] => {
-  const keys = [];
-  for (const key in requireFields(value)) keys.push(key);
-  return keys;
+/** Returns a new scope, in which the variables of some declarations cannot be used yet. */
+const scopeFor = (owner: object, nodes: readonly SyntaxNode[], outer: Scope): Scope => {
+  const [names, constants] = getOrCreate(
+    BLOCK_SCOPED,
+    owner,
+    () => [namesDeclaredBy(nodes, "let", "const"), namesDeclaredBy(nodes, "const")] as const,
+  );
+  const scope = outer.child();
+  for (const name of names) scope.declare(name, UNINITIALISED);
+  scope.markConstant(constants);
+  return scope;
 };
+
+/** Yields the keys that `for...in` visits, without those that the loop removes. */
+function* enumerableKeysOf(value: unknown): Iterable<string> {
+  for (const key in requireFields(value)) yield key;
+}
 
 /** Returns the only variable of a loop that declares it with `let`, and adds or subtracts 1. */
 const counterOf = ({ init, update }: Of<"ForStatement">) => {
   if (init?.type !== "VariableDeclaration" || init.kind !== "let" || update === null) return null;
-  const [name, another] = namesDeclaredBy([init], false);
+  const [name, another] = namesDeclaredBy([init], "let");
   const isByOne =
     update.type === "AssignmentExpression" &&
     ["+=", "-="].includes(update.operator) &&
@@ -115,17 +129,22 @@ export class Statements {
 
   /** Runs a function in the new scope of its call, and returns its result. */
   runFunction({ params, body }: FunctionNode, given: readonly unknown[], scope: Scope): unknown {
-    if (body.type === "BlockStatement") {
-      if (!HOISTED.has(body)) {
-        const inner = descendantsOf(body, (node) => !isFunctionNode(node));
-        HOISTED.set(body, namesDeclaredBy(inner, true));
-      }
-      for (const name of HOISTED.get(body)!) scope.declare(name, undefined);
-    }
-
+    const names = getOrCreate(PARAMETERS, params, () => params.flatMap(identifiersIn));
+    for (const { name } of names) scope.declare(name, UNINITIALISED);
     this.#bindItems(params, given, scope, true);
     if (body.type !== "BlockStatement") return this.#expressions.evaluate(body, scope);
-    const completion = this.#execute(body, scope);
+
+    // The defaults of parameters cannot see the variables of the body.
+    const inner = scope.child();
+    const hoisted = getOrCreate(HOISTED, body, () =>
+      namesDeclaredBy(
+        descendantsOf(body, (node) => !isFunctionNode(node)),
+        "var",
+      ),
+    );
+    for (const name of hoisted)
+      inner.declare(name, scope.hasOwn(name) ? scope.read(name) : undefined);
+    const completion = this.#execute(body, inner);
     return typeof completion === "object" ? completion.returns : undefined;
   }
 
@@ -145,23 +164,13 @@ export class Statements {
     switch (pattern.type) {
       case "Identifier":
         return isNew ? scope.declare(pattern.name, value) : scope.write(pattern.name, value);
-      case "AssignmentPattern": {
-        const given = value === undefined ? expressions.evaluate(pattern.right, scope) : value;
-        return this.bind(pattern.left, given, scope, isNew);
-      }
       case "ArrayPattern":
         return this.#bindItems(pattern.elements, itemsOf(value), scope, isNew);
       case "ObjectPattern":
         return this.#bindFields(pattern, value, scope, isNew);
-      case "MemberExpression": {
-        const target = expressions.evaluate(pattern.object, scope);
-        const key = expressions.keyOf(pattern.property, pattern.computed, scope);
-        this.#execution.requireMutable(target);
-        if (Array.isArray(target) && key === "length") requirePlain(value, "cuts a list at");
-        if (key === "__proto__") giveUp("it changes a prototype");
-        Object.assign(target as object, { [key]: value });
-        return;
-      }
+      case "MemberExpression":
+        return expressions.placeOf(pattern, scope).write(value);
+      case "AssignmentPattern":
       case "OptionalMemberExpression":
       case "RestElement":
       default:
@@ -171,18 +180,29 @@ export class Statements {
 
   #bindItems(
     patterns: readonly (PatternNode | null)[],
-    items: readonly unknown[],
+    items: Iterable<unknown>,
     scope: Scope,
     isNew: boolean,
   ): void {
-    for (const [index, pattern] of patterns.entries()) {
-      if (pattern?.type === "RestElement") {
-        const rest = this.#execution.markCreated(listOfItems(items.slice(index)));
-        return this.bind(pattern.argument, rest, scope, isNew);
-      }
-      const [item] = requireNoSpread([items[index]]);
-      if (pattern !== null) this.bind(pattern, item, scope, isNew);
-    }
+    const iterator = items[Symbol.iterator]();
+    const next = (): unknown => requireNoSpread([iterator.next().value])[0];
+    const rest = (): unknown =>
+      this.#execution.markCreated(listOfItems([...{ [Symbol.iterator]: () => iterator }]));
+    for (const pattern of patterns)
+      if (pattern === null) next();
+      else if (pattern.type === "RestElement") this.#bindPart(pattern.argument, rest, scope, isNew);
+      else this.#bindPart(pattern, next, scope, isNew);
+  }
+
+  /** Binds a part of a pattern. If that is a field, its object and key are evaluated before its value. */
+  #bindPart(pattern: PatternNode, take: () => unknown, scope: Scope, isNew: boolean): void {
+    const hasDefault = pattern.type === "AssignmentPattern";
+    const target = hasDefault ? pattern.left : pattern;
+    const place = target.type === "MemberExpression" && this.#expressions.placeOf(target, scope);
+    let value = take();
+    if (hasDefault && value === undefined) value = this.#expressions.evaluate(pattern.right, scope);
+    if (place) place.write(value);
+    else this.bind(target, value, scope, isNew);
   }
 
   #bindFields(
@@ -191,6 +211,7 @@ export class Statements {
     scope: Scope,
     isNew: boolean,
   ): void {
+    if (value === null || value === undefined) giveUp(`it takes the fields of ${value}`);
     const taken: PropertyKey[] = [];
     for (const field of properties) {
       if (field.type === "RestElement") {
@@ -200,7 +221,7 @@ export class Statements {
       }
       const key = this.#expressions.keyOf(field.key, field.computed, scope);
       taken.push(key);
-      this.bind(field.value, this.#expressions.readField(value, key), scope, isNew);
+      this.#bindPart(field.value, () => this.#expressions.readField(value, key), scope, isNew);
     }
   }
 
@@ -269,9 +290,7 @@ export class Statements {
 
   /** The scope of a block, with its declarations hoisted. */
   #enter(body: readonly StatementNode[], outer: Scope): Scope {
-    const scope = outer.child();
-    const names = getOrCreate(BLOCK_SCOPED, body, () => namesDeclaredBy(body, false));
-    for (const name of names) scope.declare(name, UNINITIALISED);
+    const scope = scopeFor(body, body, outer);
     for (const node of body)
       if (node.type === "FunctionDeclaration")
         scope.declare(node.id!.name, this.#expressions.closureOf(node, scope));
@@ -305,16 +324,16 @@ export class Statements {
   ): Completion {
     const isDeclared = left.type === "VariableDeclaration";
     const pattern = isDeclared ? left.declarations[0]!.id : left;
-    const value = this.#expressions.evaluate(right, outer);
-    const source = type === "ForInStatement" ? enumerableKeysOf(value) : value;
+    const value = this.#expressions.evaluate(right, scopeFor(left, [left], outer));
+    const isOverKeys = type === "ForInStatement";
     const iterate = (item: unknown): Completion => {
-      const scope = outer.child();
+      const scope = scopeFor(left, [left], outer);
       this.bind(pattern, item, scope, isDeclared && left.kind !== "var");
       return this.#execute(body, scope);
     };
-    if (source instanceof OpaqueList) return this.#forOfOpaque(source, iterate);
+    if (value instanceof OpaqueList && !isOverKeys) return this.#forOfOpaque(value, iterate);
 
-    for (const item of itemsOf(source)) {
+    for (const item of isOverKeys ? enumerableKeysOf(value) : itemsOf(value)) {
       const completion = iterate(item);
       if (completion === "break") break;
       if (typeof completion === "object") return completion;
@@ -373,13 +392,14 @@ export class Statements {
 
   #loop(node: Of<"ForStatement" | "WhileStatement">, outer: Scope): Completion {
     const { init = null, update = null } = node.type === "ForStatement" ? node : {};
-    let scope = outer.child();
+    let scope = scopeFor(node, init ? [init] : [], outer);
     if (init?.type === "VariableDeclaration") this.#declare(init, scope);
     else if (init !== null) this.#expressions.evaluate(init, scope);
 
     const overRounds = node.type === "ForStatement" && this.#loopOverRounds(node, scope);
     if (overRounds) return overRounds.completion;
 
+    scope = scope.copy();
     while (node.test === null || this.#isMet(node.test, scope)) {
       const completion = this.#execute(node.body, scope);
       if (completion === "break") break;

@@ -1,6 +1,6 @@
 /**
  * Calls a model's functions on opaque rounds, along every path. A result is reused in all locations
- * that agree on the fields which the function has read.
+ * that agree on the fields which the function has read. JavaScript repeats each path (`native-calls.ts`).
  */
 import { cached, getOrCreate } from "../../../../base/collections.ts";
 import { catchError } from "../../../../base/errors.ts";
@@ -27,6 +27,7 @@ import { mapFeasiblePaths, ROUND_BOUND, RoundPath } from "../rounds/round-path.t
 import { FoldedOracle } from "./folded-oracle.ts";
 import { foldOutcome } from "./folded-outcomes.ts";
 import { EarlierVotes, FoldedVotes } from "./folded-votes.ts";
+import { type InterpretedCall, NativeCalls } from "./native-calls.ts";
 
 const START: FlowEvent = { kind: "start", index: 0 };
 
@@ -41,15 +42,25 @@ interface Memo {
   readonly results: Map<string, unknown>;
 }
 
+/** A call on a path. All paths that agree up to its return share `shared`. */
+interface PathCall extends InterpretedCall {
+  readonly shared: { isCompared: boolean };
+}
+
+const INBOX_EMPTY = new LazyField(() => giveUp("it reads inboxEmpty"));
+
 export class FoldedCalls {
   /** The first comparison such as `round < 8`. It is the likely cause if the induction fails. */
   countedRounds: CountedRounds | null = null;
+  readonly native: NativeCalls;
   readonly #model: FoldedModel;
   readonly #casts: Casts;
   readonly #memos = new Map<object, Map<string, Memo>>();
+  readonly #calls = new WeakMap<FoldedOracle, PathCall[]>();
 
   constructor(model: FoldedModel) {
     this.#model = model;
+    this.native = new NativeCalls(model);
     this.#casts = new Casts(model.family, model.parties);
   }
 
@@ -84,11 +95,7 @@ export class FoldedCalls {
                 party.node.durable,
               )
             : { ...given };
-        let outcome = this.#execute(part, oracle, [
-          state,
-          opaqueEventOf(event, payload, oracle),
-          this.#contextOf(oracle.cast),
-        ]);
+        let outcome = this.#execute(part, oracle, [state, opaqueEventOf(event, payload, oracle)]);
         while (outcome instanceof SymbolicChoice)
           outcome = oracle.rounds.chooser.choose([
             null,
@@ -108,13 +115,11 @@ export class FoldedCalls {
     mayBeDown: boolean,
   ): (location: FoldedLocation) => unknown {
     const part = { name: `observation of ${party.role.name}`, rule };
-    const inboxEmpty = new LazyField(() => giveUp("it reads inboxEmpty"));
     return (location) =>
       this.#memoise(part, location, (lazyState) => {
         const values = this.#follow(part, party, START, (oracle) => {
           const up = oracle.rounds.chooser.choose(mayBeDown ? [true, false] : [true]);
-          const context = { ...this.#contextOf(oracle.cast), up, inboxEmpty };
-          const seen = this.#execute(part, oracle, [lazyState(), context]);
+          const seen = this.#execute(part, oracle, [lazyState()], { up, inboxEmpty: INBOX_EMPTY });
           const folded = oracle.rounds.fold(seen, "observes");
           return runObservationWithKey(() => folded, { rule: part.name });
         });
@@ -133,7 +138,7 @@ export class FoldedCalls {
       part,
       this.#model.parties[0]!,
       START,
-      (oracle) => this.#execute(part, oracle, given) !== false,
+      (oracle) => this.#execute(part, oracle, given, null) !== false,
     ).includes(true);
   }
 
@@ -142,7 +147,7 @@ export class FoldedCalls {
   }
 
   #chooseStart(party: Party, oracle: FoldedOracle): Fields {
-    const outcomes = this.#execute(this.#initialOf(party), oracle, [this.#contextOf(oracle.cast)]);
+    const outcomes = this.#execute(this.#initialOf(party), oracle, []);
     if (!Array.isArray(outcomes)) return giveUp("it returns no fixed list of outcomes");
     return requireFields(oracle.rounds.chooser.choose<unknown>(outcomes)) as Fields;
   }
@@ -155,11 +160,27 @@ export class FoldedCalls {
     },
   }));
 
-  #execute({ name, rule }: ModelPart, oracle: FoldedOracle, given: readonly unknown[]): unknown {
-    const execute = () => executeSymbolically(this.#model.sources, oracle, rule, given);
+  /** @param context is added to the context, which follows `given`. Null passes no context. */
+  #execute(
+    { name, rule }: ModelPart,
+    oracle: FoldedOracle,
+    given: readonly unknown[],
+    context: Fields | null = {},
+  ): unknown {
+    const all = context ? [...given, { ...this.#contextOf(oracle.cast), ...context }] : given;
+    const execute = () => executeSymbolically(this.#model.sources, oracle, rule, all);
     const result = callModel(() => catchError(UnsupportedOperation, execute), { rule: name });
     if (result instanceof UnsupportedOperation) throw result;
+
+    const shared = oracle.rounds.chooser.share(() => ({ isCompared: false }));
+    getOrCreate(this.#calls, oracle, () => []).push({ rule, given, context, result, shared });
     return result;
+  }
+
+  /** Compares a path with JavaScript. Paths that differ only after the call has returned share one comparison. */
+  #compare(part: ModelPart, oracle: FoldedOracle): void {
+    const calls = this.#calls.get(oracle)!;
+    calls.at(-1)!.shared.isCompared ||= this.native.compare(part, oracle, calls);
   }
 
   #follow<T>(
@@ -172,17 +193,13 @@ export class FoldedCalls {
     const cast = this.#casts.of(party, event);
     const followAll = (onComparison: (term: Linear) => void) =>
       interpretOrRefuse(part, () =>
-        mapFeasiblePaths((chooser) =>
-          call(
-            new FoldedOracle(
-              this.#model,
-              event,
-              cast,
-              new RoundPath(variables, chooser),
-              onComparison,
-            ),
-          ),
-        ),
+        mapFeasiblePaths((chooser) => {
+          const path = new RoundPath(variables, chooser);
+          const oracle = new FoldedOracle(this.#model, event, cast, path, onComparison);
+          const result = call(oracle);
+          this.#compare(part, oracle);
+          return result;
+        }),
       );
 
     let constant = 0;
@@ -228,12 +245,15 @@ export class FoldedCalls {
       if (optional) reads.add(name);
       if (votes) lazy[name] = new LazyField(() => votes);
       else if (state[name] !== undefined)
-        lazy[name] = new LazyField(() => {
-          reads.add(name);
-          return this.#model.variables.unfold({ [name]: state[name] }, `state ${name}`)[name];
-        });
+        lazy[name] = new LazyField(this.#unfolderOf(location, name), () => reads.add(name));
     }
     return lazy;
+  }
+
+  #unfolderOf({ state }: FoldedLocation, name: string): () => unknown {
+    let fields: Fields | undefined;
+    return () =>
+      (fields ??= this.#model.variables.unfold({ [name]: state[name] }, `state ${name}`))[name];
   }
 }
 

@@ -42,7 +42,7 @@ import { applyBinary } from "../../symbolic/operators.ts";
 import { buildOutcomePart, refuseSizeTest } from "../../symbolic/rule-calls.ts";
 import type { FoldedModel } from "../folded-automaton.ts";
 import type { LabelWords } from "../labels.ts";
-import { isExactData, roundsWithin } from "../rounds/classes.ts";
+import { isExactData, mapFields, roundsWithin } from "../rounds/classes.ts";
 import { discardPath, type RoundPath } from "../rounds/round-path.ts";
 import { EarlierVotes, FoldedVotes, foldedVotesOf } from "./folded-votes.ts";
 
@@ -58,6 +58,28 @@ export interface VoteTest extends Omit<Selection, "surely"> {
   readonly threshold: Threshold;
   readonly countsVoters?: boolean;
 }
+
+/** A call such as `atLeast(quorum, votes, selector)` on a path, for `native-calls.ts` to repeat. */
+export interface VoteCall {
+  readonly name: BuiltIn;
+  readonly votes: FoldedVotes;
+  /** The other arguments, in order. */
+  readonly given: readonly unknown[];
+  readonly result: unknown;
+  readonly selection?: Selection;
+  /** For `highest`: the items that each value may report, and whether it was ruled out as higher. */
+  readonly reports?: readonly {
+    readonly value: VoteValue;
+    readonly items: readonly unknown[];
+    readonly isHigher: boolean;
+  }[];
+  /** The values that the set could have before the call. */
+  readonly values: readonly VoteValue[];
+  /** All paths that agree up to this call share this object. */
+  readonly shared: { isCompared: boolean };
+}
+
+type CallResult = Pick<VoteCall, "result" | "selection" | "reports">;
 
 export class FoldedOracle implements Oracle {
   readonly rounds: RoundPath;
@@ -75,6 +97,7 @@ export class FoldedOracle implements Oracle {
   /** The labels of the path so far. The subjects have opaque rounds. */
   readonly labels: Omit<LabelWords, "role">[] = [];
   readonly lacksOwn: VoteValue[] = [];
+  readonly calls: VoteCall[] = [];
   readonly #model: FoldedModel;
   readonly #event: FlowEvent;
   readonly #onComparison: (term: Linear) => void;
@@ -136,26 +159,44 @@ export class FoldedOracle implements Oracle {
         this.#isInCallback = false;
       }
     };
-    if (name === "atLeast" || name === "atLeastVoters")
-      return this.#atLeast(
-        first,
-        foldedVotesOf(this.cast, second),
-        third,
-        call,
-        name !== "atLeast",
-      );
-    if (!["contentsOf", "dropVotes", "hasVoted", "highest"].includes(name))
+    const isCount = name === "atLeast" || name === "atLeastVoters";
+    if (!isCount && !["contentsOf", "dropVotes", "hasVoted", "highest"].includes(name))
       giveUp(`it calls ${name}`);
 
-    const votes = foldedVotesOf(this.cast, first);
-    if (name === "contentsOf") return new FoldedVotes(votes.earlier, votes.known, true);
-    if (name === "dropVotes") return dropSelected(votes, this.#select(votes, second, call, false));
-    if (name === "hasVoted") return this.#hasVoted(votes, second, this.#select(votes, third, call));
-    return this.#highest(
-      votes,
-      (vote) => call(second, [vote]) ?? null,
-      (item) => call(third, [item]),
-    );
+    const votes = foldedVotesOf(this.cast, isCount ? second : first);
+    return this.#record(name, votes, [isCount ? first : second, third], () => {
+      if (name === "contentsOf")
+        return { result: new FoldedVotes(votes.earlier, votes.known, true) };
+      if (name === "highest")
+        return this.#highest(
+          votes,
+          (vote) => call(second, [vote]) ?? null,
+          (item) => call(third, [item]),
+        );
+
+      const isDrop = name === "dropVotes";
+      const selection = this.#select(votes, isDrop ? second : third, call, !isDrop);
+      if (isDrop) return { selection, result: dropSelected(votes, selection) };
+      const result = isCount
+        ? this.#atLeast(first, votes, third, selection, name !== "atLeast")
+        : this.#hasVoted(votes, second, selection);
+      return { selection, result };
+    });
+  }
+
+  #record(
+    name: BuiltIn,
+    votes: FoldedVotes,
+    others: readonly unknown[],
+    evaluate: () => CallResult,
+  ): unknown {
+    const { values } = votes.earlier;
+    const shared = this.rounds.chooser.share(() => ({ isCompared: false }));
+    const found = evaluate();
+    // The rule may change a selector after the call, so the record has a copy.
+    const given = mapFields(others, (leaf) => leaf);
+    this.calls.push({ name, votes, given, values, shared, ...found });
+    return found.result;
   }
 
   readonly #areEqual = (left: unknown, right: unknown): boolean =>
@@ -169,8 +210,9 @@ export class FoldedOracle implements Oracle {
     const { cast, rounds } = this;
     const term: Term | null = termOf(requirePlain(round, "asks for the leader of", isOpaqueRound));
     if (term === null || !rounds.isAtLeast(term))
-      giveUp("it may ask for the leader of a negative round");
-    if (Array.isArray(nodes) && nodes.length > 0) return rounds.chooser.choose<unknown>(nodes);
+      return giveUp("it may ask for the leader of a negative round");
+    if (Array.isArray(nodes) && nodes.length > 0)
+      return nodes[rounds.chooseRemainder(term, nodes.length)];
 
     const party =
       cast.partyOfList(nodes) ?? giveUp("it passes leaderOf a list other than nodes.ROLE");
@@ -195,7 +237,9 @@ export class FoldedOracle implements Oracle {
     if (before.isAnonymous) giveUp("it adds to a certificate");
     const vote = requireKnownVote(this.cast, member);
     this.additions.push({ vote, before });
-    return new FoldedVotes(before.earlier, [...before.known, vote]);
+    return this.#record("add", before, [member], () => ({
+      result: new FoldedVotes(before.earlier, [...before.known, vote]),
+    }));
   }
 
   /**
@@ -237,7 +281,7 @@ export class FoldedOracle implements Oracle {
     needed: unknown,
     votes: FoldedVotes,
     selector: unknown,
-    call: Apply,
+    { possibly, surely, known }: Selection,
     countsVoters: boolean,
   ): boolean {
     if (!(needed instanceof OpaqueNumber) && !Number.isSafeInteger(needed))
@@ -252,7 +296,6 @@ export class FoldedOracle implements Oracle {
       giveUp("it counts the votes in a certificate");
 
     const { set } = votes.earlier;
-    const { possibly, surely, known } = this.#select(votes, selector, call);
     if (threshold.name === null && threshold.shift <= Math.min(1, known.length)) return true;
     const [only, another] = possibly;
     const { alphabet } = this.#model;
@@ -317,7 +360,7 @@ export class FoldedOracle implements Oracle {
     votes: FoldedVotes,
     report: (vote: object) => unknown,
     rank: (item: unknown) => unknown,
-  ): unknown {
+  ): CallResult {
     const { rounds } = this;
     const { earlier } = votes;
     const reported = this.#mapValues(earlier, (contents) => {
@@ -361,11 +404,12 @@ export class FoldedOracle implements Oracle {
           : [],
       ),
     );
-    earlier.ruleOut(
-      reported.flatMap(({ value, results }) =>
-        results.every(({ key }) => higher.includes(key)) ? value : [],
-      ),
-    );
+    const reports = reported.map(({ value, results }) => ({
+      value,
+      items: results.map(({ item }) => item),
+      isHigher: results.every(({ key }) => higher.includes(key)),
+    }));
+    earlier.ruleOut(reports.flatMap((entry) => (entry.isHigher ? entry.value : [])));
     if (this.tests.some(this.#hasNoVote)) discardPath();
     if (group)
       this.tests.push({
@@ -376,7 +420,7 @@ export class FoldedOracle implements Oracle {
       });
     if (roundsWithin(best).length > 0)
       this.#label({ sort: "evidence", verb: "adopts", noun: "a report", subject: best });
-    return best;
+    return { result: best, reports };
   }
 }
 

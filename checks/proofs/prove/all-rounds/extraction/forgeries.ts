@@ -3,6 +3,7 @@
  * evidence. It suffices to check the exact rounds, since the decision round ranges over all rounds.
  */
 import { equal } from "../../../../../models/language/protocol.ts";
+import type { Confirmation } from "../../../../analyses/check/evidence/ledger.ts";
 import { cached } from "../../../../base/collections.ts";
 import { structFields } from "../../../../model/schema/shape.ts";
 import type { Formula } from "../../../solver/formula.ts";
@@ -16,7 +17,7 @@ export const refuseLateForgeries = async (
   { family, alphabet, edges, votesIn, hasDistinct }: FoldedAutomaton,
   sizes: Formula,
   solver: Solver,
-): Promise<void> => {
+): Promise<Confirmation> => {
   const heldIn = cached(({ party, state }: FoldedLocation) => {
     const fields = structFields(alphabet.stateShapeOf(party.role)).filter(
       ({ name }) => name in state,
@@ -44,4 +45,5 @@ export const refuseLateForgeries = async (
       if (!(await implies(met, needed)))
         throw new OutsideFragment(step.part, "it may forge a certificate in a later round");
     }
+  return { technique: "foldedCertificates", answer: "no-run" };
 };

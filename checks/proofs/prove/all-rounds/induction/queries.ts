@@ -9,6 +9,7 @@
 import { cached, getOrCreate, groupedBy, range } from "../../../../base/collections.ts";
 import { plus, type Term } from "../../../../base/linear.ts";
 import { and, FALSE, type Formula, ge, or, TRUE } from "../../../solver/formula.ts";
+import { entrancesOf } from "../../flows/encoding/graph.ts";
 import { dividesTraitors, loyalIn } from "../../flows/parties.ts";
 import type { LabelKind, RoundLabel } from "../labels.ts";
 import { classOfB, type Distance, ROUND_D } from "../rounds/classes.ts";
@@ -194,6 +195,13 @@ const flowsThrough = (
     ({ from, to, raises }) => from === to && !raises.some((name) => name.startsWith("emissions")),
   );
   const read = new Set([...wanted, ...reduced.flatMap(({ action }) => action.reads)]);
+  const entrancesTo = entrancesOf<number, (typeof edges)[number]>(edges);
+  const onceEach = [...read]
+    .filter((name) => name.startsWith("nodes"))
+    .flatMap((name) => {
+      const entrances = entrancesTo(edges.filter(({ raises }) => raises.includes(name)));
+      return entrances ? ge(sumOf(entrances), name) : [];
+    });
   return and(
     dividesTraitors(family, parties),
     parties.map((party) => ge(loyalIn(party), 0)),
@@ -204,6 +212,7 @@ const flowsThrough = (
     loops.map(({ to, flow }) => ge(inflowOf(to), flow)),
     edges.map(({ flow, guard }) => or(ge(0, flow), guard)),
     Array.from(read, (name) => ge(raising(name), name)),
+    onceEach,
     Array.from(unique, (name) => ge(1, raising(name))),
   );
 };

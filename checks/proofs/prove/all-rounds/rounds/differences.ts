@@ -12,6 +12,10 @@ export class Differences {
     this.#least = original ? original.#least.map((row) => [...row]) : [[0]];
   }
 
+  get names(): readonly string[] {
+    return this.#names;
+  }
+
   has(name: string): boolean {
     return this.#names.includes(name);
   }

@@ -14,6 +14,7 @@ import {
   type Shape,
   structFields,
 } from "../../../../model/schema/shape.ts";
+import { ROUND_NAMES } from "../../extent.ts";
 import type { Family } from "../../family.ts";
 import { OutsideFragment } from "../../fragment.ts";
 import { isRoundClass, ROUND_CLASSES, type RoundClass } from "./classes.ts";
@@ -115,6 +116,31 @@ export class RoundFields {
     }
   }
 }
+
+const MENTIONS_ROUNDS = new RegExp(ROUND_NAMES.join("|"), "i");
+
+/**
+ * Finds the parameters that a reader might take to be unbounded along with `unbounded`: those that
+ * limit an integer field, and those that are named after rounds, such as `roundsPerEpoch`.
+ */
+export const fixedLimitsOf = (family: Family, unbounded: string): Record<string, number> => {
+  const { parameters } = family.instance;
+  const rangesAt = (changed: Fields) =>
+    orNull(() =>
+      JSON.stringify(
+        schemasOf(family, { ...parameters, ...changed }).flatMap((shape) => rangesIn(shape)),
+      ),
+    );
+  return Object.fromEntries(
+    Object.entries(family.constants).flatMap(([name, value]) =>
+      typeof value === "number" &&
+      name !== unbounded &&
+      (MENTIONS_ROUNDS.test(name) || rangesAt({ [name]: value + 1 }) !== rangesAt({}))
+        ? [[name, value]]
+        : [],
+    ),
+  );
+};
 
 const refuseSchema = (reason: string): never => {
   throw new OutsideFragment({ name: "vocabulary" }, reason);

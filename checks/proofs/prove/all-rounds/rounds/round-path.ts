@@ -93,7 +93,7 @@ export class RoundVariables {
   }
 
   /** Lists the constraints `x - y >= least` that put a variable into its class. */
-  constraintsOf(name: string): readonly Difference[] {
+  constraintsOf(name: string): readonly RoundDifference[] {
     const declared = this.#declared.get(name);
     if (declared === undefined) return [];
     const { round, min } = declared;
@@ -109,14 +109,20 @@ export class RoundVariables {
   }
 }
 
-interface Difference {
+export interface RoundDifference {
   readonly x: string;
   readonly y: string;
   readonly least: number;
 }
 
+/** What a path requires of the value of a term, beyond its difference constraints. */
+export interface RoundCondition {
+  readonly term: Term;
+  readonly passes: (value: number) => boolean;
+}
+
 /** Reads `term >= 0` as `x - y >= least`, if it has that form. */
-const differenceOf = (term: Linear): Difference | null => {
+export const differenceOf = (term: Linear): RoundDifference | null => {
   // `unknownNumber` writes a round as the difference of `name` and `-name`.
   const names = variablesOf(term).filter((name) => !name.startsWith("-"));
   const x = names.find((name) => term[name] === 1) ?? "";
@@ -128,6 +134,10 @@ export class RoundPath implements RoundOracle {
   readonly variables: RoundVariables;
   chooser: Chooser;
   isInLoop = false;
+  /** Only samples of the path obey these. Its own answers may contradict them. */
+  readonly conditions: RoundCondition[] = [];
+  /** For each loop, a term that is 0 if the path has skipped none of its iterations. */
+  readonly skipped: Term[] = [];
   #known: Differences;
   #branches = 0;
   #loops = 0;
@@ -136,6 +146,11 @@ export class RoundPath implements RoundOracle {
     this.variables = variables;
     this.chooser = chooser;
     this.#known = new Differences(variables.known);
+  }
+
+  /** Returns a copy of the path's difference constraints. */
+  copyConstraints(): Differences {
+    return new Differences(this.#known);
   }
 
   /** Decides whether `left >= right` on this path, and adds the result to the path's constraints. */
@@ -149,7 +164,11 @@ export class RoundPath implements RoundOracle {
         "it loops over rounds; write for (let r = from; r < to; r++), and change nothing in it",
       );
     const answer = this.chooser.choose([false, true]);
-    if (difference === null) return answer;
+    if (difference === null) {
+      this.conditions.push({ term: minus(left, right), passes: (value) => value >= 0 === answer });
+      return answer;
+    }
+
     const { x, y, least } = difference;
     if (answer) this.#known.assume(x, y, least);
     else this.#known.assume(y, x, 1 - least);
@@ -162,7 +181,11 @@ export class RoundPath implements RoundOracle {
     const known = this.#known;
     const branches = this.#branches;
     const loops = this.#loops;
+    const conditions = this.conditions.length;
+    const skipped = this.skipped.length;
     const restore = (): void => {
+      this.conditions.length = conditions;
+      this.skipped.length = skipped;
       this.chooser = chooser;
       this.isInLoop = isInLoop;
       this.#known = known;
@@ -208,7 +231,14 @@ export class RoundPath implements RoundOracle {
   remainder(round: OpaqueNumber, divisor: number): number {
     if (divisor < 1 || divisor > MAX_DIVISOR) round.refuse(`applies % ${divisor} to`);
     const sign = this.isAtLeast(round.term) ? 1 : -1;
-    return sign * this.chooser.choose(range(divisor));
+    return sign * this.chooseRemainder(times(sign, round.term), divisor);
+  }
+
+  /** Takes each remainder of a round that is not negative, on a path of its own. */
+  chooseRemainder(term: Term, divisor: number): number {
+    const remainder = this.chooser.choose(range(divisor));
+    this.conditions.push({ term, passes: (value) => value % divisor === remainder });
+    return remainder;
   }
 
   /**
@@ -223,16 +253,20 @@ export class RoundPath implements RoundOracle {
 
     const { isInLoop } = this;
     this.isInLoop = true;
-    for (const pivot of this.variables.pivots) {
+    const { pivots } = this.variables;
+    let passed = 0;
+    for (const pivot of stride > 0 ? pivots : pivots.toReversed()) {
       const isPassed = reaches(start, pivot.term) && reaches(plus(pivot.term, stride), last.term);
       if (isPassed && iterate(pivot) !== null) discardPath();
+      passed += Number(isPassed);
     }
+    this.skipped.push(minus(last.term, plus(start, stride * passed)));
     const end = iterate(last) ?? discardPath();
     this.isInLoop = isInLoop;
     return end;
   }
 
-  #implied({ x, y, least }: Difference): boolean | null {
+  #implied({ x, y, least }: RoundDifference): boolean | null {
     this.#declare(x);
     this.#declare(y);
     if (this.#known.leastOf(x, y) >= least) return true;

@@ -20,7 +20,7 @@ import { dividesTraitors, loyalIn } from "../parties.ts";
 import { CausalOrder } from "./causal-order.ts";
 import { type Counter, Counters } from "./counters.ts";
 import type { FlowGoal } from "./flow-goals.ts";
-import { firstStepsOf, type FlowEdge, minimiseGraph } from "./graph.ts";
+import { entrancesOf, firstStepsOf, type FlowEdge, minimiseGraph } from "./graph.ts";
 import { leadersCasesOf, plainCaseOf, Recipients } from "./recipients.ts";
 import { StepGuards } from "./step-guards.ts";
 
@@ -89,6 +89,7 @@ export const encodeFlows = (
   const vertices = [...incoming.keys()];
   const endingIn = (vertex: FlowLocation): Term =>
     minus(sumOf(incoming.get(vertex)), sumOf(outgoing.get(vertex)));
+  const entrancesTo = entrancesOf<FlowLocation | null, FlowEdge>(edges);
 
   const run = and(
     dividesTraitors(family, parties),
@@ -98,6 +99,10 @@ export const encodeFlows = (
     vertices.map((vertex) => ge(endingIn(vertex), 0)),
     loops.map((loop) => ge(sumOf(incoming.get(loop.to)), sumOf([loop]))),
     counted.map(({ name, party }, at) => and(ge(labelled(at), name), ge(loyalIn(party), name))),
+    counted.flatMap(({ name }, at) => {
+      const entrances = entrancesTo(withBit(edges, at));
+      return entrances ? ge(sumOf(entrances), name) : [];
+    }),
     leading.map((_, at) => ge(1, labelled(counted.length + at))),
     edges.map((edge) =>
       or(

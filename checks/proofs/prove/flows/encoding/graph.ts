@@ -37,6 +37,37 @@ export const firstStepsOf = <Step extends Arrow>(
 };
 
 /**
+ * Returns a set of edges such that every node that takes an edge of `counted` also takes an edge of
+ * the set; null if no path has two counted edges. The flow through the set bounds the number of such
+ * nodes, where the flow through `counted` would count a node twice if it resends a vote.
+ */
+export const entrancesOf = <Vertex, Edge extends { readonly from: Vertex; readonly to: Vertex }>(
+  edges: readonly Edge[],
+): ((counted: readonly Edge[]) => readonly Edge[] | null) => {
+  const outgoing = groupedBy(edges, ({ from }) => from);
+  const incoming = groupedBy(edges, ({ to }) => to);
+  return (counted) => {
+    const after = reachableFrom<Vertex>(
+      counted.map(({ to }) => to),
+      (vertex) => (outgoing.get(vertex) ?? []).map(({ to }) => to),
+    );
+    const again = counted.filter(({ from }) => after.has(from));
+    if (again.length === 0) return null;
+
+    // A node takes its first counted edge either from outside this region, or after entering it.
+    const region = reachableFrom<Vertex>(
+      again.map(({ from }) => from),
+      (vertex) =>
+        (incoming.get(vertex) ?? []).flatMap(({ from }) => (after.has(from) ? [from] : [])),
+    );
+    const isCounted = new Set(counted);
+    return edges.filter(
+      (edge) => !region.has(edge.from) && (region.has(edge.to) || isCounted.has(edge)),
+    );
+  };
+};
+
+/**
  * A data-flow analysis with a bit for each group of steps. `masks` has the groups of each step, and
  * `taken` those of which a node in a location has taken a step: on every path, or on some path.
  */

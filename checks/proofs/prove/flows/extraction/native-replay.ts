@@ -42,12 +42,15 @@ type NativeCast = ReturnType<typeof nativeCastOf>;
 
 const NATIVE_CASTS = new WeakMap<Cast, Map<string, NativeCast>>();
 
+/** Returns the id that a named node has in a native call. */
+export const nativeIdOf = ({ named }: Cast, name: NamedNode): NodeId =>
+  named.get(name)!.id ?? (name as NodeId);
+
 const nativeCastOf = (cast: Cast, lookups: readonly LeaderLookup[], thresholds: Fields) => {
-  const { family, parties, named } = cast;
-  const nodeOf = (name: NamedNode): NodeId => named.get(name)!.id ?? (name as NodeId);
+  const { family, named } = cast;
+  const nodeOf = (name: NamedNode): NodeId => nativeIdOf(cast, name);
   // The leader of round r must be at index r, so a node that leads several rounds is listed as often.
   const idsOf = (party: Party): readonly NodeId[] => {
-    if (party.id !== null) return [party.id];
     const leaders = lookups.filter((lookup) => lookup.party === party);
     const ids = range(Math.max(0, ...leaders.map(({ round }) => round)) + 2).map(
       (at) => (leaders.find(({ round }) => round === at)?.leader ?? `${party.name}${at}`) as NodeId,
@@ -55,20 +58,29 @@ const nativeCastOf = (cast: Cast, lookups: readonly LeaderLookup[], thresholds: 
     const members = [...named.keys()].filter((name) => named.get(name) === party).map(nodeOf);
     return [...ids, ...members.filter((id) => !ids.includes(id))];
   };
-  const nodes = Object.fromEntries(
-    Object.keys(family.model.vocabulary.roles).map((name) => [
-      name,
-      parties.filter(({ role }) => role.name === name).flatMap(idsOf),
-    ]),
-  );
 
   const unreached = [...family.sized].map((name) => [name, Number.MAX_SAFE_INTEGER] as const);
   const parameters = { ...family.constants, ...Object.fromEntries(unreached), ...thresholds };
-  const self = nodeOf("self");
+  return { nodeOf, context: nativeContextOf(cast, idsOf, parameters) };
+};
+
+/** @param idsOf lists the nodes of a party that has any number of them. */
+export const nativeContextOf = (
+  cast: Cast,
+  idsOf: (party: Party) => readonly NodeId[],
+  parameters: Fields,
+): Context => {
+  const { family, parties, named } = cast;
+  const nodes = Object.fromEntries(
+    Object.keys(family.model.vocabulary.roles).map((name) => [
+      name,
+      parties.filter(({ role }) => role.name === name).flatMap((party) => party.id ?? idsOf(party)),
+    ]),
+  );
+  const self = nativeIdOf(cast, "self");
   const peers = nodes[named.get("self")!.role.name]!.filter((id) => id !== self);
   const everyone = Object.values(nodes).flat();
-  const context = { self, peers, nodes, everyone, parameters } as unknown as Context;
-  return { nodeOf, context };
+  return { self, peers, nodes, everyone, parameters } as unknown as Context;
 };
 
 /** Returns a stand-in for every set of votes, which gives the recorded answers in order. */

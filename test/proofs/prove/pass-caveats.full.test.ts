@@ -1,0 +1,59 @@
+/** A pass by the solver has the warnings and notes that a search would give. */
+import { expect, it } from "vitest";
+import { bounds, type CheckReport, prove } from "../../../checks/index.ts";
+import {
+  always,
+  atQuiescence,
+  become,
+  type Model,
+  sometimes,
+} from "../../../models/language/protocol.ts";
+import collector from "../../laws/methods/collector.ts";
+
+const done = { collector: ({ isDone }: { isDone: boolean }) => isDone };
+
+it("reviews a proof whose only properties are witnesses", async () => {
+  const ends = sometimes(done, (seen) => seen.collector.includes(true));
+  const model: Model = { ...collector, properties: { ends } };
+
+  expect(await prove(model, { assume: "n = 3" })).toMatchObject({
+    verdict: "proved",
+    unexercised: expect.arrayContaining([{ kind: "unsent", name: "Unsent" }]),
+    crossChecks: expect.arrayContaining([expect.objectContaining({ complete: true })]),
+  });
+});
+
+it("warns of integer division with the values of each proved cell, and of no other size", async () => {
+  const model: Model = {
+    ...collector,
+    thresholds: { quorum: "n / 2" },
+    properties: { one: always(done, (seen) => seen.collector.length === 1) },
+  };
+  const reports: CheckReport[] = [];
+  await bounds(model, { nodes: "5..7", onReport: (report) => void reports.push(report) });
+
+  expect(reports).toMatchObject([
+    { method: "proof", warnings: [expect.stringContaining("is 3 here")] },
+    { method: "proof", warnings: [] },
+    { method: "proof", warnings: [expect.stringContaining("is 4 here")] },
+  ]);
+});
+
+it("warns of a mistake in a proved cell although the smallest size violates a property", async () => {
+  const voter = () => {
+    become({ hasVoted: true });
+    return [become({ hasVoted: false })];
+  };
+  const model: Model = {
+    ...collector,
+    initial: { ...collector.initial, voter },
+    // Of two nodes only one votes, which is no majority.
+    properties: { ends: atQuiescence(done, (seen) => seen.collector.includes(true)) },
+  };
+  const reports: CheckReport[] = [];
+  await bounds(model, { nodes: 5, onReport: (report) => void reports.push(report) });
+
+  expect(reports).toMatchObject([
+    { method: "proof", warnings: [expect.stringContaining("never returns the result")] },
+  ]);
+});
