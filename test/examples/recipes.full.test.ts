@@ -65,7 +65,7 @@ describe("the default search", () => {
 
   it.each(casesOf("meets"))("finds nothing in %s", async (_, row) => {
     const world = (await worldsIn(row.file))[row.name]!;
-    const report = await simulate(world, { runs: runs({ usual: 50, nightly: 1_000 }) });
+    const report = await simulate(world, { runs: runs({ usual: 200, nightly: 1_000 }) });
     expect(report.verdict).toMatch(/^(?:holds-within-bounds|nothing-found)$/);
     expect(report.warnings).toEqual([]);
     expect(report.properties).toContainEqual({

@@ -36,7 +36,7 @@ it("the table has every world", () => {
 });
 
 it("the table is that of a fresh search, which violates only the worlds without a lock", async () => {
-  const rows = await stackRows(runs({ usual: 12, nightly: undefined }));
+  const rows = await stackRows(runs({ usual: 20, nightly: undefined }));
   const guide = resolve("docs/reference/simulator-limits.md");
   await expect(stackPage(rows)).toMatchFileSnapshot(STACK_PAGE);
   await expect(withStackTable(readFileSync(guide, "utf8"), rows)).toMatchFileSnapshot(guide);

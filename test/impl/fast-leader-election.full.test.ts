@@ -95,7 +95,7 @@ it("conforms to its model in random runs of five servers and two observers", asy
   const { verdict } = await conform(model, adapter, {
     scenario: "lost-leader",
     parameters: { nodes: 5, observers: 2 },
-    random: { runs: runs({ usual: 20, nightly: 2_000 }) },
+    random: { runs: runs({ usual: 50, nightly: 2_000 }) },
   });
   expect(verdict).toBe("no-difference-found");
 });

@@ -24,9 +24,9 @@ interface Series {
 }
 
 const RUNS = {
-  raft: runs({ usual: 3, nightly: 150 }),
+  raft: runs({ usual: 5, nightly: 150 }),
   multiPaxos: runs({ usual: 20, nightly: 1_000 }),
-  zab: runs({ usual: 4, nightly: 1_000 }),
+  zab: runs({ usual: 10, nightly: 1_000 }),
 };
 const BUSY = { acknowledged: 10, reads: 10, installed: 1, terms: 1 };
 const EXPIRING_LEASES = { ticks: 600, probabilities: PARTITIONS_ONLY, clockDrift: 0.1 };
@@ -100,7 +100,7 @@ const SERIES: readonly Series[] = [
   })),
   {
     name: "Multi-Paxos with leases that expire",
-    runs: runs({ usual: 8, nightly: 1_000 }),
+    runs: runs({ usual: 20, nightly: 1_000 }),
     seed: 1,
     run: (prng) => runRandomSchedule(multiPaxos({ leaseReads: true }), prng, EXPIRING_LEASES),
     eachAbove: { reads: 0 },

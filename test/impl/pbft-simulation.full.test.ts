@@ -6,7 +6,7 @@ import { runs } from "../support/tiers.ts";
 import { runSchedule } from "./pbft/schedule.ts";
 
 it("PBFT's correct nodes agree, keep their votes and their acknowledged writes, and converge", () => {
-  const results = Array.from({ length: runs({ usual: 5, nightly: 200 }) }, (_, run) =>
+  const results = Array.from({ length: runs({ usual: 8, nightly: 200 }) }, (_, run) =>
     runSchedule(pbft, prngOf(1, run)),
   );
   for (const name of ["done", "unknown", "installs", "views"] as const)

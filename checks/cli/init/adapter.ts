@@ -8,7 +8,7 @@ import { type DeclaredStore, storesOf } from "../../../models/language/store-nam
 import { replyFields } from "../../../models/language/store-schemas.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/text.ts";
-import { loadModel } from "../../io/loaders/load-model.ts";
+import { assertDefaultExport, loadModel } from "../../io/loaders/load-model.ts";
 import { isStore } from "../../model/faults/store.ts";
 import { holdsCountdown } from "../../model/schema/countdowns.ts";
 import { instanceOf } from "../../model/instance.ts";
@@ -28,6 +28,7 @@ export const adapterFor = async (
   extension: ModuleExtension,
 ): Promise<ProjectAddition> => {
   const { model, module } = await loadModel(modelArgument);
+  assertDefaultExport({ model, module }, "init --adapter");
   const [joint] = Object.keys(model.joint ?? {});
   if (joint !== undefined)
     throw new UsageError(`${model.name} has the joint step ${joint}, which no node can implement`);

@@ -8,7 +8,7 @@ import {
 import { starterOf } from "./starters.ts";
 
 export const consensusStarterOf = (
-  kind: "consensus" | "python",
+  kind: "consensus" | "python" | `go/${"plain" | "etcd" | "hashicorp"}`,
   name: string | undefined,
   extension: ModuleExtension,
   project: Project,

@@ -4,7 +4,8 @@ import { dirname, join, relative, resolve } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { folderWith } from "../../base/host/paths.ts";
 import { isRecord } from "../../base/values.ts";
-import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
+import { createFile } from "../../io/files/atomic-files.ts";
+import { EditableText } from "../../io/files/editable-text.ts";
 import { forOption } from "../../io/files/errors.ts";
 import { readText } from "../../io/files/text.ts";
 import { findPackageManager, type PackageManager } from "./package-manager.ts";
@@ -43,7 +44,7 @@ export const writeAll = (files: readonly NewFile[], project: Project, scripts: o
       undoSteps.push(() => rmSync(file));
     }
     if (Object.keys(scripts).length > 0)
-      forOption(manifest, () => replaceFile(manifest, withScripts(scripts)));
+      forOption(manifest, () => new EditableText(manifest).write(withScripts(scripts)));
   } catch (error) {
     for (const undoStep of undoSteps.toReversed()) undoStep();
     throw error;

@@ -22,7 +22,7 @@ interface Starter {
   readonly packages?: readonly string[];
   /**
    * The paths of the starter's templates in `checks/templates`, without the extension `.ts`. Those
-   * in the folder `python` are written to `sim`.
+   * in the folders of other languages are written to `sim`.
    */
   readonly files: readonly string[];
   readonly toJavaScript: (text: string) => string;
@@ -100,12 +100,22 @@ const PYTHON_STARTER: Starter = {
   ],
 };
 
+/** `go.ts` adds the Go files. */
+const goStarter = (folder: string): Starter => ({
+  ...CONSENSUS_STARTER,
+  files: [`go/${folder}/raft.world`, "test/raft.test"],
+  advice: () => [],
+});
+
 const STARTERS = {
   model: MODEL_STARTER,
   sim: WORLD_STARTER,
   postgres: POSTGRES_STARTER,
   consensus: CONSENSUS_STARTER,
   python: PYTHON_STARTER,
+  "go/plain": goStarter("plain"),
+  "go/etcd": goStarter("etcd"),
+  "go/hashicorp": goStarter("hashicorp"),
 };
 
 export const starterOf = (
@@ -138,7 +148,7 @@ export const starterOf = (
   };
 };
 
-const readTemplate = (path: string): string =>
+export const readTemplate = (path: string): string =>
   readFileSync(join(packageRoot, "checks/templates", path), "utf8");
 
 const instantiateTemplates = (
@@ -147,7 +157,7 @@ const instantiateTemplates = (
   extension: ModuleExtension,
 ): readonly NewFile[] =>
   starter.files.map((path) => {
-    const target = path.replace(/^python/, "sim").replace(starter.name, name);
+    const target = path.replace(/^(?:python|go\/\w+)/, "sim").replace(starter.name, name);
     if (path.endsWith(".py")) return { file: target, text: readTemplate(path) };
 
     const imports = new RegExp(`/${starter.name}((?:\\.world)?)\\.js"`, "g");

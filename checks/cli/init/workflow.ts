@@ -2,21 +2,20 @@
  * `init --ci`: generates a GitHub Actions workflow that checks a project's models, caching their
  * results, and runs its simulations and tests.
  */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { folderWith, withSlashes } from "../../base/host/paths.ts";
 import { commandLine, listed } from "../../base/text.ts";
-import { forOption } from "../../io/files/errors.ts";
-import { readText } from "../../io/files/text.ts";
-import { importUserModule, isModule, modelIn } from "../../io/loaders/load-model.ts";
+import { findModels } from "../../io/loaders/find-models.ts";
 import { type PackageManager, withManager } from "./package-manager.ts";
 import { type ProjectAddition, isHereOrAbove, type Project } from "./project.ts";
 import { testCommandsOf } from "./test-commands.ts";
 import { testSourcesIn } from "./test-sources.ts";
 
 const CACHE_FOLDER = ".strategos-cache";
-const MODEL_PATTERN = /strategos\/model|export default model\(/;
+/** `check` finds the models on each run, so the workflow also covers those that are added later. */
+const CHECK_PROJECT = `check --all . --strict --cache ${CACHE_FOLDER} --format github`.split(" ");
 /** The time limit of the generated job. By default, GitHub lets a hung job run for six hours. */
 const TIMEOUT_MINUTES = 30;
 
@@ -33,23 +32,22 @@ interface Job {
 
 /**
  * Generates `.github/workflows/NAME.yml` for a project, without writing it.
- * @throws UsageError if there is nothing to run, or a model does not load.
+ * @throws UsageError if there is nothing to run.
  */
-export const workflowOf = async (name: string, project: Project): Promise<ProjectAddition> => {
+export const workflowOf = (name: string, project: Project): ProjectAddition => {
   const { root, declares, manager } = project;
-  const models = (await findModelFiles()).map((file) => pathFrom(root, file));
+  const { files, doubtful } = findModels(root);
+  const models = [...files, ...doubtful].map((file) => pathFrom(root, file));
   const { tests, untestedWorlds: worlds, serverPackages, startsApp } = testSourcesIn(root);
   if (models.length === 0 && worlds.length === 0 && tests.length === 0)
     throw new UsageError(
-      "there is no model in the folder models, and no world or test that imports strategos; " +
+      "there is no model, and no world or test that imports strategos; " +
         `${commandLine("init")} writes one`,
     );
 
   const { commands: testCommands, unconfirmed } = testCommandsOf(tests, project);
   const commands = [
-    ...models.map((file) =>
-      commandLine("check", "--all", file, "--cache", CACHE_FOLDER, "--format", "github"),
-    ),
+    ...(models.length > 0 ? [commandLine(...CHECK_PROJECT)] : []),
     // The simulator runs the output of Next.js's compiler.
     ...(startsApp && declares("next") ? ["npx next build"] : []),
     ...worlds.map((file) => commandLine("simulate", file)),
@@ -72,7 +70,12 @@ export const workflowOf = async (name: string, project: Project): Promise<Projec
     commands,
   });
 
-  const subjects = [...models, ...worlds, ...(testCommands.length === 0 ? [] : ["the tests"])];
+  const subjects = [
+    ...(models.length === 0 ? [] : [`every model of the project (now ${listed(models)})`]),
+    ...worlds,
+    ...(testCommands.length === 0 ? [] : ["the tests"]),
+  ];
+  const later = models.length === 0 ? "each model, world or server" : "each world or server";
   const installs = serverPackages.length > 0 ? `installs ${listed(serverPackages)}, and ` : "";
   const lacksLockfile = !isHereOrAbove(manager.lockfile);
   return {
@@ -83,7 +86,7 @@ export const workflowOf = async (name: string, project: Project): Promise<Projec
     ],
     next: [`git add ${file}`],
     advice: [
-      `It ${installs}runs ${listed(subjects)}. Add a step for each model or server that you add later.`,
+      `It ${installs}runs ${listed(subjects)}. Add a step for ${later} that you add later.`,
       ...(manager.name !== "npm" && existsSync(join(root, "package-lock.json"))
         ? [
             `It uses ${manager.name}, and ignores package-lock.json. The field packageManager of package.json can change that.`,
@@ -100,23 +103,6 @@ export const workflowOf = async (name: string, project: Project): Promise<Projec
 };
 
 const pathFrom = (folder: string, file: string): string => withSlashes(relative(folder, file));
-
-/** The modules below `models` whose default export is a model. */
-const findModelFiles = async (): Promise<readonly string[]> => {
-  const list = () => readdirSync("models", { recursive: true, encoding: "utf8" });
-  const names = existsSync("models") ? forOption("models", list) : [];
-
-  const models: string[] = [];
-  for (const name of names.toSorted()) {
-    const file = join("models", name);
-    const isCandidate = isModule(name) && !/\.(?:d|test|spec)\.\w+$|node_modules/.test(name);
-    // A folder named `models` may also hold an ORM's models, which may connect to a database when
-    // imported. So import only files whose text looks like a Strategos model.
-    if (!isCandidate || !MODEL_PATTERN.test(readText(file))) continue;
-    if ((await modelIn(await importUserModule(file), file)) !== null) models.push(file);
-  }
-  return models;
-};
 
 /**
  * Formats a string as a YAML scalar. If quotes are needed, it uses JSON, which is valid YAML.

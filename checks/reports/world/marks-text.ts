@@ -1,5 +1,6 @@
 /** Says how many notable steps, such as elections and commits, the runs of a search had. */
-import { counted, nonEmptyTexts } from "../../base/text.ts";
+import { counted, grouped, listed, nonEmptyTexts } from "../../base/text.ts";
+import type { LastingFault } from "../../results/constants.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 
 /** Empty for a world without marks. */
@@ -17,4 +18,23 @@ export const markCountsText = ({ coverage: { marks = [], consensus } }: WorldRep
     reads > 0 && counted(reads, "read"),
     membershipChanges > 0 && counted(membershipChanges, "membership change"),
   ]).join(", ");
+};
+
+const OUTAGE_NOUNS: Readonly<Record<LastingFault, string>> = {
+  crash: "down",
+  partition: "cut off",
+  oneWay: "cut off one way",
+  partial: "partly cut off",
+};
+
+/** Says in which runs a cluster has served although a minority was lost. Empty if it never was. */
+export const outageCountsText = ({ coverage }: WorldReport): string => {
+  const outages = coverage.consensus?.outages ?? [];
+  if (outages.length === 0) return "";
+
+  const kinds = outages.map(
+    ({ fault, runs }) => `${OUTAGE_NOUNS[fault]} in ${counted(runs, "run")}`,
+  );
+  const ofLeader = outages.reduce((sum, outage) => sum + outage.ofLeader, 0);
+  return `a minority ${listed(kinds)}, each for up to about 30 election timeouts; the leader in ${grouped(ofLeader)} of them`;
 };

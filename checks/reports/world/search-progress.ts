@@ -1,25 +1,64 @@
-/** Shows that a search of a world is alive, even while its first run compiles and migrates. */
+/**
+ * Shows that a search of a world is alive, even while its first run compiles and migrates, and tells of
+ * a violation before it is shrunk.
+ */
 import timers from "node:timers";
-import { counted } from "../../base/text.ts";
+import { counted, nonEmptyTexts } from "../../base/text.ts";
+import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
+import type { WorldViolation, WorldOptions } from "../../results/world-report.ts";
 import { secondsText } from "../render/numbers.ts";
 
 /** The real functions, saved before the simulator's patches or fake timers replace them. */
 const { setInterval, clearInterval } = timers;
 const now = performance.now.bind(performance);
 
-/** Calls `show` every `interval` ms until the search ends, with a text like `12 runs, 30 s`. */
+export interface SearchDisplay {
+  /** The ms between two calls of `show`. */
+  readonly interval: number;
+  /** Shows a text like `12 runs, 30 s`. */
+  readonly show: (text: string, seconds: number) => void;
+  /** Is called once for each violation, as soon as it is found. */
+  readonly announce: (violation: WorldViolation) => void;
+}
+
 export const withSearchProgress = <Result>(
-  interval: number,
-  show: (text: string, seconds: number) => void,
-  search: (countRuns: (done: number) => void) => Promise<Result>,
+  { interval, show, announce }: SearchDisplay,
+  search: (listeners: Required<Pick<WorldOptions, "onRuns" | "onViolation">>) => Promise<Result>,
 ): Promise<Result> => {
   const start = now();
   let runs = 0;
+  let shrinking: WorldViolation | null = null;
   const timer = setInterval(() => {
     const seconds = (now() - start) / 1000;
-    show(`${runs === 0 ? "starting" : counted(runs, "run")}, ${secondsText(seconds)}`, seconds);
+    show(`${activityText(runs, shrinking)}, ${secondsText(seconds)}`, seconds);
   }, interval).unref();
 
-  // The reported count drops when this process abandons a job that a worker has finished first.
-  return search((done) => (runs = Math.max(runs, done))).finally(() => clearInterval(timer));
+  return search({
+    onRuns: (done) => {
+      // The reported count drops when this process abandons a job that a worker has finished first.
+      runs = Math.max(runs, done);
+      shrinking = null;
+    },
+    onViolation: (violation) => {
+      if (violation.attempts === 0) announce(violation);
+      shrinking = violation;
+    },
+  }).finally(() => clearInterval(timer));
+};
+
+const activityText = (runs: number, shrinking: WorldViolation | null): string => {
+  if (shrinking === null) return runs === 0 ? "starting" : counted(runs, "run");
+  const { deviations, attempts } = shrinking;
+  return `shrinking, ${counted(deviations, "deviation")} left after ${counted(attempts, "attempt")}`;
+};
+
+/** @param replay the command or the call that replays the violation's token. */
+export const foundViolationText = (
+  { property, reason }: WorldViolation,
+  replay: string,
+): string => {
+  const failure =
+    property === NO_UNCAUGHT_ERROR ? "an uncaught error" : `a violation of "${property}"`;
+  const found = nonEmptyTexts([`found ${failure}`, reason]).join(": ");
+  return `${found}. Shrinking it now; to replay it as it is: ${replay}`;
 };

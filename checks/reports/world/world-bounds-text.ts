@@ -30,13 +30,13 @@ export const worldBoundsText = ({ hosts, bounds, properties }: WorldReport): rea
     longest > 0 && longest < MAX_JITTER && `local delays of up to ${times([MAX_JITTER])}`,
     longest > Math.max(1, ...delays) && `up to ${times([longest])} to meet another event`,
     outages.length > 0 &&
-      LASTING_FAULTS.some(({ key }) => allowsFault(key)) &&
+      TIMED_FAULTS.some(({ key }) => allowsFault(key)) &&
       `faults that last ${times(outages)}`,
     allowsFault("clockDrift") && `drift ${drift}`,
   ]);
 };
 
 /** The simulator's faults that last for some time, and so use the configured outage lengths. */
-const LASTING_FAULTS = faultNames("simulator")
+const TIMED_FAULTS = faultNames("simulator")
   .map(faultRow)
   .filter(({ isLasting }) => isLasting);

@@ -4,7 +4,7 @@
  */
 import { counted, grouped, listed, nonEmptyTexts } from "../../base/text.ts";
 import { type ChoiceGroup, NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
-import { OBSERVER } from "../../results/world-labels.ts";
+import { ignoreAdvice, OBSERVER } from "../../results/world-labels.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { assumedPhrases } from "../render/assumption-list.ts";
 import type { Ending, NextStep } from "../render/ending.ts";
@@ -105,7 +105,7 @@ const partsOf = (report: WorldReport, caller: WorldCaller): Parts => {
 };
 
 const violationParts = (report: WorldReport): Parts => {
-  const { property, search, failures, schedule, reason, counterexample } = report;
+  const { property, search, failures, schedule, reason, counterexample, races } = report;
   const number = grouped(failures?.[0]?.firstRun ?? search.runs);
   const run = search.replayed === null ? `run ${number}` : "the replayed run";
   const failure =
@@ -121,6 +121,7 @@ const violationParts = (report: WorldReport): Parts => {
     details: nonEmptyTexts([
       // If the violation is a conflict between client calls, the trace above shows the reason.
       !counterexample?.conflict && reason,
+      races?.ignorable && ignoreAdvice(races.ignorable),
       ...consequenceNotes(schedule ?? {}),
       ...furtherSearchNotes(report),
     ]),

@@ -18,7 +18,7 @@ import { headLines } from "../render/summary-text.ts";
 import { filledRows, type Row } from "../render/summary.ts";
 import { nonBreaking, paragraphs } from "../render/terminal.ts";
 import { failureLines } from "./failures-text.ts";
-import { markCountsText } from "./marks-text.ts";
+import { markCountsText, outageCountsText } from "./marks-text.ts";
 import { raceRows } from "./race-text.ts";
 import { worldBoundsText } from "./world-bounds-text.ts";
 import { raceReplayLines, worldAssumptions } from "./world-caveats.ts";
@@ -127,6 +127,7 @@ const activityRows = (report: WorldReport): readonly Row[] => {
   const unused = (logs?.rules ?? []).filter(({ times }) => times === 0).map(({ rule }) => rule);
   return [
     ["saw", markCountsText(report)],
+    ["survived", outageCountsText(report)],
     ["met", met.join(", ")],
     ["unused", unused.join(", ")],
   ];

@@ -33,10 +33,14 @@ export class AgreedLog {
   readonly proposals = new Map<string, ClientCommand>();
   /** The lowest index of a command that was proposed after the faults; infinite if there is none. */
   recoveryIndex = Infinity;
+  /** How many commands have been acknowledged. */
+  acknowledgements = 0;
   /** The acknowledged commands that no node has applied yet. */
   readonly #owed = new Set<ClientCommand>();
   readonly #violations: Violations;
   #clock = 0;
+  /** Only a command that is proposed from this position on counts for `recoveryIndex`. */
+  #recoveryStart = 0;
 
   constructor(violations: Violations) {
     this.#violations = violations;
@@ -51,6 +55,12 @@ export class AgreedLog {
     return this.#clock++;
   }
 
+  /** Forgets `recoveryIndex`, until a command that is proposed from now on is committed. */
+  awaitNewCommand(): void {
+    this.#recoveryStart = this.#clock;
+    this.recoveryIndex = Infinity;
+  }
+
   newCommand(isAfterFaults: boolean): string {
     const command = `c${this.proposals.size + 1}`;
     this.proposals.set(command, { command, start: this.tick(), isAfterFaults, indices: [] });
@@ -62,6 +72,7 @@ export class AgreedLog {
     if (isByzantine || proposal.acknowledged !== undefined) return;
 
     proposal.acknowledged = { node: name, at: this.tick() };
+    this.acknowledgements++;
     if (proposal.indices.length === 0) this.#owed.add(proposal);
   }
 
@@ -100,7 +111,8 @@ export class AgreedLog {
     if (proposal === undefined) return;
 
     proposal.indices.push(index);
-    if (proposal.isAfterFaults) this.recoveryIndex = Math.min(this.recoveryIndex, index);
+    if (proposal.isAfterFaults && proposal.start >= this.#recoveryStart)
+      this.recoveryIndex = Math.min(this.recoveryIndex, index);
     this.#checkAcknowledgements(proposal, `${deed} at index ${index}`);
     if (proposal.indices.length === 1) return;
 

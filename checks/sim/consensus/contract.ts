@@ -7,7 +7,10 @@
  * (Bano et al., "Twins: BFT Systems Made Robust", OPODIS 2021).
  */
 import { range } from "../../base/collections.ts";
+import { QUICK_RESTART } from "../../results/constants.ts";
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import { currentIncarnation, within } from "../kernel/context.ts";
+import { faultsOf } from "../kernel/faults.ts";
 import type { Run } from "../kernel/interfaces.ts";
 import { kill, raise } from "../kernel/lifecycle.ts";
 import type {
@@ -19,7 +22,14 @@ import type {
 import type { Stage } from "../world/stage.ts";
 import type { Host, WorldBuilder } from "../world/world.ts";
 import { AgreedLog } from "./agreed-log.ts";
-import { assumeSettings, contractVacuity, activeNodesOf, untestedFeatures } from "./coverage.ts";
+import {
+  activeNodesOf,
+  assumeOperations,
+  assumeSettings,
+  contractVacuity,
+  untestedAssumptions,
+} from "./coverage.ts";
+import { Exchanges } from "./exchanges.ts";
 import { Leaders } from "./leaders.ts";
 import { MemberChanges } from "./membership.ts";
 import type { ConsensusNode } from "./options.ts";
@@ -27,9 +37,11 @@ import { programStarter } from "./program/replica.ts";
 import { ClusterRecovery } from "./progress.ts";
 import { LogReads } from "./reads.ts";
 import type { CalledReplica } from "./requests.ts";
+import { ServedRequests } from "./served.ts";
 import type { ContractSettings } from "./settings.ts";
+import { SlowCalls } from "./slow-calls.ts";
 import { stateMachineOf } from "./state-machine.ts";
-import { nodeStorageOf } from "./storage.ts";
+import { isWriteFailure, NodeStore } from "./storage.ts";
 import { NodeTransport } from "./transport.ts";
 import { statusProblem, validateReplica } from "./validation.ts";
 import {
@@ -44,6 +56,13 @@ import {
 } from "./violations.ts";
 import { areFaultsOver, LogClients, type RunningNode } from "./workload.ts";
 
+interface ContractContext {
+  /** The world's file. */
+  readonly file: string;
+  /** The kinds of marks in the fault-free run of the search; none during that run. */
+  readonly usualMarks: readonly string[];
+}
+
 export class ContractRun implements ConsensusState {
   readonly nodes: ObservedNode[] = [];
   isIdle = false;
@@ -56,34 +75,38 @@ export class ContractRun implements ConsensusState {
   readonly #reads: LogReads;
   readonly #leaders: Leaders;
   readonly #members: MemberChanges;
+  readonly #exchanges: Exchanges;
   readonly #transport: NodeTransport;
   readonly #clients: LogClients;
   readonly #recovery: ClusterRecovery;
+  readonly #checksProgress: boolean;
   readonly #running = new Set<RunningNode>();
 
-  constructor(stage: Stage, w: WorldBuilder, settings: ContractSettings, file: string) {
+  constructor(stage: Stage, w: WorldBuilder, settings: ContractSettings, context: ContractContext) {
+    const { file, usualMarks } = context;
     const ids = range(settings.nodes + settings.spares).map((at) => `n${at + 1}`);
     this.#stage = stage;
     this.#run = stage.observer.run;
     this.#settings = settings;
-    this.#startReplica = settings.start ?? programStarter(stage, settings.program!, file);
+    this.#startReplica = settings.start ?? programStarter(stage, settings, file);
     this.#violations = new Violations(stage.properties);
     this.#log = new AgreedLog(this.#violations);
     this.#reads = new LogReads(this.#log, this.#violations);
     this.#leaders = new Leaders(this.#violations);
-    this.#members = new MemberChanges(ids, settings);
-    this.#transport = new NodeTransport(this.nodes, settings);
-    this.#clients = new LogClients(this.#run, settings, {
-      log: this.#log,
-      reads: this.#reads,
-      members: this.#members,
-    });
+    const mayShrinkToOne = settings.nodes < 3 && this.#run.compatibility.hasFullContract;
+    this.#members = new MemberChanges(ids, settings, mayShrinkToOne ? 1 : 2);
+    this.#exchanges = new Exchanges(this.#run, settings);
+    this.#transport = new NodeTransport(this.nodes, settings, this.#exchanges);
+
+    const ledgers = { log: this.#log, reads: this.#reads, members: this.#members };
     this.#recovery = new ClusterRecovery(this.#run, settings, {
+      ...ledgers,
       nodes: this.nodes,
-      log: this.#log,
       leaders: this.#leaders,
-      members: this.#members,
+      exchanges: this.#exchanges,
+      served: new ServedRequests(this.#run, usualMarks),
     });
+    this.#clients = new LogClients(this.#run, settings, { ...ledgers, recovery: this.#recovery });
 
     for (const [at, id] of ids.entries()) this.#addNode(w, id, id, at < settings.twins);
     for (const id of ids.slice(0, settings.twins)) this.#addNode(w, `${id}-twin`, id, true);
@@ -93,7 +116,8 @@ export class ContractRun implements ConsensusState {
     if (settings.exclusiveLeader) invariants.push(EXCLUSIVE_LEADER);
     for (const name of invariants) this.#violations.declare(name);
     const holds = (): boolean => this.#recovery.isComplete;
-    if (settings.progress !== "none")
+    this.#checksProgress =
+      settings.progress !== "none" &&
       stage.properties.add({ name: PROGRESS, kind: "eventually", holds, isBuiltIn: true });
   }
 
@@ -109,6 +133,10 @@ export class ContractRun implements ConsensusState {
     return this.#log.entries;
   }
 
+  get waitingSince(): number {
+    return this.#recovery.waitingSince;
+  }
+
   get isOver(): boolean {
     return (
       this.#violations.reasonFor(LINEARIZABLE_READS) !== null &&
@@ -122,11 +150,16 @@ export class ContractRun implements ConsensusState {
   }
 
   observe(): void {
+    // This comes first, since the status of a node that stops in mid-step may be half updated.
+    if (this.#run.uncaught !== null) this.#excuseFailedWrite(this.#run.uncaught);
     for (const running of this.#running) {
       const { node, process, replica } = running;
       if (replica.status === undefined) continue;
       try {
         const status = within(process, () => replica.status!());
+        // A stepped program keeps one frozen status until it reports another.
+        if (status === running.status && Object.isFrozen(status ?? {})) continue;
+        running.status = status;
         const problem = statusProblem(status);
         if (problem !== null) this.#run.report(`status: ${problem}`, node.name, null);
         else if (this.#leaders.update(node, status)) this.#clients.greet(running);
@@ -136,6 +169,21 @@ export class ContractRun implements ConsensusState {
     }
     if (this.#settings.exclusiveLeader) this.#leaders.checkExclusion(this.nodes);
     if (this.#run.uncaught !== null) this.#excuseTwin(this.#run.uncaught.host);
+
+    this.#clients.readAtRivals();
+    this.#recovery.advance();
+    if (this.#checksProgress && this.#exchanges.livelock !== null)
+      this.#stage.properties.violated ??= PROGRESS;
+  }
+
+  /** To stop at a failed write is a correct response to it, so the node only crashes. */
+  #excuseFailedWrite({ host, error }: NonNullable<Run["uncaught"]>): void {
+    const node = this.nodes.find(({ name }) => name === host);
+    if (node === undefined || !isWriteFailure(error)) return;
+
+    this.#run.uncaught = null;
+    if (node.machine.incarnation !== null)
+      faultsOf(this.#run).crash(node.machine, "crash", QUICK_RESTART);
   }
 
   /**
@@ -145,7 +193,7 @@ export class ContractRun implements ConsensusState {
   #excuseTwin(host: string): void {
     const twin = this.nodes.find(({ name, isByzantine }) => isByzantine && name === host);
     // Before its first message, a twin has seen nothing that a correct node would not see.
-    if (twin === undefined || !twin.hasReceived) return;
+    if (twin === undefined || twin.heardAt.size === 0) return;
 
     this.#run.uncaught = null;
     this.#run.assume({ kind: "failed-twin" }, "pass");
@@ -155,8 +203,10 @@ export class ContractRun implements ConsensusState {
   finish(isBaseline: boolean): void {
     const { history, properties } = this.#stage;
     const hasBegun = this.#hasLog ? this.log.length > 0 : this.#leaders.electedAt !== null;
-    this.isIdle = isBaseline && !hasBegun && properties.violated === PROGRESS;
+    const hasStalled = properties.violated === PROGRESS && this.#exchanges.livelock === null;
+    this.isIdle = isBaseline && !hasBegun && hasStalled;
     if (this.isIdle) properties.violated = null;
+    else if (this.#checksProgress && properties.violated === null) this.#recovery.recordSuccess();
 
     assumeSettings(this.#run, this.#settings, this.nodes);
     if (
@@ -181,14 +231,15 @@ export class ContractRun implements ConsensusState {
   }
 
   adviceOn(fault: string): string {
+    if (fault === "diskError") return ": no node has written to a file or to a store that can fail";
     const hasOwnSockets = !this.nodes.some(({ hasSent }) => hasSent);
     return fault === "drop" && hasOwnSockets
       ? ': if the code uses TCP or HTTP, set links: "tcp"'
       : "";
   }
 
-  untested(marks: ReadonlyMap<string, number>): string[] {
-    return this.#hasLog ? untestedFeatures(marks) : [];
+  untested(marks: ReadonlyMap<string, number>): WorldAssumption[] {
+    return untestedAssumptions(this.#settings, marks, this.#members.minVoters);
   }
 
   #addNode(w: WorldBuilder, name: string, id: string, isByzantine: boolean): void {
@@ -196,6 +247,7 @@ export class ContractRun implements ConsensusState {
     w.host(name, this.#settings.host ?? {}, (host) => this.#start(node, host, stored));
 
     const machine = this.#stage.hosts.at(-1)!;
+    machine.isSupervised = this.#settings.supervised;
     const node: ObservedNode = {
       name,
       id,
@@ -204,16 +256,19 @@ export class ContractRun implements ConsensusState {
       phase: "starting",
       status: {},
       applied: [],
+      outage: null,
+      refusal: null,
+      termChangedAt: -Infinity,
+      heardAt: new Map(),
       hasApplied: false,
       hasSent: false,
-      hasReceived: false,
     };
     this.nodes.push(node);
   }
 
   async #start(node: ObservedNode, host: Host, stored: Map<string, unknown>): Promise<void> {
     const process = currentIncarnation()!;
-    const { electionTimeout, progress, storage } = this.#settings;
+    const { electionTimeout, storage, supervised, start } = this.#settings;
     const { id } = node;
     const proposed = new Set<string>();
     node.phase = "starting";
@@ -222,15 +277,20 @@ export class ContractRun implements ConsensusState {
     process.onDeath.add((death) => {
       node.status = { ...node.status, isLeader: false };
       node.phase = death === "exit" ? "exited" : "crashed";
+      if (death === "exit" && supervised) this.#restart(node);
     });
 
+    const store = new NodeStore(process, stored);
+    const slowCalls = new SlowCalls(process);
     const given: ConsensusNode = {
       id,
       members: [...this.#members.initial],
       peers: this.#members.initial.filter((other) => other !== id),
       electionTimeout,
       host,
-      storage: nodeStorageOf(process, stored),
+      storage: store.instant(start === undefined),
+      asyncStorage: store.slow(slowCalls),
+      slow: slowCalls.slow,
       nextCommand: () => this.#log.newCommand(areFaultsOver(this.#run)),
       ...this.#transport.endpoint(process, id),
       ...stateMachineOf(node, process, this.#log, proposed),
@@ -243,13 +303,21 @@ export class ContractRun implements ConsensusState {
       if (this.#stage.history.isDeclared)
         process.refuse("a world has only one history, so `read` excludes w.linearizable");
       this.#violations.declare(LINEARIZABLE_READS, "linearizable");
-      if (progress !== "none") this.#run.assume({ kind: "unanswered-reads" }, "pass");
     }
+    assumeOperations(this.#run, this.#settings, node, replica.read !== undefined);
     node.phase = "running";
-    const running = { node, process, replica, proposed };
+    const running = { node, process, replica, proposed, status: null };
     this.#running.add(running);
     process.onDeath.add(() => this.#running.delete(running));
     this.#clients.connect(running);
     this.#transport.listen(process, replica);
+  }
+
+  #restart({ machine }: ObservedNode): void {
+    this.#run.assume({ kind: "supervisor" });
+    faultsOf(this.#run).requestedRestarts.push({
+      machine,
+      downtime: this.#settings.electionTimeout,
+    });
   }
 }

@@ -1,6 +1,7 @@
 /** Copies messages and stored values, so that no two processes share memory. */
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
+import { JsonText } from "./json-text.ts";
 
 /** Only values at this depth or below are checked for cycles, which keeps small messages fast. */
 const CYCLE_DEPTH = 5;
@@ -12,6 +13,7 @@ const CYCLE_DEPTH = 5;
 export const copyData = (value: unknown, depth = 0, copies?: Map<object, unknown>): unknown => {
   if (typeof value === "function") return undefined;
   if (typeof value !== "object" || value === null) return value;
+  if (value instanceof JsonText) return value;
   if (Buffer.isBuffer(value)) return Buffer.from(value);
   if (depth === CYCLE_DEPTH) copies = new Map();
   if (copies?.has(value)) return copies.get(value);

@@ -1,8 +1,14 @@
 /** Says what a consensus test has left unchecked, so that its pass claims no more than it earned. */
+import { nonEmptyTexts } from "../../base/text.ts";
+import { LASTING_FAULTS, type LastingFault } from "../../results/constants.ts";
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { Run } from "../kernel/interfaces.ts";
+import { MEMBERSHIP_REQUEST } from "../kernel/marks.ts";
 import type { ObservedNode, SearchCoverage } from "../world/consensus-state.ts";
 import type { Properties } from "../world/properties.ts";
+import { outageTalliesOf } from "./outage.ts";
+import { CHANGE_IN_OUTAGE, confirmedTally } from "./served.ts";
 import type { ContractSettings } from "./settings.ts";
 import { ELECTION_SAFETY, EXCLUSIVE_LEADER } from "./violations.ts";
 
@@ -43,11 +49,18 @@ export const contractVacuity = (
 /** Records the assumptions that follow from the options, at the end of a run. */
 export const assumeSettings = (
   run: Run,
-  { twins, links, storage, progress }: ContractSettings,
+  { twins, links, storage, progress, start, go, goroutines }: ContractSettings,
   nodes: readonly ObservedNode[],
 ): void => {
   const { budgets } = faultsOf(run);
   if (twins > 0) run.assume({ kind: "twins" }, "pass");
+  if (go !== undefined)
+    run.assume({ kind: goroutines ? "uninterrupted-goroutines" : "real-go-clock" }, "pass");
+  if (goroutines)
+    for (const kind of ["blocked-goroutines", "steady-map-order"] as const)
+      run.assume({ kind }, "pass");
+  if (start === undefined && nodes.some(({ name }) => budgets.covers("clockJump", name)))
+    run.assume({ kind: "monotonic-program" }, "pass");
   if (links === "ordered" || links === "reliable")
     run.assume({ kind: "ordered-links", isLossless: links === "reliable" }, "pass");
   if (storage === "none" && !budgets.covers("restart", nodes[0]!.name))
@@ -61,6 +74,24 @@ export const assumeSettings = (
     run.assume({ kind: "no-power-loss" }, "pass");
 };
 
+/** Records the assumptions that follow from the operations of a node that has started. */
+export const assumeOperations = (
+  run: Run,
+  { contract, progress, atMostOnce, retries }: ContractSettings,
+  { name }: ObservedNode,
+  offersReads: boolean,
+): void => {
+  if (contract === "election") return;
+  if (atMostOnce && !retries) run.assume({ kind: "no-client-retries" }, "pass");
+  if (!offersReads) return;
+
+  const { budgets } = faultsOf(run);
+  if (progress !== "none" && !run.compatibility.hasFullContract)
+    run.assume({ kind: "unanswered-reads" }, "pass");
+  if (!budgets.covers("clockDrift", name) || !budgets.covers("clockJump", name))
+    run.assume({ kind: "steady-clocks" }, "pass");
+};
+
 /** The optional features of a replicated log, by the kind of mark that shows their use. */
 const FEATURES = {
   election: "leaders",
@@ -70,5 +101,53 @@ const FEATURES = {
   membership: "membership changes",
 };
 
-export const untestedFeatures = (marks: ReadonlyMap<string, number>): string[] =>
-  Object.entries(FEATURES).flatMap(([kind, feature]) => (marks.get(kind) ? [] : feature));
+const OUTAGE_NAMES: Readonly<Record<LastingFault, string>> = {
+  crash: "crash",
+  partition: "partition",
+  oneWay: "one-way partition",
+  partial: "partial partition",
+};
+
+type Marks = ReadonlyMap<string, number>;
+
+/** Lists what no run with these marks has tested, although some code would need it. */
+export const untestedAssumptions = (
+  settings: ContractSettings,
+  marks: Marks,
+  minVoters: number,
+): WorldAssumption[] => [
+  ...(settings.progress === "none" ? [] : untestedOutages(marks)),
+  ...(settings.contract === "log" ? untestedFeatures(marks) : []),
+  ...(marks.has("transfer") ? [{ kind: "unchecked-transfers" } as const] : []),
+  ...(marks.has(MEMBERSHIP_REQUEST) ? untestedChanges(settings, marks, minVoters) : []),
+];
+
+const untestedOutages = (marks: Marks): WorldAssumption[] => {
+  const unseen = LASTING_FAULTS.filter((fault) => !marks.has(outageTalliesOf(fault).all));
+  if (unseen.length === LASTING_FAULTS.length) return [{ kind: "no-outage" }];
+  const faults = unseen.map((fault) => OUTAGE_NAMES[fault]);
+  return faults.length === 0 ? [] : [{ kind: "untested-outages", faults }];
+};
+
+const untestedFeatures = (marks: Marks): WorldAssumption[] => {
+  const common = Object.entries(FEATURES).flatMap(([kind, name]) => (marks.get(kind) ? [] : name));
+  const hasChanges = marks.has("membership");
+  const advanced = nonEmptyTexts([
+    !marks.has("transfer") && "transfers of leadership",
+    hasChanges && !marks.has(confirmedTally("addLearner")) && "learners",
+    hasChanges && !marks.has(confirmedTally("changeMembers")) && "joint changes",
+  ]);
+  return [common, advanced]
+    .filter((features) => features.length > 0)
+    .map((features) => ({ kind: "untested-features", features }));
+};
+
+const untestedChanges = (
+  { twins }: ContractSettings,
+  marks: Marks,
+  minVoters: number,
+): WorldAssumption[] => [
+  ...(marks.has(CHANGE_IN_OUTAGE) ? [] : [{ kind: "unchecked-changes" } as const]),
+  { kind: "kept-storage" },
+  ...(minVoters > 1 && twins === 0 ? [{ kind: "least-voters", count: minVoters } as const] : []),
+];

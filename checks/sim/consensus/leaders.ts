@@ -10,8 +10,12 @@ export const isLeading = ({ machine, status }: ObservedNode): boolean =>
   machine.incarnation !== null && status.isLeader === true;
 
 export class Leaders {
-  /** The virtual time at which a node last became the leader; null if none has. */
+  /**
+   * The virtual time at which a node last became the leader, and its identity; null if none has. A node
+   * that a lasting outage has cut off does not count.
+   */
   electedAt: number | null = null;
+  latest: string | null = null;
   readonly #leaderOfTerm = new Map<string, string>();
   readonly #violations: Violations;
 
@@ -30,6 +34,8 @@ export class Leaders {
       isLeader,
       leader: "leader" in reported ? (leader ?? null) : undefined,
       votedFor,
+      voters: reported.voters ?? undefined,
+      learners: reported.learners ?? undefined,
     };
 
     if (isPresent(term) && isLeader !== undefined) this.#violations.declare(ELECTION_SAFETY);
@@ -49,8 +55,11 @@ export class Leaders {
       );
   }
 
-  #elect({ name, machine, isByzantine, status: { term } }: ObservedNode): void {
-    this.electedAt = machine.run.now;
+  #elect({ id, name, machine, isByzantine, outage, status: { term } }: ObservedNode): void {
+    if (outage === null || outage === "partial") {
+      this.electedAt = machine.run.now;
+      this.latest = id;
+    }
     mark(machine.incarnation!, "election", isPresent(term) ? `leads term ${term}` : "leads");
     if (isByzantine) return;
     if (!isPresent(term)) {
@@ -69,13 +78,17 @@ export class Leaders {
   }
 }
 
-const markChanges = ({ id, machine, status }: ObservedNode, before: NodeStatus): void => {
+const markChanges = (node: ObservedNode, before: NodeStatus): void => {
+  const { id, machine, status } = node;
   // The first status after a start shows what the node has recovered, which is no change.
   if (!("term" in before)) return;
 
   const { term, votedFor } = status;
   const isNewTerm = isPresent(term) && term !== before.term;
-  if (isNewTerm) mark(machine.incarnation!, "term", `enters term ${term}`);
+  if (isNewTerm) {
+    node.termChangedAt = machine.run.now;
+    mark(machine.incarnation!, "term", `enters term ${term}`);
+  }
   if (isPresent(votedFor) && votedFor !== id && (isNewTerm || votedFor !== before.votedFor))
     mark(machine.incarnation!, "vote", `votes for ${votedFor}`);
 };

@@ -1,8 +1,9 @@
 /** The public types of `consensus`: what a user writes to connect a Raft, Paxos or PBFT. */
+import type { LastingFault } from "../../results/constants.ts";
 import type { Host, HostOptions, WorldBuilder, WorldDefaults } from "../world/world.ts";
 
 /**
- * The implementation under test, and what it assumes. Give either `start` or `program`.
+ * The implementation under test, and what it assumes. Give one of `start`, `program` and `go`.
  * @category Testing consensus
  */
 export interface ConsensusOptions extends WorldDefaults {
@@ -13,12 +14,27 @@ export interface ConsensusOptions extends WorldDefaults {
    * the folder of the world's file, and is stepped by JSON lines.
    */
   readonly program?: readonly string[];
+  /**
+   * The main package of a Go program that calls `stepped.Run`, such as `"."`. Each search builds it
+   * with `go build`, in the folder of the world's file.
+   */
+  readonly go?: string;
+  /**
+   * Whether the Go program is built with a deterministic runtime, which controls its goroutines,
+   * timers, `select` and the order of maps. It needs Go 1.25 or 1.26. Default: false.
+   */
+  readonly goroutines?: boolean;
   /** `log` tests a replicated log, and `election` a leader election alone. Default: `log`. */
   readonly contract?: "log" | "election";
-  /** The number of nodes in the initial configuration. Default: 3, or 4 with `twins`. */
+  /**
+   * The number of nodes in the initial configuration. A single node needs `spares`. Default: 3, or
+   * 4 with `twins`.
+   */
   readonly nodes?: number;
   /** How many further nodes run outside the configuration, for `addMember`. Default: 0. */
   readonly spares?: number;
+  /** The fewest voters that removals leave. Default: 2, or 1 with fewer than three `nodes`. */
+  readonly minVoters?: number;
   /** How many nodes are Byzantine, from `n1` on. Each runs twice under one identity. Default: 0. */
   readonly twins?: number;
   /**
@@ -49,8 +65,22 @@ export interface ConsensusOptions extends WorldDefaults {
    * does not catch up, or `none`. Default: `all`.
    */
   readonly progress?: "all" | "some" | "none";
+  /**
+   * How many of the initial `nodes` may be lost for good, twins included, while the others still
+   * serve. Default: fewer than half, or with `twins` fewer than a third.
+   */
+  readonly tolerance?: number;
+  /**
+   * How those nodes are lost: by a `crash`, by a `partition` from all others, by a `oneWay`
+   * partition, or by a `partial` one. Default: `["crash", "partition"]`.
+   */
+  readonly lastingFaults?: readonly LastingFault[];
+  /** Whether a node whose process exits is restarted, as by a supervisor. Default: false. */
+  readonly supervised?: boolean;
   /** Whether a command that enters the log twice is a violation. Default: false. */
   readonly atMostOnce?: boolean;
+  /** Whether a client that gets no answer sends its command again, to any node. Default: false. */
+  readonly retries?: boolean;
   /** Whether two simultaneous leaders are a violation, whatever their terms. Default: false. */
   readonly exclusiveLeader?: boolean;
   /** Options for the host of each node. */
@@ -83,8 +113,17 @@ export interface ConsensusNode {
    */
   // oxlint-disable-next-line no-explicit-any
   readonly call: <Reply = any>(to: string, message: unknown, timeout?: number) => Promise<Reply>;
-  /** Values that survive a crash. */
+  /** Values that survive a crash, for code whose writes are synchronous. They take no time. */
   readonly storage: NodeStorage;
+  /** The same values, for code that awaits its store. The search chooses how long each call takes. */
+  readonly asyncStorage: AsyncNodeStorage;
+  /**
+   * Marks a callback as slow. The returned function calls it after a latency that the search
+   * chooses, and resolves to its result.
+   */
+  readonly slow: <Args extends unknown[], Result>(
+    callback: (...args: Args) => Result,
+  ) => (...args: Args) => Promise<Awaited<Result>>;
   /** Applies a committed command. Null and undefined stand for a no-op, and are ignored. */
   readonly apply: (command: string | null | undefined) => void;
   /** Returns the commands that the node has applied, in order: the result of a read. */
@@ -113,6 +152,21 @@ export interface NodeStorage {
 }
 
 /**
+ * A node's stable storage with promises. Each write is atomic, and is durable once its promise
+ * resolves. Calls for one key complete in their order, and other calls may overtake them.
+ * @category Testing consensus
+ */
+export interface AsyncNodeStorage {
+  /** Resolves to the value that was last stored under a key, or undefined. */
+  // oxlint-disable-next-line no-explicit-any
+  readonly get: <Value = any>(key: string) => Promise<Value | undefined>;
+  /** Stores the value that it has at the call. Storing undefined deletes the key. */
+  readonly set: (key: string, value: unknown) => Promise<void>;
+  /** Resolves to the keys that have a value, sorted. */
+  readonly keys: () => Promise<string[]>;
+}
+
+/**
  * The operations of a running node. All are optional. A request may be refused by throwing or
  * rejecting, and need never be answered.
  * @category Testing consensus
@@ -135,10 +189,16 @@ export interface Replica {
   readonly status?: () => ReplicaStatus;
   /** Takes a snapshot, and discards the log up to it. */
   readonly compact?: () => unknown;
-  /** Adds a node to the configuration. A promise that resolves to `true` confirms the change. */
+  /** Adds a voter, or promotes a learner. A promise that resolves to `true` confirms the change. */
   readonly addMember?: (id: string) => unknown;
   /** Removes a node from the configuration. It may be the leader. `true` confirms as above. */
   readonly removeMember?: (id: string) => unknown;
+  /** Adds a node that receives the log, but does not vote. `true` confirms as above. */
+  readonly addLearner?: (id: string) => unknown;
+  /** Adds and removes voters in one joint change. `true` confirms as above. */
+  readonly changeMembers?: (added: string[], removed: string[]) => unknown;
+  /** Hands the leadership to another node, which may lag, or be no voter. */
+  readonly transferLeadership?: (id: string) => unknown;
 }
 
 type ReadResult = readonly string[] | string | null | undefined;
@@ -156,4 +216,11 @@ export interface ReplicaStatus {
   readonly leader?: string | null | undefined;
   /** The candidate for which the node has voted in this term; null if it has not voted. */
   readonly votedFor?: string | number | null | undefined;
+  /**
+   * The voters of the node's configuration; of both halves, if it is joint. After the faults, all members
+   * must agree on them.
+   */
+  readonly voters?: readonly string[] | null | undefined;
+  /** The learners of that configuration. After the faults, those of the leader must catch up. */
+  readonly learners?: readonly string[] | null | undefined;
 }

@@ -9,7 +9,7 @@
 import type { Operation } from "../../histories/linearizability/history.ts";
 import { mark } from "../kernel/marks.ts";
 import type { ObservedNode } from "../world/consensus-state.ts";
-import type { AgreedLog } from "./agreed-log.ts";
+import type { AgreedLog, ClientCommand } from "./agreed-log.ts";
 import { AGREEMENT, LINEARIZABLE_READS, type Violations } from "./violations.ts";
 
 /** A response which shows a client that the log has reached `length`, with `command` there. */
@@ -23,6 +23,9 @@ interface Response {
 }
 
 export class LogReads {
+  /** Whether a read was answered that began after the faults, and after any `awaitNewRead`. */
+  hasNewRead = false;
+  #awaitedFrom = 0;
   readonly #log: AgreedLog;
   readonly #violations: Violations;
   readonly #reads: Response[] = [];
@@ -38,8 +41,18 @@ export class LogReads {
     return this.#reads.length;
   }
 
+  awaitNewRead(): void {
+    this.#awaitedFrom = this.#log.tick();
+    this.hasNewRead = false;
+  }
+
   /** Records the result of a read: all commands, the last command, or null for an empty log. */
-  add(node: ObservedNode, start: number, result: readonly string[] | string | null): void {
+  add(
+    node: ObservedNode,
+    { start, isAfterFaults }: Pick<ClientCommand, "start" | "isAfterFaults">,
+    result: readonly string[] | string | null,
+  ): void {
+    this.hasNewRead ||= isAfterFaults && start >= this.#awaitedFrom;
     const readLength = this.#longestReads.findLast(({ at }) => at < start)?.length ?? 0;
     const required = this.#log.acknowledgedLength(start, readLength);
     const length =

@@ -25,7 +25,7 @@ const isDefect = (error: unknown): boolean => {
  * follows it, and so would be lost if the node crashes at a later write of the same step.
  */
 export class CallbackRequest {
-  readonly send: (answer: (result: unknown) => void) => void;
+  readonly send: (answer: (result: unknown) => void, refuse: (reason: string) => void) => void;
 
   constructor(send: CallbackRequest["send"]) {
     this.send = send;
@@ -60,7 +60,7 @@ export const performRequest = (
   let result: unknown;
   try {
     result = operation();
-    if (result instanceof CallbackRequest) return result.send(succeed);
+    if (result instanceof CallbackRequest) return result.send(succeed, onRefusal);
   } catch (error) {
     return fail(error);
   }

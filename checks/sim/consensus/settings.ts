@@ -14,6 +14,7 @@ import {
   whole,
 } from "../../base/options.ts";
 import { isRecord } from "../../base/values.ts";
+import { LASTING_FAULTS, type LastingFault } from "../../results/constants.ts";
 import type { WorldDefaults } from "../world/world.ts";
 import type { ConsensusOptions } from "./options.ts";
 
@@ -24,7 +25,11 @@ const DEFAULTS = {
   links: "unreliable",
   storage: "log",
   progress: "all",
+  lastingFaults: ["crash", "partition"],
+  goroutines: false,
+  supervised: false,
   atMostOnce: false,
+  retries: false,
   exclusiveLeader: false,
 } as const;
 
@@ -56,9 +61,12 @@ const RULES: Readonly<Record<keyof ConsensusOptions, Rule>> = {
     'a command such as ["python3", "node.py"]',
     (value) => isListOf(value, isText) && Boolean((value as string[])[0]),
   ],
+  go: ['a main package such as "."', (value) => isText(value) && /^[^-]/.test(String(value))],
+  goroutines: BOOLEAN,
   contract: oneOf(["log", "election"]),
-  nodes: whole(2),
+  nodes: whole(1),
   spares: whole(0),
+  minVoters: whole(1),
   twins: whole(0),
   electionTimeout: [
     `the implementation's timeout in ms, at least ${MIN_TIMEOUT}`,
@@ -68,7 +76,14 @@ const RULES: Readonly<Record<keyof ConsensusOptions, Rule>> = {
   links: oneOf(["unreliable", "ordered", "reliable", "tcp"]),
   storage: oneOf(["log", "state", "none"]),
   progress: oneOf(["all", "some", "none"]),
+  tolerance: whole(0),
+  lastingFaults: [
+    `a list with some of ${LASTING_FAULTS.join(", ")}`,
+    (value) => isListOf(value, (fault) => LASTING_FAULTS.includes(fault as LastingFault)),
+  ],
+  supervised: BOOLEAN,
   atMostOnce: BOOLEAN,
+  retries: BOOLEAN,
   exclusiveLeader: BOOLEAN,
   host: TABLE,
   setup: FUNCTION,
@@ -79,13 +94,19 @@ const RULES: Readonly<Record<keyof ConsensusOptions, Rule>> = {
 export const contractSettingsOf = (options: ConsensusOptions): ContractSettings => {
   const given = enforceOptionRules(options, "consensus", RULES, ["electionTimeout"]);
   const settings = { ...DEFAULTS, nodes: given.twins ? 4 : 3, ...given };
-  const { start, program, nodes, spares, twins, links } = settings;
+  const { start, program, go, nodes, spares, twins, links, tolerance = 0 } = settings;
 
-  if ((start === undefined) === (program === undefined))
-    throw new UsageError("consensus needs either the option start or the option program");
+  if ([start, program, go].filter((option) => option !== undefined).length !== 1)
+    throw new UsageError("consensus needs exactly one of the options start, program and go");
+  if (settings.goroutines && go === undefined)
+    throw optionError("goroutines", "it changes how a program is built, so it needs the option go");
   if (nodes + spares + twins > MAX_HOSTS)
     throw optionError("nodes", `at most ${MAX_HOSTS} are supported, including spares and twins`);
-  if (twins > nodes - 2)
+  if (nodes + spares < 2)
+    throw optionError("nodes", "a single node needs `spares`, or no two nodes can disagree");
+  if (tolerance >= nodes)
+    throw optionError("tolerance", "it must be below `nodes`, or no node is left to serve");
+  if (twins > 0 && twins > nodes - 2)
     throw optionError("twins", "at least two nodes must be correct, or none can disagree");
   if (twins > 0 && links === "tcp")
     throw optionError("twins", "only node.send and node.call reach a twin, and sockets do not");

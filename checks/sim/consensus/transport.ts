@@ -1,11 +1,11 @@
 /** Implements `node.send` and `node.call` on the kernel's message links. */
-import { inspect } from "node:util";
 import { unknownName } from "../../base/names.ts";
-import { truncated } from "../../base/text.ts";
 import type { Incarnation, Machine } from "../kernel/interfaces.ts";
 import { sendMessage } from "../kernel/messages.ts";
 import type { ObservedNode } from "../world/consensus-state.ts";
 import { copyData } from "./copy.ts";
+import type { Exchanges } from "./exchanges.ts";
+import { messageLabel } from "./message-label.ts";
 import type { ConsensusNode, Replica } from "./options.ts";
 import { performRequest } from "./requests.ts";
 import type { ContractSettings } from "./settings.ts";
@@ -19,16 +19,13 @@ const createInbox = () => ({
   early: [] as ((receive: Receive) => unknown)[],
 });
 
-const MAX_LABEL = 200;
-
-const labelOf = (message: unknown): string =>
-  truncated(inspect(message, { depth: 4, breakLength: Infinity, compact: true }), MAX_LABEL);
-
 export class NodeTransport {
   readonly #nodes: readonly ObservedNode[];
   readonly #settings: ContractSettings;
+  readonly #exchanges: Exchanges;
 
-  constructor(nodes: readonly ObservedNode[], settings: ContractSettings) {
+  constructor(nodes: readonly ObservedNode[], settings: ContractSettings, exchanges: Exchanges) {
+    this.#exchanges = exchanges;
     this.#nodes = nodes;
     this.#settings = settings;
   }
@@ -117,12 +114,15 @@ export class NodeTransport {
 
     if (to !== sender.machine) this.#nodeOn(sender.machine).hasSent = true;
     const sent = copyData(message);
+    const hop = this.#exchanges.send(sender.machine.name, to.name, sent);
     const deliver = (receiver: Incarnation | null): void => {
       if (receiver === null) return;
-      this.#nodeOn(to).hasReceived = true;
+      this.#nodeOn(to).heardAt.set(sender.machine.name, receiver.run.now);
+      this.#exchanges.receive(hop);
       // A duplicate must not show what the receiver has done to the first copy.
       onArrival(receiver, copyData(sent));
     };
-    sendMessage(sender.machine, to, { label: () => labelOf(sent), deliver }, links);
+    const latency = this.#exchanges.latencyOf(hop);
+    sendMessage(sender.machine, to, { label: () => messageLabel(sent), deliver, latency }, links);
   }
 }

@@ -1,11 +1,22 @@
 /** Validates what the user's `start` and `status` return. */
 import { unknownName } from "../../base/names.ts";
-import { describeInput } from "../../base/options.ts";
+import { describeInput, isListOf, isText } from "../../base/options.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { isObjectPrototype } from "../realms.ts";
 
-const OPERATIONS = ["receive", "propose", "read", "status", "compact", "addMember", "removeMember"];
+const OPERATIONS = [
+  "receive",
+  "propose",
+  "read",
+  "status",
+  "compact",
+  "addMember",
+  "removeMember",
+  "addLearner",
+  "changeMembers",
+  "transferLeadership",
+];
 
 /** Refuses a misspelt operation, which would go untested. A class may have further members. */
 export const validateReplica = (process: Incarnation, replica: object): void => {
@@ -28,6 +39,8 @@ const FIELD_TYPES: Readonly<Record<string, readonly string[]>> = {
   isLeader: ["boolean"],
   leader: ["string"],
   votedFor: ["string", "number"],
+  voters: ["object"],
+  learners: ["object"],
 };
 
 /** Says what is wrong with a result of `status`; null if it is valid. */
@@ -39,6 +52,8 @@ export const statusProblem = (status: unknown): string | null => {
     const value = status[field] ?? null;
     const types = FIELD_TYPES[field];
     if (types === undefined) return unknownName("field", field, Object.keys(FIELD_TYPES));
+    if (types.includes("object") && value !== null && !isListOf(value, isText))
+      return `${field}: expected a list such as ["n1", "n2"], actual ${describeInput(value)}`;
     if (value !== null && (!types.includes(typeof value) || Number.isNaN(value)))
       return `${field}: expected a ${types.join(" or ")}, actual ${describeInput(value)}`;
   }

@@ -1,21 +1,26 @@
 /**
  * The clients of a consensus test. Twice in an election timeout, and as soon as it is elected, a
- * node may get a command, a read, a request to compact its log, and a membership change.
+ * node may get a command, a read, a request to compact its log, a membership change, a transfer of its
+ * leadership, and a command that a client retries.
  *
  * The requests depend on the seed, the node and the time, and not on earlier requests. So when
  * shrinking removes a fault, the rest of the run keeps its workload.
  */
 import { describeInput } from "../../base/options.ts";
+import { listed, nonEmptyTexts } from "../../base/text.ts";
 import { Random } from "../../base/random.ts";
 import type { Incarnation, Run } from "../kernel/interfaces.ts";
-import { mark, MEMBERSHIP_REQUEST } from "../kernel/marks.ts";
+import { mark, MEMBERSHIP_REQUEST, tally } from "../kernel/marks.ts";
 import type { ObservedNode } from "../world/consensus-state.ts";
 import type { AgreedLog } from "./agreed-log.ts";
 import { NO_LEADER } from "./coverage.ts";
-import type { MemberChange, MemberChanges } from "./membership.ts";
+import { isLeading } from "./leaders.ts";
+import type { MemberChange, MemberChanges, MemberOperations } from "./membership.ts";
 import type { Replica } from "./options.ts";
+import type { ClusterRecovery } from "./progress.ts";
 import type { LogReads } from "./reads.ts";
 import { type CalledReplica, performRequest } from "./requests.ts";
+import { confirmedTally } from "./served.ts";
 import type { ContractSettings } from "./settings.ts";
 
 /** A node from the moment that its `start` has returned until it crashes. */
@@ -25,10 +30,14 @@ export interface RunningNode {
   readonly replica: CalledReplica;
   /** The commands that were proposed to this process. By applying one, it acknowledges it. */
   readonly proposed: Set<string>;
+  /** The latest result of the replica's `status`. */
+  status: unknown;
 }
 
 /** The probability of each request at each opportunity. */
-type Rates = Readonly<Record<"propose" | "batch" | "read" | "compact" | "reconfigure", number>>;
+type Rates = Readonly<
+  Record<"propose" | "batch" | "read" | "compact" | "reconfigure" | "transfer" | "retry", number>
+>;
 
 /** A `batch` is this many commands at once, so that the logs of rival leaders differ in length. */
 const BATCH_SIZE = 5;
@@ -40,9 +49,24 @@ const drawRates = (random: Random): Rates => ({
   compact: random.pick([0.01, 0.1, 0.4]),
   reconfigure: random.pick([0, 0.05, 0.3]),
   batch: random.pick([0.15, 0.3, 0]),
+  transfer: random.pick([0.05, 0.3, 0]),
+  retry: random.pick([0.2, 1]),
 });
 
-const RATES_AFTER_FAULTS: Rates = { propose: 0.5, batch: 0, read: 0.3, compact: 0, reconfigure: 0 };
+const RATES_AFTER_FAULTS: Rates = {
+  propose: 0.5,
+  batch: 0,
+  read: 0.3,
+  compact: 0,
+  reconfigure: 0,
+  transfer: 0,
+  retry: 0.2,
+};
+
+/** The rate of transfers to a node that a lasting outage has just hit. */
+const VICTIM_TRANSFERS = 0.2;
+/** Clients retry one acknowledged command in this many, as if the reply had been lost. */
+const LOST_REPLIES = 3;
 
 export const areFaultsOver = (run: Run): boolean => !run.choices.isOpen && run.now >= run.quietAt;
 
@@ -50,6 +74,7 @@ interface Ledgers {
   readonly log: AgreedLog;
   readonly reads: LogReads;
   readonly members: MemberChanges;
+  readonly recovery: ClusterRecovery;
 }
 
 export class LogClients {
@@ -61,6 +86,9 @@ export class LogClients {
   readonly #rates: Rates;
   /** With `clients: "all"`, the commands that each running node has yet to get. */
   readonly #relays = new Map<RunningNode, string[]>();
+  readonly #running = new Set<RunningNode>();
+  /** The number of acknowledgements when deposed leaders were last asked for a read. */
+  #acknowledgements = 0;
   #canPropose = false;
 
   constructor(run: Run, settings: ContractSettings, ledgers: Ledgers) {
@@ -79,9 +107,14 @@ export class LogClients {
         this.#sendRequests(running, Math.floor(this.#run.now / period), false);
       });
 
+    this.#ledgers.members.offer(running.replica);
     this.#canPropose ||= running.replica.propose !== undefined;
     if (this.#settings.clients === "all") this.#relays.set(running, []);
-    running.process.onDeath.add(() => this.#relays.delete(running));
+    this.#running.add(running);
+    running.process.onDeath.add(() => {
+      this.#relays.delete(running);
+      this.#running.delete(running);
+    });
     schedule();
   }
 
@@ -89,6 +122,27 @@ export class LogClients {
   greet(running: RunningNode): void {
     const turn = -1 - Math.floor(this.#run.now / this.#settings.electionTimeout);
     this.#after(0, running, () => this.#sendRequests(running, turn, true));
+  }
+
+  /**
+   * After a new acknowledgement, reads at each of several nodes that claim to lead. A deposed leader's
+   * reads are stale only briefly, so the periodic requests would seldom show that.
+   */
+  readAtRivals(): void {
+    const { acknowledgements } = this.#ledgers.log;
+    if (acknowledgements === this.#acknowledgements) return;
+
+    this.#acknowledgements = acknowledgements;
+    for (const running of this.#rivals()) this.#after(0, running, () => this.#read(running));
+  }
+
+  /** The correct nodes that offer reads and claim to lead, if there are several. */
+  #rivals(): readonly RunningNode[] {
+    if (!this.#run.compatibility.hasFullContract) return [];
+    const claimants = [...this.#running].filter(
+      ({ node, replica }) => isLeading(node) && !node.isByzantine && replica.read,
+    );
+    return claimants.length > 1 ? claimants : [];
   }
 
   /** Says where a run without a commit got stuck. */
@@ -111,7 +165,7 @@ export class LogClients {
 
   #sendRequests(running: RunningNode, turn: number, isNewLeader: boolean): void {
     const { node, replica } = running;
-    const { clients = "leader", contract, nodes } = this.#settings;
+    const { clients = "leader", contract, nodes, retries } = this.#settings;
     if (contract === "election") return;
 
     const rates = areFaultsOver(this.#run) ? RATES_AFTER_FAULTS : this.#rates;
@@ -122,7 +176,8 @@ export class LogClients {
     const followerShare = clients === "leader" && isLeader === false ? 0 : 1 / nodes;
     const share = isLeader === true ? (isNewLeader ? 2 : 1) : followerShare;
 
-    if (isDue(share * rates.propose) && replica.propose)
+    const hasRival = isNewLeader && this.#rivals().length > 0;
+    if ((isDue(share * rates.propose) || hasRival) && replica.propose)
       for (let left = rates.batch > 0 && isDue(rates.batch) ? BATCH_SIZE : 1; left > 0; left--)
         this.#proposeNew(running);
     for (const command of this.#relays.get(running)?.splice(0) ?? [])
@@ -131,6 +186,17 @@ export class LogClients {
     if (isDue(rates.compact) && replica.compact)
       this.#request(running, "compact", () => replica.compact!());
     if (isDue(share * rates.reconfigure)) this.#reconfigure(running, random);
+    if (!this.#run.compatibility.hasFullContract) return;
+
+    const { members, recovery } = this.#ledgers;
+    if (isDue(share * rates.transfer))
+      this.#transfer(running, random.pick(members.ids.filter((id) => id !== node.id)));
+    // A leader must give up a transfer to a node that never answers.
+    if (recovery.freshVictims.length > 0 && node.outage === null && isDue(share * VICTIM_TRANSFERS))
+      this.#transfer(running, random.pick(recovery.freshVictims));
+    if (isDue(Math.max(share, 1 / nodes) * rates.retry) && retries) this.#retry(running, random);
+    const final = isDue(share) ? recovery.nextChange(random) : null;
+    if (final !== null) this.#requestChange(running, final.change, final.onConfirmed);
   }
 
   #proposeNew(running: RunningNode): void {
@@ -139,12 +205,23 @@ export class LogClients {
     this.#propose(running, command);
   }
 
-  #propose(running: RunningNode, command: string): void {
+  #retry(running: RunningNode, random: Random): void {
+    const unanswered = [...this.#ledgers.log.proposals.values()].filter(
+      ({ acknowledged }, at) => acknowledged === undefined || at % LOST_REPLIES === 0,
+    );
+    // Most retries follow soon, but some come after a snapshot has replaced the first entry.
+    const age = Math.floor((unanswered.length + 1) ** random.next());
+    const command = unanswered.at(-age)?.command;
+    if (command !== undefined && running.replica.propose)
+      this.#propose(running, command, "retries");
+  }
+
+  #propose(running: RunningNode, command: string, verb = "proposes"): void {
     const { node, process, proposed } = running;
     proposed.add(command);
-    process.note(`a client proposes ${command}`);
+    process.note(`a client ${verb} ${command}`);
 
-    this.#submit(running, "propose", command, () => {
+    this.#submit(running, "propose", [command], () => {
       mark(process, "acknowledgement");
       process.note(`acknowledges ${command}`);
       this.#ledgers.log.acknowledge(node, command);
@@ -153,7 +230,7 @@ export class LogClients {
 
   #read(running: RunningNode): void {
     const { node, process, replica } = running;
-    const start = this.#ledgers.log.tick();
+    const request = { start: this.#ledgers.log.tick(), isAfterFaults: areFaultsOver(this.#run) };
     process.note("a client begins a read");
 
     this.#request(
@@ -162,7 +239,7 @@ export class LogClients {
       () => replica.read!(),
       (result) => {
         if (result === null || typeof result === "string" || Array.isArray(result))
-          this.#ledgers.reads.add(node, start, result);
+          this.#ledgers.reads.add(node, request, result);
         else if (result !== undefined)
           process.report(
             `read: expected the applied commands or the last command, actual ${describeInput(result)}`,
@@ -171,18 +248,45 @@ export class LogClients {
     );
   }
 
+  #transfer(running: RunningNode, to: string | undefined): void {
+    const { process, replica } = running;
+    if (to === undefined || replica.transferLeadership === undefined) return;
+
+    mark(process, "transfer", `is asked to hand over to ${to}`);
+    this.#request(running, "transferLeadership", () => replica.transferLeadership!(to));
+  }
+
   #reconfigure(running: RunningNode, random: Random): void {
     const { process, replica } = running;
-    const { members } = this.#ledgers;
-    const change = process.isAlive ? members.draw(random, replica) : null;
+    const { addMember, removeMember } = replica;
+    const { hasFullContract } = this.#run.compatibility;
+    const operations: MemberOperations = hasFullContract
+      ? replica
+      : { ...(addMember && { addMember }), ...(removeMember && { removeMember }) };
+    const change = process.isAlive ? this.#ledgers.members.draw(random, operations) : null;
     if (change === null) return;
 
-    const { operation, id } = change;
-    const [verb, done] = operation === "addMember" ? ["add", "added"] : ["remove", "removed"];
-    mark(process, MEMBERSHIP_REQUEST, `is asked to ${verb} ${id}`);
-    this.#submit(running, operation, id, () => {
-      mark(process, "membership", `has ${done} ${id}`);
+    this.#requestChange(running, change);
+    // A command right behind the change is decided while the nodes differ in their configurations.
+    if (hasFullContract && replica.propose && process.isAlive && random.next() < 0.5)
+      this.#proposeNew(running);
+  }
+
+  #requestChange(running: RunningNode, change: MemberChange, onConfirmed = (): void => {}): void {
+    const { process } = running;
+    const { members } = this.#ledgers;
+    const { operation, added, removed } = change;
+    if (!process.isAlive) return;
+
+    members.request(change);
+    mark(process, MEMBERSHIP_REQUEST, `is asked to ${changeText(change, "add", "remove")}`);
+    const args =
+      operation === "changeMembers" ? [[...added], [...removed]] : [...added, ...removed];
+    this.#submit(running, operation, args, () => {
+      mark(process, "membership", `has ${changeText(change, "added", "removed")}`);
+      tally(this.#run, confirmedTally(operation));
       members.confirm(change);
+      onConfirmed();
     });
   }
 
@@ -190,25 +294,35 @@ export class LogClients {
   #submit(
     running: RunningNode,
     name: "propose" | MemberChange["operation"],
-    argument: string,
+    args: readonly unknown[],
     onCommit: () => void,
   ): void {
     // A `true` that is returned at once means "accepted" in most libraries, and not "committed".
     const onResult = (result: unknown, isDirect: boolean): void => {
       if (result === true && !isDirect) onCommit();
     };
-    this.#request(running, name, () => running.replica[name]?.(argument), onResult);
+    const { replica } = running;
+    const perform = (): unknown => replica[name] && Reflect.apply(replica[name], replica, args);
+    this.#request(running, name, perform, onResult);
   }
 
   #request(
-    { process }: RunningNode,
+    { node, process }: RunningNode,
     name: keyof Replica,
     operation: () => unknown,
     onResult: (result: unknown, isDirect: boolean) => void = () => {},
   ): void {
     if (process.isAlive)
-      performRequest(process, name, operation, onResult, (error) =>
-        this.#refusals.set(name, error),
-      );
+      performRequest(process, name, operation, onResult, (error) => {
+        this.#refusals.set(name, error);
+        node.refusal = { operation: name, error, at: this.#run.now };
+      });
   }
 }
+
+const changeText = ({ operation, added, removed }: MemberChange, add: string, remove: string) =>
+  nonEmptyTexts([
+    added.length > 0 &&
+      `${add} ${listed(added)}${operation === "addLearner" ? " as a learner" : ""}`,
+    removed.length > 0 && `${remove} ${listed(removed)}`,
+  ]).join(", and ");

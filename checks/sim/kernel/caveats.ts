@@ -159,7 +159,7 @@ const ASSUMPTIONS = {
     isChecked ? "a node that lags need not catch up" : "the cluster need not recover from faults",
   "unanswered-reads": () => "progress needs no answer to a read",
   "uncertain-members": () =>
-    "a node need not catch up once its removal is requested, or until its addition is confirmed",
+    "a node need not catch up once its removal is requested, or until its addition is confirmed, and an interrupted change need not succeed later",
   "refusing-errors": ({ operation }: Text<"operation">) =>
     `the errors that \`${operation}\` threw are refusals, and not bugs`,
   "lost-quorum": () => "the cluster need not recover while too many nodes stay down",
@@ -167,6 +167,56 @@ const ASSUMPTIONS = {
     "a crash loses no write to a file, even without fsync",
     "to test that, allow the fault `powerLoss`",
   ],
+  "no-outage": () => [
+    "the cluster need not serve while a node is lost for good, which no run has tested",
+    "that needs a `tolerance` above 0, and a budget for crashes or partitions",
+  ],
+  "untested-outages": ({ faults }: Texts<"faults">) => [
+    `no ${listed(faults, "or")} lasts for good`,
+    "to test that, name it in `lastingFaults`",
+  ],
+  "unchecked-changes": () =>
+    "progress needs no answer to a membership change while a minority is lost",
+  "unchecked-transfers": () => "a transfer of leadership need not succeed",
+  "kept-storage": () => "a removed node keeps its storage, and is never added again empty",
+  "least-voters": ({ count }: Amount<"count">) => [
+    `the cluster never shrinks below ${count} voters`,
+    "to test that, lower `minVoters`",
+  ],
+  "long-exchange": () =>
+    "the nodes are meant to keep answering each other, as they did for hundreds of messages",
+  "instant-storage": () => [
+    "a write to node.storage takes no time, so no message arrives during it",
+    "if the code awaits its writes, use node.asyncStorage",
+  ],
+  "instant-program-writes": () => [
+    "the program's `write` takes no time and never fails, so no message arrives during it",
+    "if the code goes on while it writes, use `begin_write` (in Go, BeginWrite)",
+  ],
+  "reliable-storage": () => [
+    "no write to the store fails",
+    "to test that, allow the fault `diskError`",
+  ],
+  "steady-clocks": () => [
+    "no read relies on a clock",
+    "to test a lease, allow the faults `clockDrift` and `clockJump`",
+  ],
+  "monotonic-program": () =>
+    "the program does not rely on the wall clock, since `clockJump` does not reach a stepped program",
+  "uninterrupted-goroutines": () => [
+    "no goroutine is interrupted between two statements, but only where it blocks",
+    "to find data races, use Go's race detector",
+  ],
+  "blocked-goroutines": () =>
+    "a goroutine may wait on a channel for ever, as long as the cluster makes progress",
+  "steady-map-order": () =>
+    "the code does not rely on two loops over a map having the same order, which they have within a step",
+  "real-go-clock": () => [
+    "the Go code does not depend on the clock or the timers of the package time, which are real",
+    "to simulate them, set `goroutines`",
+  ],
+  "no-client-retries": () => ["no client sends a command again", "to test sessions, set `retries`"],
+  supervisor: () => "a supervisor restarts a node that exits",
   "repeated-commands": () => [
     "a command may enter the log twice, as it did",
     "to forbid that, set `atMostOnce`",

@@ -7,11 +7,14 @@
  * built-in reads from `run.compatibility`. Searches always use the latest version.
  *
  * Version 4 has no flag. It only adds choices: aimed faults, and the faults of single messages.
+ * Version 5 differs only in consensus tests, so no other world prints it.
  */
 
-export type TokenVersion = 1 | 2 | 3 | 4;
+export type TokenVersion = 1 | 2 | 3 | 4 | 5;
 
-export const LATEST_TOKEN_VERSION: TokenVersion = 4;
+/** The version that a search uses in an ordinary world, and for which a seed alone stands. */
+export const WORLD_TOKEN_VERSION: TokenVersion = 4;
+export const CONSENSUS_TOKEN_VERSION: TokenVersion = 5;
 
 /** The behaviours of the simulator that depend on the version of the replay token. */
 export interface Compatibility {
@@ -62,6 +65,12 @@ export interface Compatibility {
   readonly ignoresConnectTimeouts: boolean;
   /** Whether a real server's clock gives a later time at each reading within a statement. */
   readonly advancesClockReadings: boolean;
+
+  /**
+   * Whether a consensus test has lasting outages, later goals of progress, livelocks, failed writes, and
+   * requests for transfers, learners and joint changes.
+   */
+  readonly hasFullContract: boolean;
 }
 
 export const compatibilityOf = (version: TokenVersion): Compatibility => ({
@@ -80,4 +89,5 @@ export const compatibilityOf = (version: TokenVersion): Compatibility => ({
   mergesFetchChunks: version >= 2,
   ignoresConnectTimeouts: version >= 3,
   advancesClockReadings: version >= 3,
+  hasFullContract: version >= 5,
 });

@@ -17,6 +17,7 @@ export class KernelEvent implements SimEvent {
   latency: SimEvent["latency"] = null;
   chosenAt: number | null = null;
   gate: DeliveryGate | null = null;
+  cause: SimEvent["cause"] = null;
   origin: Origin | null = null;
   readonly machine: Machine | null;
   readonly incarnation: Incarnation | null;

@@ -3,6 +3,7 @@
  * built-ins schedule their callbacks through it. Its members are documented in `interfaces.ts`.
  */
 import { Random } from "../../base/random.ts";
+import { inheritedCause } from "./cause.ts";
 import { KernelEvent } from "./event.ts";
 import { Extensible } from "./extensible.ts";
 import { hashPrefix } from "./hash.ts";
@@ -44,6 +45,7 @@ export class KernelIncarnation extends Extensible implements Incarnation {
     const { run } = this;
     const event = new KernelEvent(run.now + delay, this.machine, this, task);
     event.origin = run.log?.origin() ?? null;
+    event.cause = inheritedCause(run.cause, task, delay);
     event.since = run.now;
     event.id = run.nextEventId++;
 

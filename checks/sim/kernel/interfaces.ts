@@ -11,6 +11,7 @@
  * The four refer to each other, so they are declared together. They are implemented in `run.ts`,
  * `machine.ts`, `incarnation.ts` and `event.ts`.
  */
+import type { StepCause } from "./cause.ts";
 import type { Random } from "../../base/random.ts";
 import type { AssumptionScope, WorldAssumption, WorldWarning } from "./caveats.ts";
 import type { ChoicePoint, RunChoices } from "./choices.ts";
@@ -63,6 +64,8 @@ export interface Run extends Extensible {
   readonly waiting: Set<Machine>;
   /** Whether a step's callback is running, rather than the ticks and microtasks that follow it. */
   isInCallback: boolean;
+  /** The cause of the current step; null between steps, or if it has none. */
+  cause: StepCause | null;
   /** How often code has read a clock in the current step. A high count reveals busy-waiting. */
   clockReads: number;
   /** The number of the latest step during or after which a host or a property read a clock. */
@@ -233,6 +236,8 @@ export interface Machine {
   hasStarted: boolean;
   /** Whether the host's main function has returned in any incarnation. */
   hasFinished: boolean;
+  /** Whether the host is restarted when its process exits. */
+  isSupervised: boolean;
   /**
    * While the machine is paused, busy or without power, this collects the events that become due.
    * It is null at all other times.
@@ -358,6 +363,7 @@ export interface SimEvent {
   gate: DeliveryGate | null;
   /** Where the event was scheduled; null if the run keeps no log. */
   origin: Origin | null;
+  cause: StepCause | null;
   /** Numbers the hosts' events in the order of their creation. */
   id: number;
 

@@ -32,6 +32,8 @@ export interface Packet {
    * loop can read it in the current poll phase.
    */
   readonly isPrompt?: boolean;
+  /** Replaces the default latency, in ms. */
+  readonly latency?: number;
   /** Set for a statement to a real server. */
   readonly session?: Origin["session"];
   readonly segment?: Origin["segment"];
@@ -231,8 +233,10 @@ export class Link implements DeliveryGate {
     const { run } = this.from;
     this.#network.limit = this.#limit;
     const value = run.choices.choose(this.#route.point);
-    const delay = value === null ? this.#drawLatency() : messageDelay(run, value);
-    if (value !== null || delay > LATENCY) run.noteDisturbance(delay);
+    const drawn = value === null ? this.#drawLatency() : messageDelay(run, value);
+    const isDisturbed = value !== null || drawn > LATENCY;
+    if (isDisturbed) run.noteDisturbance(drawn);
+    const delay = isDisturbed ? drawn : (packet.latency ?? drawn);
 
     const origin = run.log?.send(this.from.name, this.to.name, packet.label) ?? null;
     if (origin !== null && packet.session !== undefined) origin.session = packet.session;

@@ -24,3 +24,12 @@ export const mark = ({ run, machine, isAlive }: Incarnation, kind: string, text?
   onMark?.(kind, machine);
   run.log?.entries.at(-1)?.marks.push({ host: machine.name, kind, text });
 };
+
+/**
+ * Counts an event for the report, without marking a step at which faults could be aimed.
+ * @param kind has a space, which no kind of `mark` has.
+ */
+export const tally = (run: Run, kind: `${string} ${string}`): void =>
+  increase(marksOf(run).counts, kind);
+
+export const isTally = (kind: string): boolean => kind.includes(" ");

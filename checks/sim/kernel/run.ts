@@ -59,6 +59,7 @@ export class KernelRun extends Extensible implements Run {
   problem: RunProblem | null = null;
   uncaught: Run["uncaught"] = null;
   isInCallback = false;
+  cause: Run["cause"] = null;
   isAudited = false;
   clockReads = 0;
   clockReadAt = 0;

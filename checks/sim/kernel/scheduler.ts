@@ -56,6 +56,8 @@ export interface Monitor {
   readonly checkLiveness: (isFinal: boolean) => boolean;
   /** Whether the run must go on although its time is up. */
   readonly isBusy?: () => boolean;
+  /** The time at which a liveness property got its latest goal, for which `settle` starts again. */
+  readonly waitingSince?: () => number;
 }
 
 export interface RunLimits {
@@ -139,6 +141,7 @@ export class Scheduler {
   #checkProperties(): boolean {
     const run = this.#run;
     run.clockReads = 0;
+    run.cause = null;
 
     const mayContinue = run.problem === null && (run.isSuspended || this.#monitor.check());
     const willCheckAgain = mayContinue && run.isSuspended;
@@ -266,7 +269,8 @@ export class Scheduler {
     // (`quietAt`), so that a violation which it causes has time to occur.
     if (nextDue <= quietAt + this.#duration / 4) return false;
 
-    const isTimeUp = nextDue > Math.max(quietAt, this.#faultsStoppedAt) + this.#limits.settle;
+    const since = Math.max(quietAt, this.#faultsStoppedAt, this.#monitor.waitingSince?.() ?? 0);
+    const isTimeUp = nextDue > since + this.#limits.settle;
     return this.#monitor.checkLiveness(isTimeUp) || isTimeUp;
   }
 
@@ -360,6 +364,7 @@ export class Scheduler {
     this.#wasCrashOffered = false;
 
     enter(incarnation);
+    run.cause = event.cause;
     run.isInCallback = true;
     try {
       event.task.run();

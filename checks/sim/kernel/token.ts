@@ -3,13 +3,13 @@
  *
  * A token is a seed followed by the deviations, as in `1; disk a #4=5; before b #2=pause 110`: with
  * seed 1, the fourth disk call of host `a` takes 5 ms, and `b` pauses for 110 ms before its second
- * event. A version above 1 is a prefix, as in `v2; `. A seed alone is the fault-free run of the
- * latest version. With `w.races`, the requests follow the seed, as in `1; race pay+cancel`.
+ * event. A version above 1 is a prefix, as in `v2; `. A seed alone is the fault-free run of
+ * version 4. With `w.races`, the requests follow the seed, as in `1; race pay+cancel`.
  * A run that goes on past its first failure, to show a second, has `past 1` there, from version 4.
  */
 import { optionError } from "../../base/errors.ts";
 import type { Deviation, RunSchedule } from "./choices.ts";
-import { LATEST_TOKEN_VERSION, type TokenVersion } from "./compatibility.ts";
+import { type TokenVersion, WORLD_TOKEN_VERSION } from "./compatibility.ts";
 import { parseTrial } from "./trial.ts";
 
 const VERSIONS = new Map<string, TokenVersion>([
@@ -17,13 +17,15 @@ const VERSIONS = new Map<string, TokenVersion>([
   ["v2", 2],
   ["v3", 3],
   ["v4", 4],
+  ["v5", 5],
 ]);
 
 export const deviationToken = ({ site, index, value }: Deviation): string =>
   `${site} #${index}=${value}`;
 
 export const tokenOf = ({ seed, deviations, version, trial, past }: RunSchedule): string => {
-  const prefix = version > 1 && (deviations.length > 0 || past) ? [`v${version}`] : [];
+  const isSeedAlone = deviations.length === 0 && !past && version <= WORLD_TOKEN_VERSION;
+  const prefix = version > 1 && !isSeedAlone ? [`v${version}`] : [];
   const scope = [...(trial ? [trial.key] : []), ...(past ? [`past ${past}`] : [])];
   return [...prefix, seed, ...scope, ...deviations.map(deviationToken)].join("; ");
 };
@@ -46,7 +48,9 @@ export const parseReplayToken = (token: string): RunSchedule => {
   if (trial !== null) parts.shift();
   const past = /^past \d+$/.test(parts[0] ?? "") && { past: Number(parts.shift()!.split(" ")[1]) };
   const deviations = parts.filter((part) => part !== "").map(parseDeviation);
-  const version = deviations.length === 0 ? LATEST_TOKEN_VERSION : VERSIONS.get(prefix ?? "v1")!;
+  const named = VERSIONS.get(prefix ?? "v1")!;
+  const version =
+    deviations.length === 0 && named < WORLD_TOKEN_VERSION ? WORLD_TOKEN_VERSION : named;
   return { seed: Number(seed), deviations, version, ...(trial && { trial }), ...past };
 };
 

@@ -23,6 +23,7 @@ import { netModule } from "../net/net-module.ts";
 import { tlsModule } from "../net/tls-module.ts";
 import { compileNamespaceFactory, type Namespace } from "./namespace.ts";
 import { createNodeModule, type Loader } from "./node-module.ts";
+import { childProcessModule } from "./child-process.ts";
 import { osModule } from "./os.ts";
 import { processOf } from "./process.ts";
 import { recordBuiltIn } from "./shared-objects.ts";
@@ -44,7 +45,7 @@ const PURE = words(`
 /** The built-in modules that a host may import, but whose functions end the search when called. */
 const REFUSED = words(`
   _http_agent _http_client _http_common _http_incoming _http_outgoing _http_server _tls_common
-  _tls_wrap child_process
+  _tls_wrap
 `);
 
 /**
@@ -78,6 +79,7 @@ const pickRealExports = (name: string, keys: string): object =>
 const timerPromises = (): object => ({ ...promises });
 
 const FACADES: Readonly<Record<string, CreateFacade>> = {
+  child_process: childProcessModule,
   cluster: () => Object.assign(new EventEmitter(), CLUSTER),
   fs: fsModule,
   "fs/promises": fsPromises,

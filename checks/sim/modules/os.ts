@@ -6,6 +6,11 @@ import { PLATFORM } from "./process.ts";
 const GIB = 2 ** 30;
 const CORES = 2;
 const HOME = "/home/node";
+const KERNEL = { type: "Linux", release: "6.1.0", version: "#1 SMP", machine: "x86_64" };
+
+/** What `uname -a` prints on a host. */
+export const unameOf = (host: string): string =>
+  [KERNEL.type, host, KERNEL.release, KERNEL.version, KERNEL.machine, "GNU/Linux"].join(" ");
 
 const cpuInfo = (): object => ({
   model: "simulated",
@@ -34,16 +39,16 @@ export const osModule = ({ machine }: Incarnation): object => ({
   homedir: () => machine.env["HOME"] ?? HOME,
   hostname: () => machine.name,
   loadavg: () => [0, 0, 0],
-  machine: () => "x86_64",
+  machine: () => KERNEL.machine,
   networkInterfaces: () => ({
     lo: [networkInterface(LOOPBACK)],
     eth0: [networkInterface(addressOf(machine))],
   }),
   platform: () => PLATFORM.platform,
-  release: () => "6.1.0",
+  release: () => KERNEL.release,
   tmpdir: () => machine.env["TMPDIR"] ?? "/tmp",
   totalmem: () => 4 * GIB,
-  type: () => "Linux",
+  type: () => KERNEL.type,
   uptime: () => machine.monotonic() / 1000,
   userInfo: () => ({
     uid: PLATFORM.uid,
@@ -52,5 +57,5 @@ export const osModule = ({ machine }: Incarnation): object => ({
     homedir: HOME,
     shell: "/bin/sh",
   }),
-  version: () => "#1 SMP",
+  version: () => KERNEL.version,
 });

@@ -123,7 +123,7 @@ class HostProcess extends EventEmitter {
     if (isAlive) {
       const label = `exits with code ${code}`;
       if (Number(code) === 0) machine.hasFinished = true;
-      else
+      else if (!machine.isSupervised)
         machine.run.warn({ kind: "failed-exit", host: machine.name, code: `${code}` }, deepStack);
       kill(machine, "exit", label);
     }

@@ -7,6 +7,7 @@ import { dirname, extname } from "node:path";
 import { pathToFileURL } from "node:url";
 import { compileFunction } from "node:vm";
 import { cached, getOrCreate } from "../../base/collections.ts";
+import { announceScript } from "../../base/host/locate.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { type Frame, lineMappers } from "../../base/host/stack.ts";
 import { orNull } from "../../base/values.ts";
@@ -248,7 +249,9 @@ const compileFactory = (
 ): Factory | Unloadable => {
   try {
     const code = hintPrototypes(`return (${head} {\n${body}\n})`, compilesAsFunctionBody);
-    return compileFunction(code, SCOPE_PARAMETERS, { filename, lineOffset: -1 }) as Factory;
+    const factory = compileFunction(code, SCOPE_PARAMETERS, { filename, lineOffset: -1 });
+    announceScript(factory, filename, code);
+    return factory as Factory;
   } catch (error) {
     const { stack = "", message } = error as Error;
     const line = Number(/^.*:(\d+)\n/.exec(stack)?.[1] ?? 1);

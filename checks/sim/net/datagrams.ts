@@ -3,6 +3,7 @@
  * datagrams. All hosts share the network 10.0.0.0/8. Each copy of a broadcast travels on its own, so
  * it may be lost or delayed for one receiver only.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import type { Incarnation, Machine } from "../kernel/interfaces.ts";
 import { sendMessage } from "../kernel/messages.ts";
 import {
@@ -19,7 +20,7 @@ import { describeBytes } from "./labels.ts";
 const MAX_PAYLOAD = 65_507;
 const EPHEMERAL_PORTS = { first: 32_768, count: 28_232 };
 
-export const isMulticast = (address: string): boolean =>
+const isMulticast = (address: string): boolean =>
   /^(?:22[4-9]\.|23\d\.|ff[\da-f]{2}:)/i.test(address);
 
 const isBroadcast = (address: string): boolean => /^(?:255|10)\.255\.255\.255$/.test(address);
@@ -41,21 +42,27 @@ export class DatagramPort {
   mayBroadcast = false;
   loopsMulticast = true;
   multicastTtl = 1;
-  /** The joined groups, each as `group` or, if it is source-specific, as `group source`. */
-  readonly groups = new Set<string>();
+  /** Whether the system's socket exists. Node creates it at the first bind, even if that fails. */
+  isCreated = false;
+  /** The sources that each joined group admits. A group without any admits all sources. */
+  readonly #groups = new Map<string, Set<string>>();
+  #reusesAddress: boolean;
   readonly #incarnation: Incarnation;
   readonly #owner: PortOwner;
 
   constructor(incarnation: Incarnation, owner: PortOwner) {
     this.#incarnation = incarnation;
     this.#owner = owner;
+    this.#reusesAddress = owner.reusesAddress;
   }
 
   /** Binds to an address, where port 0 stands for any free port. Returns the error, if any. */
   bind({ address, port }: Address): NetErrorCode | null {
     const { machine, number } = this.#incarnation;
+    this.isCreated = true;
     if (machineAt(machine, address) !== machine && !isMulticast(address) && !isBroadcast(address))
       return "EADDRNOTAVAIL";
+    if (this.local !== null) return "EINVAL";
 
     const ports = this.#incarnation.extension(createPorts);
     const usersOf = (wanted: number) =>
@@ -69,12 +76,42 @@ export class DatagramPort {
     }
 
     const conflicts = (other: DatagramPort) =>
-      !(other.#owner.reusesAddress && this.#owner.reusesAddress) &&
+      !(other.#reusesAddress && this.#reusesAddress) &&
       (other.#covers(other.local!.address, address) || this.#covers(address, other.local!.address));
     if (usersOf(port).some(conflicts)) return "EADDRINUSE";
 
     this.local = { address, port };
     ports.bound.add(this);
+    return null;
+  }
+
+  /** Binds a socket that does not exist yet to any free port, as libuv does before it joins a group. */
+  bindImplicitly(wildcard: string): NetErrorCode | null {
+    if (this.isCreated) return null;
+    this.#reusesAddress = true;
+    return this.bind({ address: wildcard, port: 0 });
+  }
+
+  /** Joins a group, for one source or for all. Returns the error, if any. */
+  join(group: string, source?: string): NetErrorCode | null {
+    if (!isMulticast(group)) return "EINVAL";
+    if (source === undefined && this.#groups.has(group)) return "EADDRINUSE";
+
+    const sources = getOrCreate(this.#groups, group, () => new Set<string>());
+    if (source === undefined) return null;
+    if (sources.has(source)) return "EADDRNOTAVAIL";
+    sources.add(source);
+    return null;
+  }
+
+  /** Leaves a group, or drops one of its sources. Returns the error, if any. */
+  leave(group: string, source?: string): NetErrorCode | null {
+    if (source === undefined) return this.#groups.delete(group) ? null : "EADDRNOTAVAIL";
+
+    const sources = this.#groups.get(group);
+    if (sources === undefined) return "EINVAL";
+    if (!sources.delete(source)) return "EADDRNOTAVAIL";
+    if (sources.size === 0) this.#groups.delete(group);
     return null;
   }
 
@@ -162,8 +199,11 @@ export class DatagramPort {
 
   static #receivers(process: Incarnation, from: Address, to: Address, isUnicast: boolean) {
     const bound = [...process.extension(createPorts).bound];
-    const hasJoined = ({ groups }: DatagramPort) =>
-      groups.has(to.address) || groups.has(`${to.address} ${from.address}`);
+    const admitsSource = (port: DatagramPort): boolean => {
+      const sources = port.#groups.get(to.address);
+      return sources === undefined || sources.size === 0 || sources.has(from.address);
+    };
+    const hasJoined = (port: DatagramPort) => port.#groups.has(to.address) && admitsSource(port);
     // Once one socket has joined a group, Linux delivers to all sockets at the port.
     if (isMulticast(to.address) && !bound.some(hasJoined)) return [];
 
@@ -171,6 +211,7 @@ export class DatagramPort {
       (port) =>
         port.local!.port === to.port &&
         port.#covers(port.local!.address, to.address) &&
+        admitsSource(port) &&
         isSameAddress(port.peer ?? from, from),
     );
     // A unicast goes to the most specific socket, and among equals to the latest.

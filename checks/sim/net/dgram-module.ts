@@ -10,13 +10,20 @@ import { deliverFromThreadPool } from "../builtins/thread-pool.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { LOOPBACK, portOf, resolveHostName, warnOfUnknownHost } from "./addresses.ts";
-import { DatagramPort, isMulticast } from "./datagrams.ts";
+import { DatagramPort } from "./datagrams.ts";
 import { type Address, datagramError, hostNotFoundError, nodeError } from "./errors.ts";
 
 /** Linux's default size of a socket's buffers. The simulated ones never overflow. */
 const BUFFER_SIZE = 212_992;
 
 type Callback = (error?: Error | null, bytes?: number) => void;
+
+interface Membership {
+  readonly group: string;
+  readonly source?: string;
+  /** The address of a network interface. Only its form matters, since a host has one interface. */
+  readonly via: string | undefined;
+}
 
 class DatagramSocket extends EventEmitter {
   readonly type: string;
@@ -52,8 +59,10 @@ class DatagramSocket extends EventEmitter {
     this.#port = new DatagramPort(incarnation, {
       reusesAddress: Boolean(options.reuseAddr),
       isIpv6Only: Boolean(options.ipv6Only),
-      onDatagram: (data, from) =>
-        emit("message", data, { ...this.#infoOf(from), size: data.length }),
+      onDatagram: (data, from) => {
+        if (this.#state === "bound")
+          emit("message", data, { ...this.#infoOf(from), size: data.length });
+      },
       onRefused: () => emit("error", datagramError("recvmsg", "ECONNREFUSED")),
     });
 
@@ -76,21 +85,18 @@ class DatagramSocket extends EventEmitter {
     const callback = args.find(isCallback);
     if (callback) this.once("listening", callback);
     this.#state = "binding";
-    this.#lookUp(
-      options.address || (this.type === "udp4" ? "0.0.0.0" : "::"),
-      (failure, address) => {
-        const local = { address, port: Number(options.port) & 0xffff };
-        const error = failure ?? this.#attempt("bind", local, (at) => this.#port.bind(at));
-        this.#state = error ? "unbound" : "bound";
-        const queued = this.#queue.splice(0);
-        if (error) {
-          if (callback) this.off("listening", callback);
-          return void this.emit("error", error);
-        }
-        this.emit("listening");
-        for (const operation of queued) operation();
-      },
-    );
+    this.#lookUp(options.address || this.#wildcard, (failure, address) => {
+      const local = { address, port: Number(options.port) & 0xffff };
+      const error = failure ?? this.#attempt("bind", local, (at) => this.#port.bind(at));
+      this.#state = error ? "unbound" : "bound";
+      const queued = this.#queue.splice(0);
+      if (error) {
+        if (callback) this.off("listening", callback);
+        return void this.emit("error", error);
+      }
+      this.emit("listening");
+      for (const operation of queued) operation();
+    });
     return this;
   }
 
@@ -168,8 +174,9 @@ class DatagramSocket extends EventEmitter {
   }
 
   address(): AddressInfo {
-    const { local, peer } = this.#boundPort("getsockname");
-    return this.#infoOf(peer === null ? local! : this.#port.sourceFor(peer));
+    const { local, peer } = this.#createdPort("getsockname");
+    if (local === null) return this.#infoOf({ address: this.#wildcard, port: 0 });
+    return this.#infoOf(peer === null ? local : this.#port.sourceFor(peer));
   }
 
   remoteAddress(): AddressInfo {
@@ -179,45 +186,45 @@ class DatagramSocket extends EventEmitter {
   }
 
   setBroadcast(flag: unknown): void {
-    this.#boundPort("setBroadcast").mayBroadcast = Boolean(flag);
+    this.#createdPort("setBroadcast").mayBroadcast = Boolean(flag);
   }
 
   setTTL(ttl: number): number {
     assertTtl("setTTL", ttl, 1);
-    this.#boundPort("setTTL");
+    this.#createdPort("setTTL");
     return ttl;
   }
 
   setMulticastTTL(ttl: number): number {
     assertTtl("setMulticastTTL", ttl, 0);
-    this.#boundPort("setMulticastTTL").multicastTtl = ttl;
+    this.#createdPort("setMulticastTTL").multicastTtl = ttl;
     return ttl;
   }
 
   setMulticastLoopback(flag: unknown): unknown {
-    this.#boundPort("setMulticastLoopback").loopsMulticast = Boolean(flag);
+    this.#createdPort("setMulticastLoopback").loopsMulticast = Boolean(flag);
     return flag;
   }
 
   /** Changes nothing, since a host has one interface. */
   setMulticastInterface(): void {
-    this.#boundPort("setMulticastInterface");
+    this.#createdPort("setMulticastInterface");
   }
 
-  addMembership(group: string): void {
-    this.#setMembership("addMembership", true, group);
+  addMembership(group: string, via?: string): void {
+    this.#changeMembership("addMembership", "join", { group, via });
   }
 
-  dropMembership(group: string): void {
-    this.#setMembership("dropMembership", false, group);
+  dropMembership(group: string, via?: string): void {
+    this.#changeMembership("dropMembership", "leave", { group, via });
   }
 
-  addSourceSpecificMembership(source: string, group: string): void {
-    this.#setMembership("addSourceSpecificMembership", true, group, source);
+  addSourceSpecificMembership(source: string, group: string, via?: string): void {
+    this.#changeSources("addSourceSpecificMembership", "join", { group, source, via });
   }
 
-  dropSourceSpecificMembership(source: string, group: string): void {
-    this.#setMembership("dropSourceSpecificMembership", false, group, source);
+  dropSourceSpecificMembership(source: string, group: string, via?: string): void {
+    this.#changeSources("dropSourceSpecificMembership", "leave", { group, source, via });
   }
 
   /** Linux doubles the size that is asked for. */
@@ -258,9 +265,9 @@ class DatagramSocket extends EventEmitter {
     if (this.#state === "closed") throw nodeError("ERR_SOCKET_DGRAM_NOT_RUNNING", "Not running");
   }
 
-  #boundPort(syscall: string): DatagramPort {
+  #createdPort(syscall: string): DatagramPort {
     this.#assertOpen();
-    if (this.#state !== "bound") throw datagramError(syscall, "EBADF");
+    if (!this.#port.isCreated) throw datagramError(syscall, "EBADF");
     return this.#port;
   }
 
@@ -271,7 +278,21 @@ class DatagramSocket extends EventEmitter {
     else this.#queue.push(operation);
   }
 
-  #setMembership(syscall: string, joins: boolean, group: string, source?: string): void {
+  #changeSources(syscall: string, change: "join" | "leave", membership: Membership): void {
+    const { group, source } = membership;
+    this.#assertOpen();
+    if (typeof source !== "string") throw wrongType("sourceAddress", "of type string");
+    if (typeof group !== "string") throw wrongType("groupAddress", "of type string");
+    if (isIP(group) === 0 || isIP(source) !== isIP(group)) throw datagramError(syscall, "EINVAL");
+    this.#changeMembership(syscall, change, membership);
+  }
+
+  /**
+   * On an unbound socket, this takes a free port, even if the change then fails. Node does not
+   * notice: the socket does not listen, and its next `bind`, `send` or `connect` fails.
+   */
+  #changeMembership(syscall: string, change: "join" | "leave", membership: Membership): void {
+    const { group, source, via } = membership;
     this.#assertOpen();
     if (!group)
       throw nodeError(
@@ -279,14 +300,19 @@ class DatagramSocket extends EventEmitter {
         'The "multicastAddress" argument must be specified',
         TypeError,
       );
-    if (isIP(group) === 0 || !isMulticast(group)) throw datagramError(syscall, "EINVAL");
+    if (isIP(group) === 0) throw datagramError(syscall, "EINVAL");
 
-    const { groups } = this.#port;
-    const key = (source === undefined ? group : `${group} ${source}`).toLowerCase();
-    if (groups.has(key) === joins)
-      throw datagramError(syscall, joins ? "EADDRINUSE" : "EADDRNOTAVAIL");
-    if (joins) groups.add(key);
-    else groups.delete(key);
+    const isValidInterface = typeof via !== "string" || isIP(via) === isIP(group);
+    const code =
+      this.#port.bindImplicitly(this.#wildcard) ??
+      (isValidInterface
+        ? this.#port[change](group.toLowerCase(), source?.toLowerCase())
+        : "EINVAL");
+    if (code !== null) throw datagramError(syscall, code);
+  }
+
+  get #wildcard(): string {
+    return this.type === "udp4" ? "0.0.0.0" : "::";
   }
 
   #hostOf(given: unknown): string {

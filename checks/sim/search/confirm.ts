@@ -1,9 +1,15 @@
 /** Turns a violation that the search has seen into one that a report can show. */
+import { Deadline } from "../../base/deadline.ts";
+import type { WorldViolation } from "../../results/world-report.ts";
+import { contractOf } from "../consensus/consensus.ts";
+import { PROGRESS } from "../consensus/violations.ts";
 import type { RunSchedule } from "../kernel/choices.ts";
+import { tokenOf } from "../kernel/token.ts";
 import { currentFailure } from "../world/failures.ts";
 import { type Finding, findingOf } from "./counts.ts";
-import type { RunResult, Subject } from "./play.ts";
+import { type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
 import { diagnoseNondeterminism, lowerTokenVersion, rerun, rerunAndCompare } from "./replay.ts";
+import type { AttemptListener } from "./shrink-attempts.ts";
 import { shrink } from "./shrink.ts";
 import { withGrace } from "./stopping.ts";
 
@@ -19,38 +25,105 @@ export interface ConfirmedViolation {
 interface SeenViolation {
   readonly schedule: RunSchedule;
   readonly property: string;
+  readonly reason?: string | undefined;
   /** If given, shrinking keeps this very failure, and not only its property. */
   readonly key?: string;
 }
+
+export type ViolationListener = (violation: WorldViolation) => void;
+
+/** While shrinking, a consensus test counts as stalled after this many election timeouts. */
+const STALL_TIMEOUTS = 15;
+/** Tracing and confirming a run take about as long as this many plain runs. */
+const RUNS_TO_CONFIRM = 20;
 
 /**
  * Shrinks a violating run and records its trace. A violation counts only if it recurs in a rerun
  * that detects the use of real (unsimulated) resources, since these could be its true cause.
  * Otherwise the result is the problem that the rerun shows.
- * @param isReplay whether the user gave the schedule, which then keeps its deviations and version.
+ * @param onViolation null if the user gave the schedule, which then keeps its deviations and version.
  * @throws RunStopped after a timeout or an interrupt, once the extra time for reruns is over too.
  */
 export const confirmViolation = async (
   searched: Subject,
-  { schedule: found, property, key }: SeenViolation,
-  isReplay = false,
+  seen: SeenViolation,
+  onViolation: ViolationListener | null,
 ): Promise<ConfirmedViolation | Finding> => {
+  const { schedule: found, property, key } = seen;
   const isSameFailure = (result: RunResult): boolean =>
     result.property === property &&
     (key === undefined || currentFailure(result.run, property).key === key);
 
   // Shrinking may change how many other failures precede this one.
   const goesPast = found.past && key !== undefined ? { until: key } : undefined;
-  const minimal = isReplay ? found : await shrink({ ...searched, goesPast }, found, isSameFailure);
+  const clock = new Deadline();
+  const progress = onViolation && announce(seen, onViolation);
+  const { minimal, isConfirmed } = progress
+    ? await shrinkHastily({ ...searched, goesPast }, seen, isSameFailure, progress.onAttempt)
+    : { minimal: found, isConfirmed: true };
 
-  const subject = { ...searched, goesPast: undefined, stopped: withGrace(searched.stopped) };
-  const traced = await rerun({ ...subject, goesPast, explained: property }, minimal, "traced");
-  if (traced.run.problem !== null) return findingOf(traced)!;
+  const runSeconds = clock.elapsedSeconds / Math.max(1, progress?.attempts() ?? 0);
+  const stopped = withGrace(searched.stopped, RUNS_TO_CONFIRM * runSeconds);
+  const subject = { ...searched, goesPast: undefined, stopped };
+  const trace = (schedule: RunSchedule): Promise<RunResult> =>
+    rerun({ ...subject, goesPast, explained: property }, schedule, "traced");
 
-  const replayed = { ...minimal, past: traced.schedule.past };
-  if (!isSameFailure(traced) || !(await rerunAndCompare(subject, replayed, traced)))
-    return diagnoseNondeterminism(subject, replayed, traced);
+  try {
+    let [schedule, traced] = [minimal, await trace(minimal)];
+    if (!isConfirmed && !isSameFailure(traced)) [schedule, traced] = [found, await trace(found)];
+    if (traced.run.problem !== null) return findingOf(traced)!;
 
-  const schedule = isReplay ? traced.schedule : await lowerTokenVersion(subject, traced);
-  return { traced, schedule, found };
+    const replayed = { ...schedule, past: traced.schedule.past };
+    if (!isSameFailure(traced) || !(await rerunAndCompare(subject, replayed, traced)))
+      return await diagnoseNondeterminism(
+        subject,
+        replayed,
+        traced,
+        traced.property === null ? seen.reason : undefined,
+      );
+
+    const printed = progress ? await lowerTokenVersion(subject, traced) : traced.schedule;
+    return { traced, schedule: printed, found };
+  } catch (error) {
+    if (error instanceof RunStopped && isConfirmed) error.shrunk = minimal;
+    throw error;
+  }
+};
+
+/** Reports a violation, and returns the listener that reports the progress of its shrinking. */
+const announce = ({ schedule, property, reason }: SeenViolation, listener: ViolationListener) => {
+  const token = tokenOf(schedule);
+  let attempts = 0;
+  let deviations = schedule.deviations.length;
+  const report = (): void =>
+    listener({ property, reason: reason ?? null, token, attempts, deviations });
+
+  const onAttempt: AttemptListener = (failing) => {
+    attempts++;
+    deviations = Math.min(deviations, failing ?? Infinity);
+    report();
+  };
+  report();
+  return { onAttempt, attempts: () => attempts };
+};
+
+/**
+ * Shrinks a violation. A stalled cluster would use up `settle` in each attempt, so it first gets less
+ * time. If the result then proves to be only slow, shrinking starts again with the full time.
+ * `isConfirmed` is false if the search was stopped before that was known.
+ */
+const shrinkHastily = async (
+  subject: Subject,
+  { schedule: found, property }: SeenViolation,
+  isSameFailure: (result: RunResult) => boolean,
+  onAttempt: AttemptListener,
+): Promise<{ readonly minimal: RunSchedule; readonly isConfirmed: boolean }> => {
+  const settle = STALL_TIMEOUTS * (contractOf(subject.world)?.electionTimeout ?? Infinity);
+  if (property === PROGRESS && settle < subject.settings.settle) {
+    const minimal = await shrink({ ...subject, settle }, found, isSameFailure, onAttempt);
+    const whole = await untilStopped(rerun(subject, minimal));
+    if (whole instanceof RunStopped) return { minimal, isConfirmed: false };
+    if (isSameFailure(whole)) return { minimal, isConfirmed: true };
+  }
+  return { minimal: await shrink(subject, found, isSameFailure, onAttempt), isConfirmed: true };
 };

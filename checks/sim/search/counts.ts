@@ -20,7 +20,13 @@ import type { RunResult } from "./play.ts";
  * simulated, or a limit such as the timeout.
  */
 export type Finding =
-  | { readonly kind: "violation"; readonly schedule: RunSchedule; readonly property: string }
+  | {
+      readonly kind: "violation";
+      readonly schedule: RunSchedule;
+      readonly property: string;
+      /** Only a consensus test knows its reason without a trace. */
+      readonly reason?: string;
+    }
   | {
       readonly kind: "problem";
       readonly schedule: RunSchedule;
@@ -232,7 +238,10 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
 export const findingOf = (result: RunResult): Finding | null => {
   const { run, stage, schedule, property } = result.failedSerial ?? result;
   if (run.problem !== null) return problemIn(schedule, run.problem);
-  if (property !== null) return { kind: "violation", schedule, property };
+  if (property !== null) {
+    const reason = stage.consensus?.reason;
+    return { kind: "violation", schedule, property, ...(reason && { reason }) };
+  }
 
   // A run that has gone on past a failure is no pass, even if nothing else fails.
   const skipped = failuresIn(result).at(-1);

@@ -2,7 +2,7 @@
 import type { RunSchedule } from "../kernel/choices.ts";
 import { tokenOf } from "../kernel/token.ts";
 import { addWarning, type CountedFailure, type Finding, type RunCounts } from "./counts.ts";
-import { confirmViolation, type ConfirmedViolation } from "./confirm.ts";
+import { confirmViolation, type ConfirmedViolation, type ViolationListener } from "./confirm.ts";
 import { RunStopped, type Subject, untilStopped } from "./play.ts";
 
 export type ListedFailure = ConfirmedViolation & Pick<CountedFailure, "runs" | "firstRun">;
@@ -19,8 +19,15 @@ export class FailureList {
   readonly #subjectOf: (schedule: RunSchedule) => Subject;
   /** For the schedule of each failure that was run again: its shrunk run, or why there is none. */
   readonly #outcomes = new Map<RunSchedule, ConfirmedViolation | Finding>();
+  readonly #onViolation: ViolationListener;
 
-  constructor(totals: RunCounts, limit: number, subjectOf: (schedule: RunSchedule) => Subject) {
+  constructor(
+    totals: RunCounts,
+    limit: number,
+    subjectOf: (schedule: RunSchedule) => Subject,
+    onViolation: ViolationListener = () => {},
+  ) {
+    this.#onViolation = onViolation;
     this.#totals = totals;
     this.#limit = limit;
     this.#subjectOf = subjectOf;
@@ -66,10 +73,14 @@ export class FailureList {
     const totals = this.#totals;
     for (const failure of failures.filter(({ schedule }) => !this.#outcomes.has(schedule))) {
       const { property, schedule } = failure;
-      const outcome = await untilStopped(confirmViolation(this.#subjectOf(schedule), failure));
+      const outcome = await untilStopped(
+        confirmViolation(this.#subjectOf(schedule), failure, this.#onViolation),
+      );
       const isStopped = outcome instanceof RunStopped;
-      if (isStopped)
-        addWarning(totals, { kind: "unconfirmed-violation", property, token: tokenOf(schedule) });
+      if (isStopped) {
+        const token = tokenOf(outcome.shrunk ?? schedule);
+        addWarning(totals, { kind: "unconfirmed-violation", property, token });
+      }
 
       const result = isStopped ? ({ kind: "stop", stopped: outcome.reason } as const) : outcome;
       this.#outcomes.set(schedule, result);

@@ -15,7 +15,7 @@ import {
   replayStrategy,
   type RunSchedule,
 } from "../kernel/choices.ts";
-import { LATEST_TOKEN_VERSION } from "../kernel/compatibility.ts";
+import { CONSENSUS_TOKEN_VERSION, WORLD_TOKEN_VERSION } from "../kernel/compatibility.ts";
 import { enter } from "../kernel/context.ts";
 import { drive } from "../kernel/driver.ts";
 import { faultsOf } from "../kernel/faults.ts";
@@ -58,6 +58,8 @@ export interface Subject {
   readonly skipsIds?: boolean;
   /** The failures past which a run goes on. Default: as many as its schedule says. */
   readonly goesPast?: FailureRule | undefined;
+  /** Replaces the option `settle`, so that shrinking spends less time on each run that stalls. */
+  readonly settle?: number;
 }
 
 /**
@@ -91,6 +93,8 @@ export class RunStopped extends Error {
   readonly reason: Cancellation;
   readonly subject: Subject;
   readonly unfinished: RunResult;
+  /** If the run was to confirm a violation: the simplest failing schedule that shrinking had found. */
+  shrunk: RunSchedule | undefined;
 
   constructor(reason: Cancellation, subject: Subject, unfinished: RunResult) {
     super("the search was stopped within a run");
@@ -139,7 +143,7 @@ const playUnjudged = async (
   subject: Subject,
   {
     seed,
-    version = LATEST_TOKEN_VERSION,
+    version = contractOf(subject.world) ? CONSENSUS_TOKEN_VERSION : WORLD_TOKEN_VERSION,
     trial = subject.trial,
     past = 0,
   }: Pick<RunSchedule, "seed"> & Partial<RunSchedule>,
@@ -180,10 +184,13 @@ const playUnjudged = async (
       // First call: set up the world instead of taking a step. The setup must wait until now, since
       // a concurrent search may have a run in progress until `drive` calls this callback.
       if (mode !== "plain") endAudit = audit(run);
-      scheduler = new Scheduler(run, monitorOf(stage), settings);
+      const { duration, steps, settle } = settings;
+      const limits = { duration, steps, settle: subject.settle ?? settle };
+      scheduler = new Scheduler(run, monitorOf(stage), limits);
       enter(stage.observer);
       const contract = contractOf(world);
-      stage.setUp(contract && ((w) => new ContractRun(stage, w, contract, world.file)));
+      const context = { file: world.file, usualMarks: menus.marks ?? [] };
+      stage.setUp(contract && ((w) => new ContractRun(stage, w, contract, context)));
       if (stage.races !== null) {
         stage.races.lateWait = serialOracleOf(settings).backgroundOf(stage.races.trial)?.wait ?? 0;
         stage.races.skipsIds = subject.skipsIds === true;
@@ -245,6 +252,7 @@ const monitorOf = (stage: Stage): Monitor => ({
   },
   checkLiveness: (isFinal) => stage.properties.checkLiveness(isFinal),
   isBusy: () => stage.races?.isDone === false,
+  waitingSince: () => stage.consensus?.waitingSince ?? 0,
 });
 
 /**

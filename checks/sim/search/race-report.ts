@@ -22,7 +22,7 @@ export const racesOf = (
 ): WorldReport["races"] => {
   if (stage.races === null || !stage.checksRaces) return undefined;
   const { trial, trials, settings } = stage.races;
-  const { nearest = null, differences = [] } = race?.violation ?? {};
+  const { nearest = null, differences = [], ignorable = [] } = race?.violation ?? {};
   return {
     trials: (isReplay ? [trial] : trials).map(({ key: name }) => ({
       name,
@@ -33,6 +33,7 @@ export const racesOf = (
     renamed: [...totals.renamed].toSorted(),
     nearest,
     differences,
+    ...(ignorable.length > 0 && { ignorable }),
   };
 };
 

@@ -1,6 +1,7 @@
 /** Runs a known schedule again: to check determinism, and to trace it. */
 import { listed, truncated } from "../../base/text.ts";
 import { replayStrategy, type RunSchedule } from "../kernel/choices.ts";
+import { CONSENSUS_TOKEN_VERSION } from "../kernel/compatibility.ts";
 import type { RunLogEntry } from "../kernel/log.ts";
 import { changedBuiltInNames } from "../modules/shared-objects.ts";
 import { traitsOf } from "../trace/deviation-text.ts";
@@ -40,11 +41,13 @@ const builtInsHint = (): string => {
  * Builds the finding for a schedule whose runs differ. It compares the logs of two runs, and names
  * the first step that differs, if there is one.
  * @param earlier serves as the first of the two runs, if it has a log.
+ * @param unrepeated the reason of a violation that has not recurred, if its contract gave one.
  */
 export const diagnoseNondeterminism = async (
   subject: Subject,
   schedule: RunSchedule,
   earlier?: RunResult,
+  unrepeated = "",
 ): Promise<Finding> => {
   const first = earlier?.run.log ? earlier : await rerun(subject, schedule, "traced");
   const second = await rerun(subject, schedule, "traced");
@@ -60,7 +63,7 @@ export const diagnoseNondeterminism = async (
 
   const difference =
     at < 0
-      ? ""
+      ? unrepeated && `: only once, ${unrepeated}`
       : `: step ${at + 1} is ${entryText(firstEntries[at])}, then ${entryText(secondEntries[at])}`;
   const server =
     first.stage.servers.length > 0 ? "data that a server keeps or processes share, " : "";
@@ -102,8 +105,9 @@ const entryText = (entry: RunLogEntry | undefined): string => {
  */
 export const lowerTokenVersion = async (subject: Subject, result: RunResult) => {
   const { run, stage, schedule } = result;
-  if (schedule.past || schedule.deviations.some((deviation) => traitsOf(deviation).version === 4))
-    return schedule;
+  const needsVersion4 =
+    schedule.past || schedule.deviations.some((deviation) => traitsOf(deviation).version === 4);
+  if (needsVersion4 || schedule.version === CONSENSUS_TOKEN_VERSION) return schedule;
 
   const [inVersion1, inVersion2] = [
     { ...schedule, version: 1 as const },

@@ -1,14 +1,16 @@
 /** Assembles the simulator's report on a world from the results of a search or a replay. */
 import { stripVTControlCharacters, types } from "node:util";
 import { conclusionOf } from "../../results/conclusion.ts";
-import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
+import { LASTING_FAULTS, NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import type { WorldFailure, WorldReport } from "../../results/world-report.ts";
+import { outageTalliesOf } from "../consensus/outage.ts";
 import {
   joinAtomicStatements,
   unspentBudgetAssumptions,
   type WorldAssumption,
   worldCaveatText,
 } from "../kernel/caveats.ts";
+import { isTally } from "../kernel/marks.ts";
 import { tokenOf } from "../kernel/token.ts";
 import { maskReport } from "../secrets/mask-report.ts";
 import { worldTraceOf } from "../trace/counterexample.ts";
@@ -107,7 +109,9 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
       })),
       witnesses: witnesses.map((name) => ({ property: name, runs: totals.met.get(name) ?? 0 })),
       ...(totals.marks.size > 0 && {
-        marks: [...totals.marks].map(([kind, times]) => ({ kind, times })),
+        marks: [...totals.marks]
+          .filter(([kind]) => !isTally(kind))
+          .map(([kind, times]) => ({ kind, times })),
       }),
       ...(baseline.stage.consensus && { consensus: consensusCountsOf(totals) }),
       ...(baseline.stage.logs.property !== null && {
@@ -156,6 +160,11 @@ const consensusCountsOf = ({ marks, faults }: RunCounts) => ({
   restores: marks.get("restore") ?? 0,
   reads: marks.get("read") ?? 0,
   membershipChanges: marks.get("membership") ?? 0,
+  outages: LASTING_FAULTS.flatMap((fault) => {
+    const { all, ofLeader } = outageTalliesOf(fault);
+    const runs = marks.get(all);
+    return runs === undefined ? [] : { fault, runs, ofLeader: marks.get(ofLeader) ?? 0 };
+  }),
 });
 
 const sentenceOf = ({ race, recording }: RunResult): string | null =>
@@ -187,14 +196,14 @@ const assumptionsOfSearch = (
 ): readonly string[] => {
   const { baseline, totals, search } = result;
   const isPass = conclusionOf(verdictOf(result)) === "passed";
-  const features = (isPass && baseline.stage.consensus?.untested(totals.marks)) || [];
+  const untested = (isPass && baseline.stage.consensus?.untested(totals.marks)) || [];
   return [
     ...joinAtomicStatements([
       ...totals.assumptions.values(),
       ...raceAssumptions(totals, baseline, races),
     ]),
     ...baseline.stage.servers.map(({ assumption }) => assumption),
-    ...(features.length > 0 ? [{ kind: "untested-features", features } as const] : []),
+    ...untested,
     ...(isPass ? unspentBudgetAssumptions(search.budgets ?? []) : []),
   ].map(worldCaveatText);
 };

@@ -11,6 +11,7 @@ import type { ChoiceGroup } from "../../results/constants.ts";
 import { withControlRun } from "../app/set-up.ts";
 import type { WorldAssumption } from "../kernel/caveats.ts";
 import { FAULT_FREE } from "../kernel/choices.ts";
+import type { TokenVersion } from "../kernel/compatibility.ts";
 import { betweenRuns } from "../kernel/driver.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
 import { changedBuiltInCount, restoreBuiltIns } from "../modules/shared-objects.ts";
@@ -84,16 +85,19 @@ const MAX_DEPTH = 4;
  * Runs a simulated system once without delays or faults, and derives from the timers that it sets
  * which delays and fault durations to try. The seed is always 1, so that a replay derives the same
  * values as the search did.
+ * @param version that of a replayed token, if it is older than the version of a search.
  */
 export const calibrate = async (
   world: World,
   settings: Settings,
   stopped: StopCheck,
   trial?: RaceTrial,
+  version?: TokenVersion,
 ): Promise<{ readonly subject: Subject; readonly first: RunResult }> => {
   const menus = { delays: [], outages: [] };
+  const schedule = { seed: 1, ...(version && { version }) };
   const playFirst = () =>
-    play({ world, settings, menus, stopped, trial }, { seed: 1 }, () => FAULT_FREE, "traced");
+    play({ world, settings, menus, stopped, trial }, schedule, () => FAULT_FREE, "traced");
   const first = await withControlRun(() => playInProjectFolders(playFirst));
 
   const { run, stage } = first;

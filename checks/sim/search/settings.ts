@@ -78,6 +78,7 @@ const RULES: Readonly<Record<keyof WorldOptions, Rule>> = {
   stepTimeout: SECONDS,
   signal: SIGNAL,
   onRuns: FUNCTION,
+  onViolation: FUNCTION,
 };
 
 const DEFAULT_RUNS = 1_000;

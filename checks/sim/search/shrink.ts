@@ -13,7 +13,7 @@ import { JITTER } from "../kernel/time.ts";
 import { siteWords } from "../trace/deviation-text.ts";
 import { type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
 import { rerun } from "./replay.ts";
-import { ShrinkAttempts } from "./shrink-attempts.ts";
+import { type AttemptListener, ShrinkAttempts, WORK_OF_RUN } from "./shrink-attempts.ts";
 import { findShorterStorm, isHardToFollow, isStorm, shrinkStorm } from "./shrink-storm.ts";
 
 type Deviations = readonly Deviation[];
@@ -27,11 +27,12 @@ export const shrink = async (
   subject: Subject,
   found: RunSchedule,
   isSameFailure: (result: RunResult) => boolean,
+  onAttempt: AttemptListener = () => {},
 ): Promise<RunSchedule> => {
-  const attempts = new ShrinkAttempts(subject, isSameFailure);
-  // Only storms, and the long runs of worlds with marks, get a limit on the work.
-  if (!isStorm(found) && subject.menus.marks === undefined)
-    return shrinkDeviations(attempts, found, Infinity);
+  const hasStorms = isStorm(found) || subject.menus.marks !== undefined;
+  const workOfRun = hasStorms ? WORK_OF_RUN.ofStorm : WORK_OF_RUN.ofSchedule;
+  const attempts = new ShrinkAttempts(subject, isSameFailure, workOfRun, onAttempt);
+  if (!hasStorms) return shrinkDeviations(attempts, found, 1);
 
   const shrinkUpTo = (share: number, schedule: RunSchedule): Promise<RunSchedule> =>
     isStorm(schedule)

@@ -8,13 +8,14 @@ import { UsageError } from "../../base/errors.ts";
 import { cancellationAt } from "../../base/pacer.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { STEP_TIMEOUT } from "../guards/watchdog.ts";
+import { CONSENSUS_TOKEN_VERSION, WORLD_TOKEN_VERSION } from "../kernel/compatibility.ts";
 import { deviationToken, parseReplayToken, tokenOf } from "../kernel/token.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
 import { stopServers } from "../servers/running.ts";
 import { inSession } from "../session.ts";
 import { NO_VIOLATION } from "../trace/recording.ts";
 import { isWorld, type World } from "../world/world.ts";
-import { confirmViolation } from "./confirm.ts";
+import { confirmViolation, type ViolationListener } from "./confirm.ts";
 import {
   addRun,
   addRunCounts,
@@ -60,7 +61,7 @@ export const simulate = async (
 ): Promise<WorldReport> => {
   if (!isWorld(world)) throw new UsageError("expected a world, as returned by world((w) => ...)");
   const settings = settingsOf(world, options);
-  const { replay: token, onRuns, timeBudget } = options;
+  const { replay: token, onRuns, onViolation = () => {}, timeBudget } = options;
 
   const deadline = new Deadline(options.timeout);
   const seconds = (): number => deadline.elapsedSeconds;
@@ -78,14 +79,14 @@ export const simulate = async (
       try {
         const result = await untilStopped(
           token === undefined
-            ? search(runner, world, settings, stopped, onProgress, budget)
+            ? search(runner, world, settings, stopped, { onProgress, onViolation }, budget)
             : replayToken(world, settings, token, stopped),
         );
         if (result instanceof RunStopped)
           return reportOf(await stoppedAtStart(result, token), seconds());
         if (stepLimit < settings.stepTimeout) blameTimeoutForLoop(result.totals);
 
-        const explained = await untilStopped(explain(result));
+        const explained = await untilStopped(explain(result, onViolation));
         if (explained instanceof RunStopped)
           return reportOf(downgradeToWarning(result, explained), seconds());
         return reportOf(explained, seconds());
@@ -98,12 +99,17 @@ export const simulate = async (
   );
 };
 
+interface SearchListeners {
+  readonly onProgress: (runs: number) => void;
+  readonly onViolation: ViolationListener;
+}
+
 const search = async (
   runner: JobRunner,
   world: World,
   settings: Settings,
   stopped: AfterRun,
-  onProgress: (runs: number) => void,
+  { onProgress, onViolation }: SearchListeners,
   budget: TimeBudget | null,
 ): Promise<SearchResult> => {
   const { searcher, baseline } = await WorldSearcher.start(world, settings, stopped);
@@ -127,7 +133,12 @@ const search = async (
 
   const subjectOf = (trial: string | undefined) =>
     (started.find(({ subject }) => subject.trial?.key === trial) ?? searcher).subject;
-  const list = new FailureList(totals, settings.failures, ({ trial }) => subjectOf(trial?.key));
+  const list = new FailureList(
+    totals,
+    settings.failures,
+    ({ trial }) => subjectOf(trial?.key),
+    onViolation,
+  );
   const hasBaselinePassed = totals.found === null && !baseline.stage.consensus?.isIdle;
   const hasJobsLeft = (): boolean =>
     hasBaselinePassed &&
@@ -254,12 +265,12 @@ const blameTimeoutForLoop = (totals: RunCounts): void => {
 };
 
 /** Turns a violation that could not be confirmed in time into a warning with its replay token. */
-const downgradeToWarning = (result: SearchResult, { reason }: RunStopped): SearchResult => {
+const downgradeToWarning = (result: SearchResult, { reason, shrunk }: RunStopped): SearchResult => {
   const { totals } = result;
   const { found } = totals;
   if (found?.kind !== "violation") return result;
 
-  const token = tokenOf(found.schedule);
+  const token = tokenOf(shrunk ?? found.schedule);
   addWarning(totals, { kind: "unconfirmed-violation", property: found.property, token });
   totals.found = { kind: "stop", stopped: reason };
   return result;
@@ -272,7 +283,8 @@ const replayToken = async (
   stopped: StopCheck,
 ): Promise<SearchResult> => {
   const schedule = parseReplayToken(token);
-  const { subject, first } = await calibrate(world, settings, stopped, schedule.trial);
+  const version = schedule.version < CONSENSUS_TOKEN_VERSION ? WORLD_TOKEN_VERSION : undefined;
+  const { subject, first } = await calibrate(world, settings, stopped, schedule.trial, version);
   const totals = emptyCounts();
   if (first.run.problem === null) totals.found = await checkForLeakedState(subject, first);
 
@@ -303,7 +315,10 @@ const replayToken = async (
  * invalid, finds its source line instead.
  * @throws RunStopped after a timeout or an interrupt, once the extra time for reruns is over too.
  */
-const explain = async (result: SearchResult): Promise<SearchResult> => {
+const explain = async (
+  result: SearchResult,
+  onViolation: ViolationListener,
+): Promise<SearchResult> => {
   if (result.violation !== undefined) return result;
 
   const { totals } = result;
@@ -327,7 +342,7 @@ const explain = async (result: SearchResult): Promise<SearchResult> => {
   }
   if (found?.kind !== "violation") return result;
 
-  const outcome = await confirmViolation(result.subject, found, isReplay);
+  const outcome = await confirmViolation(result.subject, found, isReplay ? null : onViolation);
   if ("traced" in outcome) return { ...result, violation: outcome };
   totals.found = outcome;
   return result;

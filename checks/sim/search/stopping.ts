@@ -12,14 +12,14 @@ export type StopCheck = () => Cancellation | null;
 const GRACE_SECONDS = 5;
 const POLL_INTERVAL_MS = 50;
 
-/** Returns a check that reports a stop only `GRACE_SECONDS` after `stopped` first reports it. */
-export const withGrace = (stopped: StopCheck): StopCheck => {
+/** Returns a check that reports a stop only `GRACE_SECONDS` and `extraSeconds` after `stopped` does. */
+export const withGrace = (stopped: StopCheck, extraSeconds = 0): StopCheck => {
   let graceEnded: StopCheck | undefined;
 
   return () => {
     const reason = stopped();
     if (reason === null) return null;
-    graceEnded ??= cancellationBy({ timeout: GRACE_SECONDS });
+    graceEnded ??= cancellationBy({ timeout: GRACE_SECONDS + extraSeconds });
     return graceEnded() === null ? null : reason;
   };
 };

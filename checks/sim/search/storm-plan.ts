@@ -15,7 +15,7 @@ import { range } from "../../base/collections.ts";
 import { Random } from "../../base/random.ts";
 import type { WorldFault } from "../../results/constants.ts";
 import { faultsOf } from "../kernel/faults.ts";
-import { marksOf } from "../kernel/marks.ts";
+import { isTally, marksOf } from "../kernel/marks.ts";
 import type { RunResult, Subject } from "./play.ts";
 
 /** For each kind of action, the fault whose budget it needs, and its weight in the draw. */
@@ -40,6 +40,7 @@ const ACTIONS = {
   slowDisk: ["slowDisk", 1],
   diskError: ["diskError", 1],
   slowStatement: ["slowStatement", 1],
+  powerLossInWrite: ["powerLoss", 6],
 } as const satisfies Record<string, readonly [WorldFault | null, number]>;
 
 type ActionKind = keyof typeof ACTIONS;
@@ -86,6 +87,8 @@ export const DERIVED_MARKS = {
 /** What the storms of a search know about the world, from its fault-free run. */
 export interface StormProfile {
   readonly hosts: number;
+  /** Whether the world is a consensus test, whose storms also aim at leases and at writes. */
+  readonly isConsensus: boolean;
   /** The weights of the kinds of marks, and of the actions that the budgets allow. */
   readonly marks: ReadonlyMap<string, number>;
   readonly actions: ReadonlyMap<ActionKind, number>;
@@ -99,6 +102,8 @@ export interface StormProfile {
 }
 
 const MAX_EPISODES = 24;
+/** The share of the plans that each pattern of `aimAtLeases` takes. */
+const LEASE_SHARE = 0.15;
 
 export const stormProfileOf = ({ menus }: Subject, { run, stage }: RunResult): StormProfile => {
   const { budgets } = faultsOf(run);
@@ -106,16 +111,19 @@ export const stormProfileOf = ({ menus }: Subject, { run, stage }: RunResult): S
   for (const [kind, [fault, weight]] of Object.entries(ACTIONS))
     if (fault === null || stage.hosts.some(({ name }) => budgets.covers(fault, name)))
       actions.set(kind as ActionKind, weight);
+  const isConsensus = stage.consensus !== null;
+  if (!isConsensus) actions.delete("powerLossInWrite");
 
+  const counts = [...marksOf(run).counts].filter(([kind]) => !isTally(kind));
   // A rare mark weighs more, since a fault at a random moment seldom follows it.
-  const marks = new Map([...marksOf(run).counts].map(([kind, count]) => [kind, count ** -0.25]));
+  const marks = new Map(counts.map(([kind, count]) => [kind, count ** -0.25]));
   if (marks.size === 0) marks.set(DERIVED_MARKS.reaction, 2).set(DERIVED_MARKS.initiative, 0.4);
   marks.set(DERIVED_MARKS.unusual, 0.15);
 
   const length = run.now - run.setUpUntil;
   const patience = Math.max(length / 12, Math.min(menus.outages.at(-1) ?? Infinity, length / 7));
-  const longPatience = menus.marks && stage.consensus === null ? 2 * length : null;
-  return { hosts: stage.hosts.length, marks, actions, patience, longPatience };
+  const longPatience = menus.marks && !isConsensus ? 2 * length : null;
+  return { hosts: stage.hosts.length, isConsensus, marks, actions, patience, longPatience };
 };
 
 const drawSome = <T>(random: Random, weights: ReadonlyMap<T, number>, count: number): T[] =>
@@ -151,7 +159,54 @@ export const drawStormPlan = (profile: StormProfile, seed: number, index: number
   const opening = [...cuts.slice(0, 1), "slow" as const]
     .filter(() => random.next() < 0.35)
     .flatMap((kind) => drawActions(random, kind, hosts));
-  return [{ ...episodes[0]!, wait: 0, lag: 0, actions: opening }, ...episodes];
+  const plan = [{ ...episodes[0]!, wait: 0, lag: 0, actions: opening }, ...episodes];
+  return profile.isConsensus ? aimAtLeases(random, profile, plan) : plan;
+};
+
+/**
+ * A lease fails only if several faults meet within one election timeout, which independent tracks
+ * seldom arrange. So some plans get another first track, which waits until a leader has settled:
+ * - if the clocks may drift, they all do from the start, and each leader is cut off;
+ * - otherwise, a follower is cut off until it campaigns. Then the leader is cut off instead, while
+ *   the other nodes restart.
+ */
+const aimAtLeases = (random: Random, profile: StormProfile, plan: StormPlan): StormPlan => {
+  const { actions, hosts, marks, patience } = profile;
+  if (!actions.has("isolate") || !marks.has("election")) return plan;
+
+  const actionOn = (kind: StormAction["kind"], rank: number): StormAction => ({
+    kind,
+    rank,
+    seed: random.below(2 ** 32),
+    skip: 0,
+    count: 1,
+  });
+  /** @param wait as a share of the storm's patience. */
+  const after = (wait: number, ...faults: StormAction[]): Episode => ({
+    track: 0,
+    mark: "election",
+    awaitsMark: false,
+    wait: wait * patience,
+    lag: 0,
+    actions: faults,
+  });
+  const otherTracks = plan.filter(({ track }) => track > 0);
+
+  if (actions.has("clockDrift") && random.next() < LEASE_SHARE) {
+    const drifts = range(hosts).map((rank) => actionOn("clockDrift", rank));
+    const cuts = range(MAX_EPISODES).map(() =>
+      after(0.5 + 0.5 * random.next(), actionOn("isolate", 0)),
+    );
+    return [after(0, ...drifts), ...cuts, ...otherTracks];
+  }
+  if (!actions.has("crash") || random.next() >= LEASE_SHARE) return plan;
+
+  const restarts = () => range(hosts - 2).map((at) => actionOn("crash", at + 2));
+  const handovers = range(MAX_EPISODES / 2).flatMap(() => [
+    after(random.next(), actionOn("isolate", 1)),
+    after(0.2 + 0.4 * random.next(), actionOn("isolate", 0), ...restarts()),
+  ]);
+  return [...handovers, ...otherTracks];
 };
 
 const drawTrack = (
@@ -192,7 +247,8 @@ const drawActions = (random: Random, kind: ActionKind, hosts: number): readonly 
 
   if (kind === "crashOthers")
     return range(hosts - 1).map((other) => ({ ...action, kind: "crash", rank: other + 1 }));
-  if (kind === "crashInWrite") return [{ ...action, kind, skip: upTo(2 * hosts) - 1 }];
+  if (kind === "crashInWrite" || kind === "powerLossInWrite")
+    return [{ ...action, kind, skip: upTo(2 * hosts) - 1 }];
   if (kind === "echo")
     return [
       {

@@ -13,6 +13,7 @@ import {
 } from "../kernel/choices.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { FAULTS_AT, faultsOf } from "../kernel/faults.ts";
+import { hashPrefix } from "../kernel/hash.ts";
 import type { Machine, Run, SimEvent } from "../kernel/interfaces.ts";
 import { BLOCKED_MESSAGES } from "../kernel/link.ts";
 import { marksOf } from "../kernel/marks.ts";
@@ -71,6 +72,7 @@ class Storm {
   /** The current step, if marks are derived from messages, and the route of its first message. */
   #step: { readonly event: SimEvent; route?: ChoicePoint } | null = null;
   #lastBroadcaster: Machine | null = null;
+  #isDiskStep = false;
 
   constructor(run: Run, plan: StormPlan, usualMarks: readonly string[]) {
     this.#run = run;
@@ -86,7 +88,10 @@ class Storm {
       this.#notice(kind, machine);
       if (!usualMarks.includes(kind)) this.#notice(DERIVED_MARKS.unusual, machine);
     };
-    if (usualMarks.length === 0) run.onStep = (event) => void (this.#step = { event });
+    run.onStep = (event) => {
+      this.#isDiskStep = event.task.kind === "disk";
+      if (usualMarks.length === 0) this.#step = { event };
+    };
   }
 
   choose(point: ChoicePoint): string | null {
@@ -104,7 +109,13 @@ class Storm {
     return null;
   }
 
-  #chooseOutcome({ name, menu }: ChoicePoint): string | null {
+  #chooseOutcome({ name, menu, draw }: ChoicePoint): string | null {
+    // Such a choice is made once for the whole run, and so belongs to no action of the plan.
+    if (draw !== undefined) {
+      const random = new Random(this.#run.seed, hashPrefix(name));
+      return random.next() < 0.5 ? draw(random) : null;
+    }
+
     const deviates = name === BLOCKED_MESSAGES ? this.#holdsMessages : this.#outcomes.next() < 0.3;
     return deviates ? (this.#outcomes.pick(menu().flat()) ?? null) : null;
   }
@@ -168,7 +179,7 @@ class Storm {
     const fault = this.#aimedFaultOf(action, host, hosts, random);
     if (fault !== null) this.#aimed.push(fault);
     else {
-      const trap = { faultAt: trapFor(kind, host, random), skip, count };
+      const trap = { faultAt: trapFor(kind, host, random, () => this.#isDiskStep), skip, count };
       this.#traps = [trap, ...this.#traps.slice(0, MAX_TRAPS - 1)];
     }
   }
@@ -239,7 +250,12 @@ const MAX_TRAPS = 3;
 /** Matches the choices about a new message. Those about its further copies would use up a trap. */
 const FIRST_COPY = /^(?:datagram|message) /;
 
-const trapFor = (kind: StormAction["kind"], { name }: Machine, random: Random): Trap["faultAt"] => {
+const trapFor = (
+  kind: StormAction["kind"],
+  { name }: Machine,
+  random: Random,
+  isDiskStep: () => boolean,
+): Trap["faultAt"] => {
   const variant = random.next() ** (kind === "duplicate" ? 3 : 1);
   const pick = (values: readonly string[] = []) => values[Math.floor(variant * values.length)];
   const offered = ({ menu }: ChoicePoint, fault: string) =>
@@ -249,6 +265,11 @@ const trapFor = (kind: StormAction["kind"], { name }: Machine, random: Random): 
   if (kind === "crashInWrite")
     return (point) =>
       point.kind === "after" && currentIncarnation() !== null ? offered(point, "crash") : undefined;
+  if (kind === "powerLossInWrite")
+    return (point) =>
+      point.kind === "after" && (currentIncarnation() !== null || isDiskStep())
+        ? offered(point, "powerLoss")
+        : undefined;
 
   const route = random.pick([` ${name}>`, `>${name}`, ">"]);
   if (kind === "delay")

@@ -1,5 +1,6 @@
 /** Advises how to accept harmless differences in outside calls, Redis keys, redirects or errors. */
 import { nonEmptyTexts } from "../../base/text.ts";
+import { ignoreAdvice } from "../../results/world-labels.ts";
 import type { RowDifference } from "./difference.ts";
 import type { RaceReply } from "./replies.ts";
 
@@ -12,26 +13,25 @@ interface Mismatch {
 
 /**
  * Returns advice for the first serial order that has the same PostgreSQL rows and HTTP statuses as
- * the run. Returns an empty list if there is no such order.
+ * the run, and the names that the option `ignore` would need. Both are empty if there is no such order.
  */
 export const raceAdvice = (
   replies: readonly RaceReply[],
   mismatches: readonly Mismatch[],
-): readonly string[] => {
-  const nearest = mismatches.find(
-    ({ rows, lines, serial }) =>
-      rows.every(({ isExternal }) => isExternal) &&
-      (lines.length === rows.length ||
-        replies.every(({ status }, at) => status === serial.replies.get(at)?.status)),
-  );
-  if (nearest === undefined) return [];
+): { readonly advice: readonly string[]; readonly ignorable: readonly string[] } => {
+  const { rows = [], lines = [] } =
+    mismatches.find(
+      (mismatch) =>
+        mismatch.rows.every(({ isExternal }) => isExternal) &&
+        (mismatch.lines.length === mismatch.rows.length ||
+          replies.every(({ status }, at) => status === mismatch.serial.replies.get(at)?.status)),
+    ) ?? {};
 
-  const { rows, lines } = nearest;
-  const names = [...new Set(rows.map(({ table }) => JSON.stringify(table)))].join(", ");
-  return nonEmptyTexts([
-    rows.length > 0 &&
-      `if this is harmless, like a read or a cache, give w.races the option ignore: [${names}]`,
+  const ignorable = [...new Set(rows.map(({ table }) => table))];
+  const advice = nonEmptyTexts([
+    ignorable.length > 0 && ignoreAdvice(ignorable),
     lines.length > rows.length &&
       "if either reply is acceptable, let the request's function return only { status }",
   ]);
+  return { advice, ignorable };
 };

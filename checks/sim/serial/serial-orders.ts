@@ -49,6 +49,8 @@ export interface RaceViolation {
   /** The serial order that differs least. */
   readonly nearest: string;
   readonly differences: readonly string[];
+  /** If only outside calls or Redis keys differ from some serial order, their names. */
+  readonly ignorable?: readonly string[];
   /** The tables that differ from that order. */
   readonly tables: readonly string[];
 }
@@ -206,6 +208,7 @@ export class SerialOrders {
       excess > 1
         ? [...lines.slice(0, MAX_LINES), `and ${counted(excess, "other difference")}`]
         : lines;
+    const { advice, ignorable } = raceAdvice(replies, misses);
     return {
       sentence: this.#sentenceOf(
         replies,
@@ -214,7 +217,8 @@ export class SerialOrders {
       ),
       nearest: this.#orderText(serial),
       tables: [...new Set(rows.map(({ table }) => table))],
-      differences: [...shown, ...refusals, ...raceAdvice(replies, misses)],
+      differences: [...shown, ...refusals, ...advice],
+      ignorable,
     };
   }
 

@@ -85,6 +85,9 @@ export const traitsOf = (deviation: Deviation) => {
     datagram: [4, "moved event", messageFault],
     copy: [4, "moved event", `a further copy of ${host}'s message to ${peer} ${copyDelay}`],
     blocked: [4, "choice", "the partition holds messages back, instead of losing them"],
+    lasting: [5, "own entry", outageText(value)],
+    slow: [5, "choice", `slow calls, such as writes, take up to ${ms(value)} each`],
+    call: [5, "moved event", `${nth("slow call")} takes ${ms(value)}`],
     preempt: [2, "choice", `a statement of ${host} is preempted for ${ms(parseFloat(value))}`],
     step: [2, "moved event", `a session of ${host} continues ${lateness(value)}`],
   };
@@ -108,6 +111,20 @@ const aimedTraits = (value: string): Traits => {
   }
   if (fault === "heal") return [4, "own entry", "the partition heals"];
   return [4, "own entry", faultText(hosts, value, lasting)];
+};
+
+/** Describes the choice of a lasting outage, such as `crash leader` or `oneWay to n2`. */
+const outageText = (value: string): string => {
+  const words = value.split(" ");
+  const first = words.pop()!.replace("leader", "the leader");
+  const fates: Readonly<Record<string, string>> = {
+    crash: "crashes",
+    partition: "is cut off",
+    "oneWay from": "cannot send",
+    "oneWay to": "cannot receive",
+    partial: "reaches only one other node",
+  };
+  return `after the other faults, a minority with ${first} ${fates[words.join(" ")]} for good`;
 };
 
 const lateness = (value: string): string =>

@@ -1,4 +1,6 @@
 /** What the search and the reports read of a run in a world that `consensus` has made. */
+import type { LastingFault } from "../../results/constants.ts";
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import type { Machine } from "../kernel/interfaces.ts";
 
 export interface ConsensusState {
@@ -18,6 +20,8 @@ export interface ConsensusState {
   readonly isIdle: boolean;
   /** The twins that have sent a message, and the correct nodes whose logs were compared. */
   readonly activeNodes: readonly string[];
+  /** The virtual time since which progress has waited for its current goal. */
+  readonly waitingSince: number;
   /** Reads the status of the nodes. Call it after each step, before evaluating the properties. */
   observe(): void;
   /** Completes the client history and the assumptions. Call it after the last step. */
@@ -26,8 +30,8 @@ export interface ConsensusState {
   vacuity(coverage: SearchCoverage): string[];
   /** Returns the advice to append to "the fault drop never occurred", or an empty text. */
   adviceOn(fault: string): string;
-  /** Names the optional features, such as snapshots, that no run with these marks has tested. */
-  untested(marks: ReadonlyMap<string, number>): string[];
+  /** Names what no run with these marks has tested, such as snapshots or an outage. */
+  untested(marks: ReadonlyMap<string, number>): WorldAssumption[];
 }
 
 /** What all runs of a search have done together. */
@@ -48,10 +52,17 @@ export interface ObservedNode {
   /** The latest status, also while the node is down. A field that it does not report is absent. */
   status: NodeStatus;
   applied: string[];
-  /** These three flags cover the whole run, across restarts. */
+  /** The lasting outage that has hit the node; null if none has. */
+  outage: LastingFault | null;
+  /** The virtual time at which the node's term last changed. */
+  termChangedAt: number;
+  /** The latest request that the node has refused with an error, and the virtual time of that. */
+  refusal: { readonly operation: string; readonly error: unknown; readonly at: number } | null;
+  /** For each sender's name, the virtual time at which its latest message arrived. */
+  readonly heardAt: Map<string, number>;
+  /** These two flags cover the whole run, across restarts. */
   hasApplied: boolean;
   hasSent: boolean;
-  hasReceived: boolean;
 }
 
 export interface NodeStatus {
@@ -59,6 +70,8 @@ export interface NodeStatus {
   readonly isLeader?: boolean | undefined;
   readonly leader?: string | null | undefined;
   readonly votedFor?: string | number | null | undefined;
+  readonly voters?: readonly string[] | undefined;
+  readonly learners?: readonly string[] | undefined;
 }
 
 export interface AgreedEntry {

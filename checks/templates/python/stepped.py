@@ -12,7 +12,7 @@ import tempfile
 import time
 import traceback
 
-VERSION = 1
+VERSION = 2
 # The operations that a replica may have, each with the fields that are its arguments.
 OPERATIONS = {
     "propose": ["command"],
@@ -20,6 +20,9 @@ OPERATIONS = {
     "compact": [],
     "add_member": ["member"],
     "remove_member": ["member"],
+    "add_learner": ["member"],
+    "change_members": ["added", "removed"],
+    "transfer_leadership": ["member"],
 }
 EPOCH_MS = 1_700_000_000_000
 
@@ -49,6 +52,7 @@ class Node:
         self._random = random.Random(init["seed"])
         self._replica = None
         self._status = None
+        self._callbacks = []  # Those of the slow writes and calls, by their msg_id.
 
     @property
     def now(self):
@@ -61,6 +65,18 @@ class Node:
     def write(self, key, value):
         """Stores a value durably. None deletes the key."""
         self._tell("write", key=key, value=value)
+
+    def begin_write(self, key, value, done):
+        """Begins a write that takes time. A later step calls `done(None)`, or `done("EIO")` if it fails."""
+        self._begin("begin_write", done, key=key, value=value)
+
+    def slow(self, callback):
+        """Calls `callback()` in a later step, after a latency that the search chooses."""
+        self._begin("begin_call", lambda error: callback())
+
+    def exit(self, code=1):
+        """Ends this node's process. Its later effects in this step are dropped."""
+        self._tell("exit", code=code)
 
     def apply(self, command):
         """Applies a committed command. None stands for a no-op."""
@@ -87,6 +103,10 @@ class Node:
     def _tell(self, kind, **fields):
         _emit(self._host, "sim", {"type": kind, **fields})
 
+    def _begin(self, kind, callback, **fields):
+        self._tell(kind, msg_id=len(self._callbacks), **fields)
+        self._callbacks.append(callback)
+
     def _handle(self, src, body, start):
         kind = body["type"] if src == "sim" else None
         if kind is None:
@@ -95,6 +115,8 @@ class Node:
             self._replica = start(self)
             offered = [name for name in OPERATIONS if hasattr(self._replica, name)]
             self._tell("init_ok", operations=offered)
+        elif kind == "finished":
+            self._callbacks[body["in_reply_to"]](body.get("error"))
         elif kind == "command":
             self._replica.command(body["command"])
         elif kind in OPERATIONS:

@@ -16,13 +16,13 @@ export interface Options {
   peers: readonly string[];
   electionTimeout: number;
   send: (to: string, message: Message) => void;
-  load: () => State | undefined;
-  save: (state: State) => void;
+  load: () => Promise<State | undefined>;
+  save: (state: State) => Promise<void>;
   apply: (command: string | null) => void;
 }
 
-export function createRaft({ id, peers, electionTimeout, send, load, save, apply }: Options) {
-  let { term, votedFor, log }: State = load() ?? { term: 0, votedFor: null, log: [] };
+export async function createRaft({ id, peers, electionTimeout, send, load, save, apply }: Options) {
+  let { term, votedFor, log }: State = (await load()) ?? { term: 0, votedFor: null, log: [] };
   let role = "follower";
   let commit = 0;
   let timer = startTimer();
@@ -31,8 +31,15 @@ export function createRaft({ id, peers, electionTimeout, send, load, save, apply
   const stored = new Map();
   const majority = Math.floor((peers.length + 1) / 2) + 1;
 
-  const persist = () => save({ term, votedFor, log });
-  const post = (to: string, type: string) => send(to, { type, term, commit, log });
+  // The state changes at once, so that no other message finds it outdated during a write.
+  let saved = Promise.resolve();
+  const persist = () => void (saved = save({ term, votedFor, log }));
+
+  /** Sends a message once the state that it shows is durable. */
+  function post(to: string, type: string) {
+    const message = { type, term, commit, log };
+    void saved.then(() => send(to, message));
+  }
 
   function startTimer() {
     return setTimeout(onTimeout, electionTimeout * (role === "leader" ? 0.5 : 1 + Math.random()));

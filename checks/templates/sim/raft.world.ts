@@ -15,18 +15,18 @@ export default consensus({
     // 1. Load your implementation. Each node gets its own copy, with simulated timers.
     const { createRaft } = await node.host.import<typeof import("./raft.js")>("./raft.js");
 
-    // 2. Give it the test's transport, storage and state machine.
-    const raft = createRaft({
+    // 2. Give it the test's transport, storage and state machine. Synchronous code uses node.storage.
+    const raft = await createRaft({
       id: node.id,
       peers: node.peers,
       electionTimeout: node.electionTimeout,
       send: (to, message) => node.send(to, message),
-      load: () => node.storage.get("state"),
-      save: (state) => node.storage.set("state", state),
+      load: () => node.asyncStorage.get("state"),
+      save: (state) => node.asyncStorage.set("state", state),
       apply: (command) => node.apply(command),
     });
 
-    // 3. Return its operations. You can add read, compact, addMember and removeMember.
+    // 3. Return its operations. You can add read, compact, addMember, removeMember and others.
     return {
       receive: (from, message) => raft.receive(from, message),
       propose: (command) => raft.propose(command),

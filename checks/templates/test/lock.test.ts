@@ -5,7 +5,7 @@ import model from "../models/lock.js";
 
 describe("lock", () => {
   it.each(Object.keys(model.scenarios))("holds in scenario %s", async (scenario) => {
-    await expect(model).toHold({ scenario });
+    await expect(model).toHold({ scenario, strict: true });
   });
 
   it("can save twice", async () => {

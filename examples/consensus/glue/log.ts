@@ -47,5 +47,5 @@ export function runLog<T extends LogTypes, C extends LogCore<T>>(
       perform({ kind: "compact", index: appliedIndex(), chunks: chunksOf(node.snapshot()) }),
     status: () => statusOf(view()),
   };
-  return { replica, core, perform };
+  return { replica, core, view, perform };
 }

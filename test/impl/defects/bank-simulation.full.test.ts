@@ -95,7 +95,7 @@ const BUGS: readonly (Mutation & { readonly part: string; readonly knownRun?: nu
 ];
 
 it("the bank passes random runs, in which requests end in every way", () => {
-  const numbers = [...Array(runs({ usual: 8, nightly: 3_000 })).keys()];
+  const numbers = [...Array(runs({ usual: 20, nightly: 3_000 })).keys()];
   const ends = new Set(numbers.flatMap((run) => runBank(bank, prngOf(2, run))));
   for (const end of ["committed", "insufficient-funds", "balances", "refused", "unknown"])
     expect(ends).toContain(end);

@@ -17,7 +17,7 @@ export interface Mutation {
 /** A planted bug that the conformance check against the model must detect. */
 export interface Defect extends Mutation {
   readonly scenario: string;
-  /** Marks a slow conformance check, which only `npm run nightly` runs. */
+  /** Marks a slow conformance check, which only the soak runs. */
   readonly nightly?: true;
   /** Skips the smallest state limit of `conformQuickly`, within which the defect does not show. */
   readonly isDeep?: true;

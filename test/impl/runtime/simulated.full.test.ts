@@ -69,7 +69,7 @@ test("the log survives crashes, power losses and disk errors", async () => {
   const report = await simulate(counter(), {
     faults,
     delays: [5, 40],
-    runs: runs({ usual: 40, nightly: 20_000 }),
+    runs: runs({ usual: 300, nightly: 20_000 }),
   });
   expect(summaryOf(report)).toMatch(/^nothing-found|^holds/);
 });
@@ -107,7 +107,7 @@ test("a link delivers a prefix of its messages, and comes back after a silent cu
     faults,
     duration: 1200,
     outages: [700],
-    runs: runs({ usual: 30, nightly: 5000 }),
+    runs: runs({ usual: 60, nightly: 5000 }),
   };
   expect(summaryOf(await simulate(pair, options))).toMatch(/^nothing-found|^holds/);
 });

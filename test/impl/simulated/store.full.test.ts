@@ -34,7 +34,7 @@ const searches = Object.entries(STORES).flatMap(([name, store]) =>
   }),
 );
 
-/** `npm run nightly` runs this file in parts. */
+/** The soak runs this file in parts. */
 const [part = 1, parts = 1] = (process.env["STRATEGOS_PART"] ?? "1/1").split("/").map(Number);
 
 it.each(searches.filter((_, at) => at % parts === part - 1))(

@@ -32,7 +32,9 @@ describe("a correct log passes, and names what was not checked", () => {
     ],
     [{ storage: "none", progress: "none" }, same, "a crashed node never restarts"],
     [{ progress: "some" }, deafN3, "need not catch up"],
-    [{}, same, "progress needs no answer to a read"],
+    [{}, same, "need not serve while a node is lost for good"],
+    [{}, same, "a write to node.storage takes no time"],
+    [{ atMostOnce: true }, same, "no client sends a command again"],
     [
       {},
       () => ({ compact: () => Promise.reject(new Error("corrupt")) }),
@@ -154,6 +156,11 @@ it.for<[string, RegExp, Change, Options?]>([
     "progress",
     /no new command is committed/,
     (node) => (node.host.life > 0 ? { propose: () => {} } : {}),
+  ],
+  [
+    "progress",
+    /no new command/,
+    (node, base) => ({ propose: (command) => node.applied().length > 0 || base.propose(command) }),
   ],
   [
     "progress",
@@ -354,6 +361,7 @@ it.for<[RegExp, unknown]>([
   [/status must be a function/, { status: {} }],
   [/status: .*"leads"/, { status: () => ({ leads: true }) }],
   [/status: isLeader: expected a boolean/, { status: () => ({ isLeader: "follower" }) }],
+  [/voters: expected a list/, { status: () => ({ voters: [1, 2] }) }],
   [/no promise/, { status: async () => ({}) }],
   [/read: expected/, { read: () => 3 }],
 ])("refuses a replica: %s", async ([message, replica]) => {
@@ -363,8 +371,11 @@ it.for<[RegExp, unknown]>([
 
 it.for<[RegExp, object]>([
   [/needs the option electionTimeout/, { electionTimeout: undefined }],
-  [/either the option start or/, { start: undefined }],
+  [/exactly one of the options start, program and go/, { start: undefined }],
   [/"node".*nodes/, { node: 3 }],
+  [/needs `spares`/, { nodes: 1 }],
+  [/below `nodes`/, { tolerance: 3 }],
+  [/some of crash, partition/, { lastingFaults: ["pause"] }],
   [/at most 32/, { nodes: 1e6 }],
   [/two nodes must be correct/, { twins: 3 }],
   [/sockets do not/, { twins: 1, links: "tcp" }],

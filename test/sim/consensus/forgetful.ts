@@ -6,6 +6,7 @@ export const forgetful = consensus({
   electionTimeout: 100,
   duration: 1000,
   settle: 3000,
+  tolerance: 0,
   faults: { crash: 1 },
   start: (node) => primary({ ...node, storage: { ...node.storage, set() {} } }),
 });

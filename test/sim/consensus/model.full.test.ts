@@ -36,7 +36,7 @@ test.for([
   ["a small Raft of five nodes", smallRaft(undefined, { setup, nodes: 5 })],
   ["a Raft with snapshots", fullRaft()],
 ] as const)("explains the runs of %s under faults", async ([, subject]) => {
-  const report = await simulate(subject, { runs: runs({ usual: 10, nightly: 1_000 }) });
+  const report = await simulate(subject, { runs: runs({ usual: 25, nightly: 1_000 }) });
   expect(report).toMatchObject({ verdict: "nothing-found", reason: null });
   expect(report.assumptions.join()).toContain("the model sees no messages");
 });

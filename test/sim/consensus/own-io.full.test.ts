@@ -9,6 +9,7 @@ const SAMPLE = { runs: 100 };
 const logOver = (transport: string, flush: boolean, options: Partial<ConsensusOptions>) =>
   consensus({
     electionTimeout: 100,
+    tolerance: 0,
     duration: 600,
     faults: { powerLoss: 2 },
     start: async (node) =>

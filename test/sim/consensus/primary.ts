@@ -1,4 +1,7 @@
-/** The simplest correct replicated log: n1 stores it, and keeps sending it to the other nodes. */
+/**
+ * The simplest correct replicated log: n1 stores it, and keeps sending it to the other nodes. No node
+ * can replace n1, so its `tolerance` is 0.
+ */
 import {
   consensus,
   type ConsensusNode,
@@ -41,5 +44,5 @@ export const searchPrimary = (
     return { ...base, ...change(node, base) };
   };
   const times = { electionTimeout: 100, duration: 1000, settle: 3000 };
-  return simulate(consensus({ ...times, start, ...options }), search);
+  return simulate(consensus({ ...times, tolerance: 0, start, ...options }), search);
 };

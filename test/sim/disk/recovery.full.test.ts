@@ -37,7 +37,7 @@ const textsBelow = (disk: Disk, path: string): string[] =>
 test("no power loss drops or duplicates a durable file that was only moved", async () => {
   const contents = { "/d/a/b/f": "1", "/d/a/g": "2", "/d/c/e/h": "3" };
   const observe = (disk: Disk): string[] => textsBelow(disk, "/d").toSorted();
-  const options = { faults: { powerLoss: 1 }, runs: runs({ usual: 200, nightly: 5_000 }) };
+  const options = { faults: { powerLoss: 1 }, runs: runs({ usual: 600, nightly: 5_000 }) };
   const { all } = await recover({ contents, work: shuffle, observe }, options);
   expect(all).toEqual([["1", "2", "3"]]);
 });

@@ -37,7 +37,13 @@ const CALLS: Readonly<Record<string, (context: Context) => unknown>> = {
     fs.promises.mkdir(path, { recursive: true }).then(Boolean, () => "fails"),
   rmdir: ({ fs, path }) => fs.promises.rmdir(path),
   unlink: ({ fs, path }) => fs.unlinkSync(path),
-  rename: ({ fs, path, other }) => fs.promises.rename(path, other),
+  // With a trailing slash, two errors may apply, and kernels differ in which they report.
+  rename: ({ fs, path, other }) =>
+    fs.promises.rename(path, other).catch((error: NodeJS.ErrnoException) => {
+      const isAmbiguous = ["ENOTDIR", "ENOTEMPTY", "EINVAL"].includes(error.code!);
+      if (isAmbiguous && [path, other].some((one) => one.endsWith("/"))) return "fails";
+      throw error;
+    }),
   link: ({ fs, path, other }) => fs.linkSync(path, other),
   symlink: ({ fs, path, target }) => fs.symlinkSync(target, path),
   readlink: ({ fs, path }) => fs.readlinkSync(path),
@@ -79,5 +85,5 @@ test.runIf(IS_LINUX)("random calls have the same results as on the real disk", a
     });
     expect(simulated).toEqual(real);
   });
-  await fc.assert(agree, { numRuns: runs({ usual: 50, nightly: 2_000 }), seed: 1 });
+  await fc.assert(agree, { numRuns: runs({ usual: 120, nightly: 2_000 }), seed: 1 });
 });

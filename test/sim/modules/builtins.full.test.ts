@@ -44,8 +44,14 @@ test("what is not simulated can be extended, wrapped and inspected", async () =>
   expect(result).toEqual(["Secure", "function", false, true, "object", ":path", 9, true, true]);
 });
 
+test("uname -a describes the simulated machine, as Stripe's SDK asks", async () => {
+  const code = `new Promise((done) => require("child_process").exec("uname -a", (_, text) => done(text)))`;
+  expect(await evaluated(code)).toMatch(/^Linux \S+ 6\.1\.0 .*\n$/);
+});
+
 test.for([
   [`require("child_process").execSync("true")`, "node:child_process.execSync"],
+  [`require("child_process").exec("uname -a; ls", () => {})`, "node:child_process.exec"],
   [
     `new (class extends require("child_process").ChildProcess {})()`,
     "node:child_process.ChildProcess",

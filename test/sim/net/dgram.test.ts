@@ -40,7 +40,95 @@ const received = (socket: dgram.Socket, count: number) =>
     });
   });
 
+const GROUP = "239.1.2.3";
+
+/** Each call names the loopback interface, so that no real network learns of the group. */
+const MEMBERSHIP_CALLS: readonly ((socket: dgram.Socket) => void)[] = [
+  (socket) => socket.addMembership(GROUP, HOST),
+  (socket) => socket.dropMembership(GROUP, HOST),
+  (socket) => socket.addSourceSpecificMembership(HOST, GROUP, HOST),
+  (socket) => socket.dropSourceSpecificMembership(HOST, GROUP, HOST),
+  (socket) => socket.addMembership(HOST, HOST),
+  (socket) => socket.dropMembership(HOST, HOST),
+  (socket) => socket.addMembership("group", HOST),
+  (socket) => socket.addMembership(GROUP, "interface"),
+  (socket) => socket.addSourceSpecificMembership("source", GROUP, HOST),
+  (socket) => socket.addSourceSpecificMembership(HOST, "group", HOST),
+  (socket) => socket.addSourceSpecificMembership(HOST, HOST, HOST),
+  (socket) => socket.addSourceSpecificMembership(7 as never, GROUP, HOST),
+  (socket) => socket.addSourceSpecificMembership(HOST, undefined as never, HOST),
+];
+
+const isBound = (socket: dgram.Socket) =>
+  thrownBy(() => socket.address()) ?? socket.address().port > 0;
+
 const SCRIPTS: Record<string, Script> = {
+  "is bound by a change of membership, and then cannot bind": async (create) => {
+    const outcomes = [];
+    for (const call of MEMBERSHIP_CALLS) {
+      const socket = create();
+      outcomes.push([
+        thrownBy(() => call(socket)),
+        isBound(socket),
+        thrownBy(() => socket.setMulticastTTL(0)),
+        await bind(socket).then(Boolean, shapeOf),
+      ]);
+    }
+    return outcomes;
+  },
+  "cannot finish a bind, send or connect that a join overtakes": async (create) => {
+    const port = await bind(create());
+    const outcomes = [];
+    for (const begin of [
+      (socket: dgram.Socket) => socket.bind(0, HOST),
+      (socket: dgram.Socket) => socket.send("x", port, HOST),
+      (socket: dgram.Socket) => socket.connect(port, HOST),
+    ]) {
+      const socket = create();
+      begin(socket);
+      socket.addMembership(GROUP, HOST);
+      outcomes.push(shapeOf((await once(socket, "error"))[0]));
+    }
+    return outcomes;
+  },
+  "holds the port that a join has given it, but does not listen": async (create) => {
+    const [joined, server, client] = [create(), create(), create()];
+    const heard: string[] = [];
+    joined.on("message", (data) => heard.push(String(data)));
+    joined.addMembership(GROUP, HOST);
+    const { address, port } = joined.address();
+    await send(client, "unread", port, HOST);
+    const arrival = received(server, 1);
+    await send(client, "later", await bind(server), HOST);
+    await arrival;
+    return [
+      address,
+      heard,
+      await bind(create(), port).then(Boolean, shapeOf),
+      await bind(create({ reuseAddr: true }), port).then(Boolean, shapeOf),
+    ];
+  },
+  "is not bound by a join after a failed bind": async (create) => {
+    const socket = create();
+    await bind(socket, await bind(create())).catch(shapeOf);
+    socket.addMembership(GROUP, HOST);
+    return [socket.address(), (await bind(socket)) > 0];
+  },
+  "joins and leaves a group for all sources, or for some": async (create) => {
+    const OTHER = "127.0.0.2";
+    const calls = [
+      ...MEMBERSHIP_CALLS.slice(0, 4),
+      (socket: dgram.Socket) => socket.addSourceSpecificMembership(OTHER, GROUP, HOST),
+    ];
+    const outcomes = [];
+    for (const first of calls)
+      for (const second of calls)
+        for (const third of calls) {
+          const socket = create();
+          outcomes.push([first, second, third].map((call) => thrownBy(() => call(socket))));
+        }
+    return outcomes;
+  },
   "sends each form of message": async (create) => {
     const [server, client] = [create(), create()];
     const port = await bind(server);
@@ -146,7 +234,6 @@ test.for(Object.entries(SCRIPTS))("as in Node, a UDP socket %s", async ([, scrip
 });
 
 describe("between simulated hosts", () => {
-  const GROUP = "239.1.2.3";
   type Act = (socket: dgram.Socket) => unknown;
 
   /** Three hosts listen, of which a and b join a group. Then a acts. Lists what the runs saw. */
@@ -219,9 +306,14 @@ describe("between simulated hosts", () => {
     expect(outcomes).toEqual(["a2 b2 c2"]);
   });
 
+  const admit = (socket: dgram.Socket, source: string) =>
+    socket.addSourceSpecificMembership(source, GROUP);
+
   test.for<[string, Act, string]>([
     ["the members", () => {}, "a1 b1"],
     ["no former member", (socket) => socket.dropMembership(GROUP), "b1"],
+    ["a member that admits its source", (socket) => admit(socket, "10.0.0.1"), "a1 b1"],
+    ["no member that admits only another source", (socket) => admit(socket, "10.0.0.2"), "b1"],
     ["only others without loopback", (socket) => socket.setMulticastLoopback(false), "b1"],
     ["only the sender with a TTL of 0", (socket) => socket.setMulticastTTL(0), "a1"],
   ])("a multicast reaches %s", async ([, prepare, expected]) => {

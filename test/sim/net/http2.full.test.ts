@@ -257,7 +257,7 @@ const doubling = (isAnswered: boolean) =>
   });
 
 test("no delay and no cut of TLS or HTTP/2 loses an answer", () =>
-  expect(doubling(true)).toHold({ runs: runs({ usual: 60, nightly: 5_000 }) }));
+  expect(doubling(true)).toHold({ runs: runs({ usual: 1_000, nightly: 5_000 }) }));
 
 test("a trace shows methods, paths and statuses, with their lines", async () => {
   const { counterexample } = await simulate(doubling(false), { replay: "1" });

@@ -6,7 +6,7 @@ import { compareOrders, realOrders } from "./differential.ts";
 import { brokenBy } from "./guarantees.ts";
 import { type Program, randomProgram, textOf } from "./programs.ts";
 
-const [SEED, PROGRAMS, CALLS] = [1, runs({ usual: 5, nightly: 600 }), 5];
+const [SEED, PROGRAMS, CALLS] = [1, runs({ usual: 60, nightly: 600 }), 5];
 
 const programs = Array.from({ length: PROGRAMS }, (_, run) => {
   const program = randomProgram(prngOf(SEED, run), CALLS);
@@ -14,7 +14,7 @@ const programs = Array.from({ length: PROGRAMS }, (_, run) => {
 });
 
 it.each(programs)("reaches Node's orders, and breaks no guarantee: %s", async (_, program, run) => {
-  const real = await realOrders(program, runs({ usual: 30, nightly: 200 }), prngOf(SEED + 1, run));
+  const real = await realOrders(program, runs({ usual: 60, nightly: 200 }), prngOf(SEED + 1, run));
   expect((await compareOrders(program, real)).differences).toEqual([]);
 });
 

@@ -321,5 +321,5 @@ describe("a token", () => {
   });
 
   it("of a later version is refused", () =>
-    expect(simulate(closing, { replay: "v5; 1" })).rejects.toThrow("needs a later Strategos"));
+    expect(simulate(closing, { replay: "v6; 1" })).rejects.toThrow("needs a later Strategos"));
 });

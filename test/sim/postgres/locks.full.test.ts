@@ -179,7 +179,7 @@ describe("the search", () => {
     };
     const report = await search(
       { hosts, properties },
-      { runs: runs({ usual: 30, nightly: 3_000 }) },
+      { runs: runs({ usual: 300, nightly: 3_000 }) },
     );
     expect([report.problem, report.vacuity, report.property]).toEqual([null, [], null]);
   });

@@ -78,7 +78,7 @@ const onlyPreemptions: JobRunner = async function* (jobs, searcher, afterRun) {
     else yield searcher.run({ ...job, firsts: job.firsts.filter(preempts) }, afterRun);
 };
 
-/** Tries each single preemption. If there is none, and at night, it tries each single deviation. */
+/** Tries each single preemption. If there is none, and in the soak, it tries each single deviation. */
 const searchPreemptions = (scene: Scene) =>
   search(scene, { deviations: 1 }, IS_NIGHTLY ? undefined : onlyPreemptions);
 

@@ -51,7 +51,7 @@ it.for(Object.entries(SCENES))(
   async ([, hosts]) => {
     const schema = `${ROWS}; CREATE UNLOGGED TABLE u (id serial); INSERT INTO u DEFAULT VALUES`;
     const options = {
-      runs: runs({ usual: 20, nightly: 400 }),
+      runs: runs({ usual: 40, nightly: 400 }),
       faults: { crash: 1, disconnect: 1 },
     };
     const first = await runsOf({ schema, hosts }, options);

@@ -15,7 +15,7 @@ export const knownRunFirst = (index = -1): JobRunner =>
     for (const job of jobs) yield searcher.run(job, afterRun);
   };
 
-/** Like `simulate`, but begins with the given random run, except in the nightly run. */
+/** Like `simulate`, but begins with the given random run, except in the soak. */
 export const simulateFromRun = (
   index: number | undefined,
   world: World,

@@ -11,7 +11,7 @@ interface Violation {
 }
 
 /**
- * The first violation of a search, which only the nightly run shrinks. Throws if there is none.
+ * The first violation of a search, which only the soak shrinks. Throws if there is none.
  * @param knownRun the index of a random run that is known to find it.
  */
 export const firstViolation = async (

@@ -4,7 +4,7 @@ import { assertHolds, redis, simulate, world } from "../../../checks/sim.ts";
 import { RACY, UNTESTABLE } from "./services/faulty.ts";
 import { RETRY } from "./services/toolkit.ts";
 import { serviceWorld } from "./services/world.ts";
-import { worldText } from "../../reports/world-report-text.ts";
+import { worldText, worldWords } from "../../reports/world-report-text.ts";
 
 const searchRacy = cached((name: string) => {
   const { options, redisHost } = RACY[name]!;
@@ -31,6 +31,7 @@ test.each([
 ])("the failure of %s says what to ignore, which makes it pass", async (name, ignore) => {
   const report = await searchRacy(name);
   expect(report.races!.differences.at(-1)).toContain(`ignore: ["${ignore.join('", "')}"]`);
+  expect(worldWords(report)).toMatch(/FAIL .* the option ignore: \[/);
 
   const { verdict } = await simulate(serviceWorld(name, { ignore }), { runs: 10 });
   expect(verdict).toBe("nothing-found");

@@ -28,6 +28,16 @@ export class ProgramError extends Error {}
 
 export class ProgramTimeout extends ProgramError {}
 
+export class ProgramExit extends ProgramError {
+  /** As in a shell: 128 plus the number of a fatal signal. */
+  readonly status: number;
+
+  constructor(status: number) {
+    super(exitText(status));
+    this.status = status;
+  }
+}
+
 interface Descriptors {
   readonly stdin: number;
   readonly stdout: number;
@@ -39,7 +49,7 @@ export class BlockingProcess {
   readonly #files: Descriptors;
   readonly #buffer = Buffer.alloc(65_536);
   readonly #decoder = new StringDecoder();
-  /** The output that has arrived, and that `readLine` has not returned yet. */
+  /** The text that has arrived, and that `readLine` has not returned yet. */
   #unread = "";
   #bytesSinceInput = 0;
   #wakeUpsSinceInput = 0;
@@ -86,18 +96,24 @@ export class BlockingProcess {
 
   /** @throws ProgramError if the program has exited, is late, or prints without end. */
   readLine(): string {
-    while (!this.#unread.includes("\n")) this.#readMore();
+    let end;
+    while ((end = this.#unread.indexOf("\n")) < 0) this.#readMore();
 
-    const line = this.#unread.slice(0, this.#unread.indexOf("\n"));
-    this.#unread = this.#unread.slice(line.length + 1);
-    if (line.includes(EXIT_MARK)) throw new ProgramError(exitText(line.split(EXIT_MARK)[1]!));
-    return line;
+    const line = this.#unread.slice(0, end);
+    this.#unread = this.#unread.slice(end + 1);
+    if (line.includes(EXIT_MARK)) throw new ProgramExit(Number(line.split(EXIT_MARK)[1]));
+    // An encoder that adds a byte-order mark may do so at each write, and not only at the first.
+    return line.startsWith("\uFEFF") ? line.slice(1) : line;
   }
 
-  /** Returns the end of what the program has written to standard error since the last call. */
-  takeStderr(): string {
+  /** The end of what the program has written to standard error since the last `takeStderr`. */
+  get stderr(): string {
     this.#drainStderr();
-    const text = this.#stderr;
+    return this.#stderr;
+  }
+
+  takeStderr(): string {
+    const text = this.stderr;
     this.#stderr = "";
     return text;
   }
@@ -118,13 +134,13 @@ export class BlockingProcess {
     if (this.#bytesSinceInput > MAX_OUTPUT_MIB * 2 ** 20)
       throw new ProgramError(`printed more than ${MAX_OUTPUT_MIB} MiB without "done"`);
 
-    let bytes: Uint8Array = this.#buffer.subarray(0, size);
-    if (bytes.includes(0)) {
-      bytes = bytes.filter((byte) => byte !== 0);
+    let text = this.#decoder.write(this.#buffer.subarray(0, size));
+    if (text.includes("\0")) {
+      text = text.replaceAll("\0", "");
       this.#wakeUpsSinceInput++;
       this.#drainStderr();
     }
-    this.#unread += this.#decoder.write(bytes);
+    this.#unread += text;
   }
 
   #read(): number {
@@ -155,10 +171,10 @@ export class BlockingProcess {
 }
 
 /** Explains an exit status by the shell's conventions. */
-const exitText = (status: string): string => {
-  if (status === "126") return "is not executable";
-  if (status === "127") return "was not found";
-  const signal = Number(status) - 128;
+const exitText = (status: number): string => {
+  if (status === 126) return "is not executable";
+  if (status === 127) return "was not found";
+  const signal = status - 128;
   return signal > 0 && signal < 32
     ? `was killed by signal ${signal}`
     : `exited with status ${status}`;

@@ -3,13 +3,28 @@ import { unknownName } from "../../../base/names.ts";
 import { BOOLEAN, isListOf, isText, NATURAL, type Rule, TEXT } from "../../../base/options.ts";
 import { mapNumbers, truncated } from "../../../base/text.ts";
 import { type Fields, isRecord, orNull } from "../../../base/values.ts";
+import { JsonText } from "../json-text.ts";
 import { ProgramError } from "./blocking-process.ts";
 
-export const STEPPED_VERSION = 1;
+/**
+ * The fields of `reset` that name the versions of the protocol. A program answers with the version that
+ * it speaks. Version 2 adds lines, which a program gets only if it asks for them. In that version,
+ * messages are not parsed, and a process that dies in a step counts as an exception of that node.
+ */
+export const STEPPED_VERSIONS = { version: 1, latest_version: 2 };
 /** The simulator's address in `src` and `dest`. */
 export const SIMULATOR = "sim";
 
-const OPERATIONS = ["propose", "read", "compact", "add_member", "remove_member"] as const;
+const OPERATIONS = [
+  "propose",
+  "read",
+  "compact",
+  "add_member",
+  "remove_member",
+  "add_learner",
+  "change_members",
+  "transfer_leadership",
+] as const;
 export type ProgramOperation = (typeof OPERATIONS)[number];
 
 export interface ProgramInput {
@@ -19,7 +34,8 @@ export interface ProgramInput {
   readonly body: unknown;
 }
 
-/** The body of a line to the simulator, or a message to a node as the type `send`. */
+/** The body of a line to the simulator, or a message to a node as the type `send`. The type `death`
+ * stands for the end of the process. */
 export type ProgramOutput = Readonly<
   | { type: "send"; dest: string; body: unknown }
   | { type: "reset_ok"; version: number }
@@ -28,18 +44,24 @@ export type ProgramOutput = Readonly<
       type: `${ProgramOperation}_ok` | "error";
       in_reply_to: number;
       value?: string[] | string | null;
+      text?: unknown;
     }
   | { type: "write"; key: string; value?: unknown }
+  | { type: "begin_write"; msg_id: number; key: string; value?: unknown }
+  | { type: "begin_call"; msg_id: number }
+  | { type: "exit"; code?: number | null }
   | { type: "apply"; command?: string | null }
   | { type: "restore"; commands: string[] | null }
   | { type: "snapshot" | "next_command" }
-  | { type: "log" | "exception"; text: string }
+  | { type: "log" | "exception" | "death"; text: string }
   | {
       type: "status";
       term?: number | string | null;
       is_leader?: boolean | null;
       leader?: string | null;
       voted_for?: number | string | null;
+      voters?: string[] | null;
+      learners?: string[] | null;
     }
   | { type: "done"; in_reply_to: number; next_tick?: number | null }
 >;
@@ -54,11 +76,14 @@ const optional = ([expected, fits]: Rule): Rule =>
 
 const ANYTHING: Rule = ["any value", () => true];
 const SCALAR: Rule = ["a number or a text", (value) => Number.isFinite(value) || isText(value)];
+const NODES: Rule = ["a list of nodes", (value) => isListOf(value, isText)];
 const REPLY = { in_reply_to: NATURAL };
 
 /** The fields of each type of line to the simulator. Others are refused: a typo would drop a check. */
-const FIELDS: Readonly<Record<Exclude<ProgramOutput["type"], "send">, Record<string, Rule>>> = {
-  reset_ok: { version: [`${STEPPED_VERSION}`, (value) => value === STEPPED_VERSION] },
+const FIELDS: Readonly<
+  Record<Exclude<ProgramOutput["type"], "send" | "death">, Record<string, Rule>>
+> = {
+  reset_ok: { version: ["1 or 2", (value) => value === 1 || value === 2] },
   init_ok: {
     operations: optional([
       `a list with some of ${OPERATIONS.join(", ")}`,
@@ -76,8 +101,14 @@ const FIELDS: Readonly<Record<Exclude<ProgramOutput["type"], "send">, Record<str
   compact_ok: REPLY,
   add_member_ok: REPLY,
   remove_member_ok: REPLY,
+  add_learner_ok: REPLY,
+  change_members_ok: REPLY,
+  transfer_leadership_ok: REPLY,
   error: { ...REPLY, code: ANYTHING, text: ANYTHING },
   write: { key: TEXT, value: ANYTHING },
+  begin_write: { msg_id: NATURAL, key: TEXT, value: ANYTHING },
+  begin_call: { msg_id: NATURAL },
+  exit: { code: optional(NATURAL) },
   apply: { command: optional(TEXT) },
   snapshot: {},
   restore: { commands: nullable(["a list of commands", (value) => isListOf(value, isText)]) },
@@ -89,6 +120,8 @@ const FIELDS: Readonly<Record<Exclude<ProgramOutput["type"], "send">, Record<str
     is_leader: optional(BOOLEAN),
     leader: optional(TEXT),
     voted_for: optional(SCALAR),
+    voters: optional(NODES),
+    learners: optional(NODES),
   },
   done: { ...REPLY, next_tick: optional(["a time in ms", Number.isFinite]) },
 };
@@ -102,8 +135,29 @@ const tagLargeIntegers = (json: string): string =>
     : json;
 
 export const encodeInput = (id: number, { src, dest, time, body }: ProgramInput): string => {
-  const json = JSON.stringify({ id, src, dest, time, body });
+  const text = body instanceof JsonText ? body.text : encodeValue(body);
+  return `{"id":${id},"src":"${src}","dest":"${dest}","time":${time},"body":${text}}`;
+};
+
+const encodeValue = (value: unknown): string => {
+  const json = JSON.stringify(value);
   return json.includes("$int:") ? json.replaceAll(/"\$int:(-?\d+)"/g, "$1") : json;
+};
+
+/** A line with `done` or with an object for a node, if it has no spaces and has its fields in this order. */
+const COMPACT_LINE =
+  /^\{"src":"([\w-]+)","dest":"(\w+)","body":(?:\{"type":"done","in_reply_to":(\d+)(?:,"next_tick":(\d+))?\}|(\{.*\}))\}$/;
+
+/** Decodes the most frequent lines without parsing a message. Returns null for any other line. */
+export const decodeCompact = (line: string, id: number, host: string): ProgramOutput | null => {
+  const match = COMPACT_LINE.exec(line);
+  if (match === null || match[1] !== host) return null;
+
+  const [, , dest, doneId, tick, body] = match;
+  if (dest !== SIMULATOR)
+    return body === undefined ? null : { type: "send", dest: dest!, body: new JsonText(body) };
+  if (Number(doneId) !== id) return null;
+  return { type: "done", in_reply_to: id, next_tick: tick === undefined ? null : Number(tick) };
 };
 
 export const quoteLine = (line: string): string => `\`${truncated(line.trim(), 200)}\``;

@@ -7,16 +7,20 @@ import { dirname } from "node:path";
 import { withoutUndefined } from "../../../base/values.ts";
 import { currentIncarnation } from "../../kernel/context.ts";
 import type { Incarnation } from "../../kernel/interfaces.ts";
-import { raise } from "../../kernel/lifecycle.ts";
+import { kill, raise } from "../../kernel/lifecycle.ts";
 import type { Stage } from "../../world/stage.ts";
 import type { ConsensusNode, ReplicaStatus } from "../options.ts";
 import { CallbackRequest, type CalledReplica } from "../requests.ts";
+import type { ContractSettings } from "../settings.ts";
+import { Executable } from "./executable.ts";
 import { type ProgramOperation, type ProgramOutput, SIMULATOR } from "./protocol.ts";
 import { SteppedProgram } from "./stepped-program.ts";
 
 const TICKS_PER_ELECTION_TIMEOUT = 10;
 /** `setTimeout` fires at once if its delay is longer than this. */
 const MAX_DELAY = 2 ** 31 - 1;
+/** The `msg_id` of `init`. Requests count from 1, which programs and their tokens may rely on. */
+const INIT_ID = 0;
 
 /**
  * Returns the option `start` for a program. Call it while the world is set up.
@@ -24,10 +28,11 @@ const MAX_DELAY = 2 ** 31 - 1;
  */
 export const programStarter = (
   { observer, explained }: Stage,
-  command: readonly string[],
+  settings: ContractSettings,
   file: string,
 ) => {
-  const program = SteppedProgram.join(observer.run, command, dirname(file), explained !== null);
+  const executable = new Executable(settings, dirname(file));
+  const program = SteppedProgram.join(observer.run, executable, explained !== null);
   return (node: ConsensusNode): CalledReplica =>
     new ProgramNode(program, node, currentIncarnation()!).start();
 };
@@ -39,13 +44,15 @@ class ProgramNode {
   readonly #node: ConsensusNode;
   readonly #incarnation: Incarnation;
   /** The requests of this incarnation. A request's `msg_id` is its index plus one. */
-  readonly #requests: { type: ProgramOperation; succeed: (reply: Reply) => void }[] = [];
+  readonly #requests: { type: ProgramOperation; settle: (reply: Reply) => void }[] = [];
   /** Null until the node has printed `init_ok`. */
   #operations: readonly ProgramOperation[] | null = null;
   #status: ReplicaStatus = {};
   #tick: { readonly due: number; readonly timer: NodeJS.Timeout } | null = null;
   /** The time that the latest line has carried, in whole ms. */
   #time = 0;
+  /** The errors of failed writes, by their codes. */
+  readonly #writeFailures = new Map<string, Error>();
 
   constructor(program: SteppedProgram, node: ConsensusNode, incarnation: Incarnation) {
     this.#program = program;
@@ -58,6 +65,7 @@ class ProgramNode {
     const { random, run } = this.#incarnation;
     this.#step(SIMULATOR, {
       type: "init",
+      msg_id: INIT_ID,
       node_id: id,
       node_ids: members,
       election_timeout: electionTimeout,
@@ -65,7 +73,8 @@ class ProgramNode {
       storage: Object.fromEntries(storage.keys().map((key) => [key, storage.get(key)])),
       applied: applied(),
     });
-    if (this.#operations === null && run.uncaught === null) this.#reject('did not print "init_ok"');
+    if (this.#operations === null && run.uncaught === null && this.#incarnation.isAlive)
+      this.#reject('did not print "init_ok"');
 
     const offers = (operation: ProgramOperation) => this.#operations?.includes(operation) === true;
     const confirm = (type: ProgramOperation, fields?: object) =>
@@ -80,12 +89,25 @@ class ProgramNode {
       ...(offers("remove_member") && {
         removeMember: (member) => confirm("remove_member", { member }),
       }),
+      ...(offers("add_learner") && { addLearner: (member) => confirm("add_learner", { member }) }),
+      ...(offers("change_members") && {
+        changeMembers: (added, removed) => confirm("change_members", { added, removed }),
+      }),
+      ...(offers("transfer_leadership") && {
+        transferLeadership: (member) => confirm("transfer_leadership", { member }),
+      }),
     };
   }
 
   #request(type: ProgramOperation, resultOf: (reply: Reply) => unknown, fields?: object) {
-    return new CallbackRequest((answer) => {
-      this.#requests.push({ type, succeed: (reply) => answer(resultOf(reply)) });
+    return new CallbackRequest((answer, refuse) => {
+      const settle = (reply: Reply): void => {
+        if (reply.type !== "error") return answer(resultOf(reply));
+        if (typeof reply.text !== "string") return;
+        this.#incarnation.note(`refuses ${type}: ${reply.text}`);
+        refuse(reply.text);
+      };
+      this.#requests.push({ type, settle });
       this.#step(SIMULATOR, { type, msg_id: this.#requests.length, ...fields });
     });
   }
@@ -96,7 +118,8 @@ class ProgramNode {
 
     this.#time = Math.max(this.#time, Math.floor(machine.monotonic()));
     const input = { src, dest: machine.name, time: this.#time, body };
-    for (const output of this.#program.exchange(run, input)) this.#perform(output);
+    for (const output of this.#program.exchange(run, input))
+      if (this.#incarnation.isAlive) this.#perform(output);
   }
 
   #perform(output: ProgramOutput): void {
@@ -106,6 +129,15 @@ class ProgramNode {
         return node.send(output.dest, output.body);
       case "write":
         return node.storage.set(output.key, output.value ?? undefined);
+      case "begin_write":
+        return this.#await(
+          output.msg_id,
+          node.asyncStorage.set(output.key, output.value ?? undefined),
+        );
+      case "begin_call":
+        return this.#await(output.msg_id, node.slow(() => {})());
+      case "exit":
+        return kill(this.#incarnation.machine, "exit", `exits with code ${output.code ?? 0}`);
       case "apply":
         return node.apply(output.command);
       case "snapshot":
@@ -119,16 +151,20 @@ class ProgramNode {
       case "log":
         return this.#incarnation.print(`${output.text}\n`);
       case "exception":
-        // An error that is thrown within a request would count as a mere refusal.
-        return raise(this.#incarnation, Object.assign(new Error(output.text), { name: "" }), false);
+        return this.#raise(output.text, this.#writeFailureIn(output.text));
+      case "death":
+        return this.#raise(output.text);
       case "status": {
-        const { term, leader, is_leader: isLeader, voted_for: votedFor } = output;
+        const { term, leader, is_leader: isLeader, voted_for: votedFor, voters, learners } = output;
         this.#status = withoutUndefined({
           term,
           leader,
           isLeader: isLeader ?? undefined,
           votedFor,
+          voters,
+          learners,
         });
+        Object.freeze(this.#status);
         return;
       }
       case "init_ok":
@@ -143,9 +179,36 @@ class ProgramNode {
       case "compact_ok":
       case "add_member_ok":
       case "remove_member_ok":
+      case "add_learner_ok":
+      case "change_members_ok":
+      case "transfer_leadership_ok":
       case "error":
         return this.#settle(output);
     }
+  }
+
+  /** Tells the program when the slow work that it has begun with this `msg_id` ends. */
+  #await(id: number, work: Promise<void>): void {
+    const finish = (fields: object): void =>
+      this.#step(SIMULATOR, { type: "finished", in_reply_to: id, ...fields });
+    void work.then(
+      () => finish({}),
+      (error: NodeJS.ErrnoException) => {
+        this.#writeFailures.set(error.code!, error);
+        finish({ error: error.code });
+      },
+    );
+  }
+
+  /** An exception that quotes the code of a failed write is caused by it, and only crashes the node. */
+  #writeFailureIn(text: string): Error | undefined {
+    return [...this.#writeFailures].find(([code]) => text.includes(code))?.[1];
+  }
+
+  #raise(text: string, cause?: Error): void {
+    const options = cause === undefined ? {} : { cause };
+    // An error that is thrown within a request would count as a mere refusal.
+    raise(this.#incarnation, Object.assign(new Error(text, options), { name: "" }), false);
   }
 
   #settle(reply: Reply): void {
@@ -155,9 +218,9 @@ class ProgramNode {
       return this.#reject(
         `printed "${type}", but the node has had no such request with msg_id ${id} since "init"`,
       );
-    if (type !== "error") request.succeed(reply);
+    request.settle(reply);
     // Only the first answer counts.
-    request.succeed = () => {};
+    request.settle = () => {};
   }
 
   #scheduleTick(requested: number | null | undefined): void {

@@ -8,20 +8,26 @@
  */
 import { getOrCreate } from "../../../base/collections.ts";
 import { assertPlatformRuns } from "../../../base/host/platform-support.ts";
-import { quoted } from "../../../base/text.ts";
 import { stepLimit } from "../../guards/watchdog.ts";
 import { within } from "../../kernel/context.ts";
 import type { Run, RunProblem } from "../../kernel/interfaces.ts";
 import { stopWithServers } from "../../servers/running.ts";
-import { BlockingProcess, ProgramError, ProgramTimeout } from "./blocking-process.ts";
 import {
+  type BlockingProcess,
+  ProgramError,
+  ProgramExit,
+  ProgramTimeout,
+} from "./blocking-process.ts";
+import type { Executable } from "./executable.ts";
+import {
+  decodeCompact,
   decodeOutput,
   encodeInput,
   type ProgramInput,
   type ProgramOutput,
   quoteLine,
   SIMULATOR,
-  STEPPED_VERSION,
+  STEPPED_VERSIONS,
 } from "./protocol.ts";
 
 /** Each traced run has a control, and so have runs 2, 8, 32 and so on, since a start is slow. */
@@ -31,9 +37,16 @@ const MAX_STDERR = 1_500;
 
 const TIMEOUT_ADVICE =
   "End each line with a newline, and flush stdout after it. If the program is only slow, raise `stepTimeout`";
-const DETERMINISM_ADVICE =
-  "Look for a real clock, unseeded random numbers, the order of a hash table, threads, " +
-  'or state that survives "reset"';
+/**
+ * The exit statuses for which no node is to blame: the program rejects the test (64), or it gets
+ * SIGHUP, SIGINT, SIGKILL or SIGTERM.
+ */
+const OUTSIDE_STATUSES = new Set([64, 129, 130, 137, 143]);
+
+/** Go's runtime stops if a node with goroutines uses a channel or a timer that another has made. */
+const SHARED_BETWEEN_NODES = /^fatal error: .*synctest.*bubble/m;
+const SHARING_MISTAKE =
+  "has nodes that share a channel, a timer or a context: give each node its own, and not a global variable";
 
 interface Exchange {
   readonly id: number;
@@ -46,8 +59,11 @@ export class SteppedProgram {
   /** Whether this process has run any program. */
   static wasUsed = false;
 
-  readonly #command: readonly string[];
-  readonly #folder: string;
+  readonly #executable: Executable;
+  /** The version of the protocol that the program speaks. */
+  #version = 1;
+  /** How the process has died in a step of the current run; null if it is alive. */
+  #death: ProgramExit | null = null;
   #process: BlockingProcess | null = null;
   #control: BlockingProcess | null = null;
   /**
@@ -62,14 +78,9 @@ export class SteppedProgram {
   #transcript: (Exchange & { lines?: readonly string[] })[] = [];
 
   /** Returns the program of a run's search, and has it reset before the run's first step. */
-  static join(
-    run: Run,
-    command: readonly string[],
-    folder: string,
-    isShown: boolean,
-  ): SteppedProgram {
+  static join(run: Run, executable: Executable, isShown: boolean): SteppedProgram {
     const program = getOrCreate(this.#bySearch, run.search, () => {
-      const created = new SteppedProgram(command, folder);
+      const created = new SteppedProgram(executable);
       stopWithServers(run.search, created);
       return created;
     });
@@ -79,14 +90,15 @@ export class SteppedProgram {
     return program;
   }
 
-  private constructor(command: readonly string[], folder: string) {
-    this.#command = command;
-    this.#folder = folder;
+  private constructor(executable: Executable) {
+    this.#executable = executable;
   }
 
   /** Gives the program a line, and returns its answer. A failure ends the run, and returns none. */
   exchange(run: Run, input: ProgramInput): readonly ProgramOutput[] {
-    if (this.#failure !== null) return [];
+    // A twin's exception is no violation, so its run goes on. That is impossible without a process.
+    if (this.#death !== null && run.uncaught === null) this.reject(run, this.#death.message);
+    if (this.#failure !== null || this.#death !== null) return [];
     const id = this.#transcript.length;
     const exchange = { id, host: input.dest, input: encodeInput(id, input) };
 
@@ -106,23 +118,26 @@ export class SteppedProgram {
 
   async stop(): Promise<void> {
     await Promise.all([this.#process?.stop(), this.#control?.stop()]);
+    this.#executable.dispose();
   }
 
   async #beginRun(run: Run, isShown: boolean): Promise<void> {
     this.#transcript = [];
-    if (this.#failure !== null && this.#isDeterministic && isShown) {
+    const isRetried = this.#failure !== null && this.#isDeterministic && isShown;
+    if (isRetried) this.#failure = null;
+    if (isRetried || this.#death !== null) {
       await this.#process?.stop();
       this.#process = null;
-      this.#failure = null;
+      this.#death = null;
     }
     if (this.#failure === null) await this.#startProcesses(run);
     run.problem ??= this.#failure;
     if (run.problem !== null) return;
 
-    const body = { type: "reset", version: STEPPED_VERSION };
+    const body = { type: "reset", ...STEPPED_VERSIONS };
     const outputs = this.exchange(run, { src: SIMULATOR, dest: SIMULATOR, time: 0, body });
-    if (outputs.length !== 2 || outputs[0]!.type !== "reset_ok")
-      this.reject(run, 'must print only "reset_ok" and "done"');
+    if (outputs.length === 2 && outputs[0]!.type === "reset_ok") this.#version = outputs[0].version;
+    else this.reject(run, 'must print only "reset_ok" and "done"');
   }
 
   async #startProcesses(run: Run): Promise<void> {
@@ -133,12 +148,11 @@ export class SteppedProgram {
     this.#control = null;
 
     assertPlatformRuns("the test of a program");
-    const start = () => BlockingProcess.start(this.#command, this.#folder);
     try {
-      this.#process ??= await start();
-      if (isSampled || run.log !== null) this.#control = await start();
+      this.#process ??= await this.#executable.start(run);
+      if (isSampled || run.log !== null) this.#control = await this.#executable.start(run);
     } catch (error) {
-      const message = `${this.#name} cannot be started: ${(error as Error).message}`;
+      const message = `${this.#executable.name} cannot be started: ${(error as Error).message}`;
       this.#failure = { message, host: null, stack: null };
     }
   }
@@ -150,13 +164,23 @@ export class SteppedProgram {
       process.writeLine(exchange.input, stepLimit());
       while (outputs.at(-1)?.type !== "done") {
         const line = process.readLine();
-        if (line.trim() === "") continue;
+        const compact = this.#version >= 2 ? decodeCompact(line, exchange.id, exchange.host) : null;
+        if (compact === null && line.trim() === "") continue;
         lines.push(line);
-        outputs.push(decodeOutput(line, exchange.id, exchange.host));
+        outputs.push(compact ?? decodeOutput(line, exchange.id, exchange.host));
       }
       return { lines, outputs };
     } catch (error) {
       if (!(error instanceof ProgramError)) throw error;
+      if (error instanceof ProgramExit && SHARED_BETWEEN_NODES.test(process.stderr)) {
+        this.#fail(run, process, exchange, SHARING_MISTAKE);
+        return { lines: [], outputs: [] };
+      }
+      if (error instanceof ProgramExit && this.#blamesNode(error, exchange)) {
+        this.#death = error;
+        const text = `an error with which the program ${error.message}${lastWordsIn(process.stderr)}`;
+        return { lines: [error.message], outputs: [{ type: "death", text } as const] };
+      }
       const isEndlessStep = error instanceof ProgramTimeout;
       this.#fail(
         run,
@@ -167,6 +191,10 @@ export class SteppedProgram {
       );
       return { lines: [], outputs: [] };
     }
+  }
+
+  #blamesNode({ status }: ProgramExit, { host }: Exchange): boolean {
+    return this.#version >= 2 && host !== SIMULATOR && !OUTSIDE_STATUSES.has(status);
   }
 
   #compareWithControl(run: Run): void {
@@ -182,7 +210,9 @@ export class SteppedProgram {
       this.#isDeterministic = false;
       const [first, second] = quoteDifference(lines[at]!, repeated[at]!);
       const mistake = `is not deterministic: it printed ${first}, but a new process printed ${second}`;
-      return this.#fail(run, control, exchange, mistake, { advice: DETERMINISM_ADVICE });
+      return this.#fail(run, control, exchange, mistake, {
+        advice: this.#executable.determinismAdvice,
+      });
     }
   }
 
@@ -196,7 +226,7 @@ export class SteppedProgram {
     const stderr = process.takeStderr().trim();
     const excerpt = stderr.length > MAX_STDERR ? `…${stderr.slice(-MAX_STDERR)}` : stderr;
     const message = [
-      `${this.#name} ${mistake}`,
+      `${this.#executable.name} ${mistake}`,
       `Its last input was ${quoteLine(input)}`,
       advice,
       excerpt && `Its stderr: ${excerpt.replaceAll(/\s*\n\s*/g, " | ")}`,
@@ -207,11 +237,22 @@ export class SteppedProgram {
     this.#failure ??= { message, host: null, stack: null, isEndlessStep };
     run.problem ??= this.#failure;
   }
-
-  get #name(): string {
-    return `the program \`${this.#command.map(quoted).join(" ")}\``;
-  }
 }
+
+/**
+ * Quotes the line in which a runtime explains its death, such as `fatal error: stack overflow`, or else
+ * the last line. A log's time stamp is left out, since a replay has another.
+ */
+const lastWordsIn = (stderr: string): string => {
+  const lines =
+    stderr.match(/^(?:fatal error: |panic: |.*Assertion ).*/gm) ?? stderr.match(/\S.*/g);
+  return lines === null
+    ? ""
+    : `: ${lines
+        .at(-1)!
+        .replace(/^\d{4}[-/][-\d/:.TZ ]+/, "")
+        .trim()}`;
+};
 
 /** Quotes two different lines, from shortly before their first difference. */
 const quoteDifference = (first: string, second: string): readonly string[] => {

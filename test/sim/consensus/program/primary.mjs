@@ -1,6 +1,6 @@
 // A stepped program in which n1 always leads, and sends its whole log to the others.
 //
-//     node primary.mjs [VARIANT]    a variant adds one feature or one mistake
+//     node primary.mjs [VARIANT [VERSION]]    a variant adds one feature or one mistake
 import { writeSync } from "node:fs";
 import { createInterface } from "node:readline";
 
@@ -13,7 +13,7 @@ let runOfError = 0;
 /** @param {string} line */
 function handle(line) {
   const { id, src, dest, time, body } = JSON.parse(line);
-  let output = "";
+  let output = variant === "byte-order-mark" ? "\uFEFF" : "";
   /** @type {(to: string, body: unknown) => void} */
   const send = (to, body) => void (output += `${JSON.stringify({ src: dest, dest: to, body })}\n`);
   /** @type {(type: string, fields?: object) => void} */
@@ -21,14 +21,23 @@ function handle(line) {
   const reply = (fields = {}) => tell(`${body.type}_ok`, { in_reply_to: body.msg_id, ...fields });
 
   if (body.type === "init")
-    nodes.set(dest, { ...body, log: body.storage.log ?? [], due: time + 50 });
+    nodes.set(dest, {
+      ...body,
+      log: body.storage.log ?? [],
+      due: time + 50,
+      requests: 0,
+      writing: 0,
+    });
   const node = nodes.get(dest);
   const isLeader = node?.node_id === "n1";
   const broadcast = () => {
     const padding = variant === "large" ? `${LARGE}${"é".repeat(50_000)}` : "";
-    for (const peer of node.node_ids.slice(1))
-      send(peer, { log: node.log, nonce: "NONCE", padding });
+    const log = node.log.slice(0, node.log.length - node.writing);
+    for (const peer of node.node_ids.slice(1)) send(peer, { log, nonce: "NONCE", padding });
   };
+
+  if (src === "sim" && body.type !== "init" && "msg_id" in body && body.msg_id !== ++node.requests)
+    tell("exception", { text: "the requests do not count from 1" });
 
   if (src !== "sim") {
     if (!line.includes(`"nonce":${LARGE},`) || /[^\dé]/.test(body.padding))
@@ -41,11 +50,13 @@ function handle(line) {
     runs++;
     if (variant === "dies-in-second-run" && runs === 2) process.exit(4);
     // A replay has fewer runs than this, and so survives.
-    if (variant === "dies-in-shrinking" && runOfError > 10) process.exit(3);
-    reply({ version: variant === "version" ? 2 : 1 });
+    if (variant === "dies-in-shrinking" && runOfError > 0 && runs > 7) process.exit(3);
+    reply({ version: variant === "version" ? 4 : Number(process.argv[3] ?? 1) });
   } else if (body.type === "init") {
     const operations =
       variant === "pulls" ? [] : ["propose", "read", "compact", "remove_member", "add_member"];
+    if (variant === "exits") operations.push("transfer_leadership");
+    if (body.msg_id === undefined) tell("exception", { text: "init has no msg_id" });
     if (variant !== "no-init") reply({ operations });
     tell("status", { term: 1, [variant === "typo" ? "isLeader" : "is_leader"]: isLeader });
     tell("restore", { commands: node.log });
@@ -61,6 +72,18 @@ function handle(line) {
     node.due = time + 50;
     if (isLeader) broadcast();
     if (isLeader && variant === "pulls") tell("next_command");
+  } else if (body.type === "finished") {
+    // The command is acknowledged even if its write has failed.
+    node.writing--;
+    tell("apply", { command: node.log[body.in_reply_to] });
+  } else if (body.type === "transfer_leadership") {
+    tell("exit", { code: 7 });
+    tell("exception", { text: "a line after the exit" });
+  } else if (body.type === "propose" && variant === "slow-writes") {
+    node.writing++;
+    tell("begin_write", { msg_id: node.log.push(body.command) - 1, key: "log", value: node.log });
+  } else if (body.type === "propose" && variant === "refuses-all") {
+    tell("error", { in_reply_to: body.msg_id, text: "the disk is full" });
   } else if (body.type === "propose" && variant === "refuses" && body.msg_id % 2 === 1) {
     tell("error", { in_reply_to: body.msg_id, code: 11 });
   } else if (body.command !== undefined) {
@@ -68,6 +91,7 @@ function handle(line) {
     if (variant === "garbage") output += "proposing\n";
     if (variant === "two-dones") tell("done", { in_reply_to: id });
     if (variant === "wrong-reply") tell("propose_ok", { in_reply_to: 999 });
+    if (variant === "rejects") process.exit(64);
     if (variant === "dies") {
       writeSync(2, "out of luck\n");
       process.exit(3);
@@ -80,7 +104,8 @@ function handle(line) {
     tell("apply", { command: body.command });
     tell("log", { text: `stored ${body.command}` });
     if (body.type === "propose") reply();
-  } else if (body.type === "read") reply({ value: variant === "stale" ? [] : node.log });
+  } else if (body.type === "read")
+    reply({ value: variant === "stale" ? [] : node.log.slice(0, node.log.length - node.writing) });
   else if (body.type === "compact") tell("snapshot");
   else if (variant === "ignores-spares" || node.node_ids.includes(body.member)) reply();
 

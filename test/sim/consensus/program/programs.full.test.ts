@@ -1,25 +1,13 @@
-import { execFileSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { WorldBuilder } from "../../../../checks/sim.ts";
-import { root, temporaryFolder, write } from "../../../cli/strategos.ts";
-import { ended, start } from "../../../support/processes.ts";
-import { FAULTLESS, primary, searchProgram } from "./programs.ts";
+import { FAULTLESS, primary, searchProgram, shell } from "./programs.ts";
 import { runs } from "../../../support/tiers.ts";
-
-const shell = (script: string, ...words: string[]): string[] => [
-  "sh",
-  "-c",
-  script,
-  "sh",
-  ...words,
-];
 
 describe("a node of a program", () => {
   it.for<[string, number]>([
     ["correct", runs({ usual: 30, nightly: 100 })],
     ["refuses", 10],
+    ["slow-writes", 10],
     ["pulls", 10],
     ["large", 2],
   ])("passes: %s", async ([variant, count]) => {
@@ -27,6 +15,38 @@ describe("a node of a program", () => {
       runs: count,
     });
     expect(report).toMatchObject({ problem: null, reason: null, verdict: "nothing-found" });
+  });
+
+  it.for(["correct", "large", "byte-order-mark"])("passes in version 2: %s", async (variant) => {
+    const report = await searchProgram([...primary(variant), "2"], FAULTLESS, { runs: 2 });
+    expect(report).toMatchObject({ problem: null, reason: null, verdict: "nothing-found" });
+  });
+
+  it("has a violation in version 2 if its process dies, and no pass with twins", async () => {
+    const program = [...primary("dies"), "2"];
+    expect(await searchProgram(program)).toMatchObject({
+      reason: "n1 throws an error with which the program exited with status 3: out of luck",
+      schedule: { deviations: [] },
+    });
+    expect((await searchProgram(program, { twins: 1 })).verdict).not.toBe("nothing-found");
+  });
+
+  it("is told in its pass that it has no wall clock", async () => {
+    const { assumptions } = await searchProgram(primary(), {
+      faults: { ...FAULTLESS.faults, clockJump: 1 },
+    });
+    expect(assumptions).toContainEqual(expect.stringMatching(/`clockJump` does not reach/));
+  });
+
+  it("has its reason for a refusal quoted", async () => {
+    const { vacuity } = await searchProgram(primary("refuses-all"), { settle: 500 });
+    expect(vacuity).toContainEqual(expect.stringMatching(/`propose` failed with the disk is full/));
+  });
+
+  it("is restarted after `exit` by a supervisor", async () => {
+    const report = await searchProgram(primary("exits"), { ...FAULTLESS, supervised: true });
+    expect(report).toMatchObject({ problem: null, reason: null, verdict: "nothing-found" });
+    expect(report.assumptions).toContain("a supervisor restarts a node that exits");
   });
 
   it("may fill its stderr", async () => {
@@ -43,6 +63,8 @@ describe("a node of a program", () => {
     ["replies-first", {}, /^n1 acknowledged c\d+/],
     ["ignores-spares", { spares: 1, settle: 1_000 }, /n4 has applied only 0/],
     ["dies-in-shrinking", {}, /cannot recover/],
+    ["slow-writes", { faults: { diskError: 50 } }, /at index|without it|missed it/],
+    ["exits", { settle: 500 }, /n1 has exited/],
     ["sends-first", {}, /at index/],
     ["correct", { twins: 1 }, /at index/],
   ])("has a violation that replays: %s %j", async ([variant, options, reason]) => {
@@ -75,6 +97,8 @@ describe("a faulty program", () => {
     ["is not executable", ["./programs.ts"], /is not executable/],
     ["ends at once", ["true"], /exited with status 0/],
     ["dies", primary("dies"), /exited with status 3.*"propose".*stderr: out of luck$/],
+    ["rejects the test", [...primary("rejects"), "2"], /exited with status 64/],
+    ["dies at a reset", [...primary("dies-in-second-run"), "2"], /exited with status 4.*"reset"/],
     ["dies in its second run", primary("dies-in-second-run"), /exited with status 4.*"reset"/],
     ["dies before its child", shell("sleep 600 & kill -s KILL $$"), /was killed by signal 9/],
     ["prints garbage", primary("garbage"), /printed `proposing` \(it is no JSON object/],
@@ -83,7 +107,7 @@ describe("a faulty program", () => {
     ["answers no request", primary("wrong-reply"), /no such request with msg_id 999/],
     ["ignores init", primary("no-init"), /did not print "init_ok"/],
     ["misspells a field", primary("typo"), /unknown field "isLeader"/],
-    ["speaks another version", primary("version"), /version must be 1/],
+    ["speaks another version", primary("version"), /version must be 1 or 2/],
     ["differs between processes", primary("pid"), /is not deterministic/],
     ["keeps state after a run", primary("leaks"), /is not deterministic.*again/],
     ["keeps state after several runs", primary("leaks-late"), /is not deterministic.*again/],
@@ -96,46 +120,5 @@ describe("a faulty program", () => {
   it("is invalid if it never ends its line", async () => {
     const { problem } = await searchProgram(shell("printf {; sleep 600"), {}, { stepTimeout: 1 });
     expect(problem?.message).toMatch(/did not print "done" within 1 s.*flush stdout/);
-  });
-});
-
-describe("no process is left", () => {
-  const PATIENTLY = { timeout: 120_000, interval: 100 };
-
-  /** Wraps a command so that it ignores signals and has a child. Both ids go to a file. */
-  const withChild = (command: string[]) => {
-    const file = join(temporaryFolder(), "ids");
-    writeFileSync(file, "");
-    const script = `trap '' HUP INT TERM; sleep 600 & echo $$ $! >>"$1"; shift; exec "$@"`;
-    const ids = (): string[] => readFileSync(file, "utf8").match(/\d+/g) ?? [];
-    const alive = (): string[] => {
-      const table = execFileSync("ps", ["-A", "-o", "pid=", "-o", "stat="], { encoding: "utf8" });
-      return ids().filter((id) => new RegExp(`^ *${id} +[^Z ]`, "m").test(table));
-    };
-    return { program: shell(script, file, ...command), ids, alive };
-  };
-
-  it.for(["correct", "garbage"])("after a search: %s", async (variant) => {
-    const { program, ids, alive } = withChild(primary(variant));
-    await searchProgram(program);
-    expect(ids()).not.toEqual([]);
-    await vi.waitFor(() => expect(alive()).toEqual([]), PATIENTLY);
-  });
-
-  it("after the simulator is killed while the program hangs", async () => {
-    const { program, alive } = withChild(["sleep", "600"]);
-    const script = write(
-      temporaryFolder(),
-      "search.mjs",
-      `import { consensus, simulate } from ${JSON.stringify(join(root, "dist/checks/sim.js"))};`,
-      `const subject = consensus({ program: ${JSON.stringify(program)}, electionTimeout: 100 });`,
-      "await simulate(subject, { stepTimeout: 600 });",
-    );
-    const child = start(process.execPath, [script]);
-    await vi.waitFor(() => expect(alive()).toHaveLength(4), PATIENTLY);
-
-    child.kill("SIGKILL");
-    await ended(child);
-    await vi.waitFor(() => expect(alive()).toEqual([]), PATIENTLY);
   });
 });

@@ -20,7 +20,15 @@ export const searchProgram = (
   options: Partial<ConsensusOptions> = {},
   search: WorldOptions = { runs: 10 },
 ) =>
-  simulate(consensus({ program, electionTimeout: 100, duration: 500, ...options }), {
+  simulate(consensus({ program, electionTimeout: 100, duration: 500, tolerance: 0, ...options }), {
     stepTimeout: 120,
     ...search,
   });
+
+export const shell = (script: string, ...words: string[]): string[] => [
+  "sh",
+  "-c",
+  script,
+  "sh",
+  ...words,
+];

@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { decodeOutput } from "../../../../checks/sim/consensus/program/protocol.ts";
 import { FAULTLESS, primary, searchProgram } from "./programs.ts";
 
-it("a correct program passes", async () => {
-  expect(await searchProgram(primary(), FAULTLESS)).toMatchObject({
+it.for(["correct", "byte-order-mark"])("a program passes: %s", async (variant) => {
+  expect(await searchProgram(primary(variant), FAULTLESS)).toMatchObject({
     problem: null,
     verdict: "nothing-found",
   });

@@ -1,0 +1,99 @@
+/**
+ * Makes Go's runtime deterministic, for one build. `go build -overlay` reads some files of the
+ * standard library from patched copies, so the user's toolchain stays as it is. The patches call the
+ * functions of `checks/templates/go-runtime/stepped.go`.
+ */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { packageRoot } from "../../../../base/host/paths.ts";
+
+/** The releases with whose runtimes the patches are tested. */
+export const GO_VERSIONS = ["1.25", "1.26"];
+
+type Patch = readonly [original: string, replacement: string];
+
+const after = (line: string, addition: string): Patch => [line, `${line} ${addition}`];
+const linkRandomTo = (name: string): Patch => ["runtime_rand runtime.rand", `runtime_rand ${name}`];
+
+/** The patches of each file below `src`. None adds a line, so stack traces keep their numbers. */
+const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
+  "runtime/select.go": [
+    ["cheaprandn(uint32(norder + 1))", "steppedOrder(getg()) % uint32(norder+1)"],
+  ],
+  "runtime/time.go": [["t.rand = cheaprand()", "t.rand = steppedOrder(getg())"]],
+  // A map gets its seed here. The result is the same throughout a step, so that a library which fills
+  // a cache in its first run does not change the seeds of later maps.
+  "runtime/rand.go": [after("func rand() uint64 {", "return steppedSeed | 1<<63;")],
+  // A map of more than eight keys is ordered by their hashes, whose key is drawn for each process.
+  "runtime/alg.go": [
+    after(
+      "func alginit() {",
+      "for i := range hashkey { hashkey[i] = uintptr(steppedDraw(&steppedNumbers)) }; return;",
+    ),
+  ],
+  "runtime/proc.go": [
+    // No goroutine is preempted, or loses its processor in a system call.
+    after("func retake(now int64) uint32 {", "return 0;"),
+    // The seed decides whether a goroutine that wakes up runs next, or last.
+    after(
+      "func runqput(pp *p, gp *g, next bool) {",
+      "if steppedSeed != 0 { next = next && gp.bubble != nil && steppedOrder(gp)%2 == 0 };",
+    ),
+    ["pp.schedtick%61 == 0", "steppedSeed == 0 && pp.schedtick%61 == 0"],
+  ],
+  "runtime/runtime2.go": [
+    // A step may end while a goroutine waits for a mutex, whose holder waits for a slow write.
+    after(
+      "var isIdleInSynctest = [len(waitReasonStrings)]bool{",
+      "waitReasonSyncMutexLock: true, waitReasonSyncRWMutexRLock: true, waitReasonSyncRWMutexLock: true,",
+    ),
+    ["*synctestBubble\n", "*synctestBubble; steppedWaits uint32\n"],
+  ],
+  "runtime/sema.go": [
+    // A mutex changes its order of waiters once one of them has waited for 1 ms.
+    after(
+      "func internal_sync_nanotime() int64 {",
+      "if bubble := getg().bubble; bubble != nil { return bubble.now };",
+    ),
+    ["goparkunlock(&root.lock,", "gp.steppedWaits++; goparkunlock(&root.lock,"],
+  ],
+  "runtime/panic.go": [["preprintpanics(&p)", "steppedPanic(p.arg); preprintpanics(&p)"]],
+  // A pool would pass a timer or a channel from one node to another.
+  "sync/pool.go": [after("func (p *Pool) Put(x any) {", "if runtime.SteppedInStep() { return };")],
+  "crypto/internal/sysrand/rand.go": [
+    after("import (", '"runtime";'),
+    after("func Read(b []byte) {", "runtime.SteppedRead(b); return;"),
+  ],
+  "math/rand/rand.go": [
+    linkRandomTo("runtime.steppedRand"),
+    after("func Seed(seed int64) {", "return;"),
+  ],
+  "math/rand/v2/rand.go": [linkRandomTo("runtime.steppedRand")],
+  "os/tempfile.go": [linkRandomTo("runtime.steppedEntropy")],
+};
+
+/**
+ * Writes the patched copies into a folder, and returns the path of the file for `-overlay`.
+ * @throws Error if a file of the toolchain is not as in the tested releases.
+ */
+export const writeOverlay = (goroot: string, folder: string): string => {
+  const added = join(packageRoot, "checks/templates/go-runtime/stepped.go");
+  const replaced = { [join(goroot, "src/runtime/stepped.go")]: added };
+
+  for (const [path, patches] of Object.entries(PATCHES)) {
+    const file = join(goroot, "src", path);
+    let text = readFileSync(file, "utf8");
+    for (const [original, replacement] of patches) {
+      const parts = text.split(original);
+      if (parts.length !== 2)
+        throw new Error(`${file} differs from the releases of Go that \`goroutines\` supports`);
+      text = parts.join(replacement);
+    }
+    replaced[file] = join(folder, path.replaceAll("/", "-"));
+    writeFileSync(replaced[file], text);
+  }
+
+  const overlay = join(folder, "overlay.json");
+  writeFileSync(overlay, JSON.stringify({ Replace: replaced }));
+  return overlay;
+};
