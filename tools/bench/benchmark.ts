@@ -13,7 +13,11 @@ export interface Context {
   readonly runs: number;
 }
 
-/** Measures something, and returns the lines to print. @throws if a result is wrong. */
+/**
+ * Measures something, and returns the lines of its last table. It prints each earlier table itself,
+ * with `printTable`, before it measures the next.
+ * @throws if a result is wrong.
+ */
 export type Benchmark = (context: Context) => Promise<readonly string[]>;
 
 /** Of an even number, the larger of the two in the middle; NaN of none. */
@@ -34,9 +38,4 @@ export const aimText = (
   const isMet = is === "at least" ? figure >= aim : figure <= aim;
   const outcome = `${figure.toFixed(2)}, ${isMet ? "met" : "NOT met"}`;
   return `aim: ${name}, ${is} ${aim}: ${Number.isNaN(figure) ? "not measured" : outcome}`;
-};
-
-/** Shows progress in a single line of a terminal. */
-export const showProgress = (what: string): void => {
-  if (process.stderr.isTTY) process.stderr.write(`\r${what.padEnd(80)}\r`);
 };

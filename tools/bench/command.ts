@@ -1,6 +1,8 @@
 /** Runs child processes, and terminates them when this process is interrupted. */
 import { spawn, type SpawnOptions } from "node:child_process";
+import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { forwardProgress, printText, showProgress } from "./output.ts";
 
 interface ProcessResult {
   /** The exit status; null if the process was killed by a signal or could not be started. */
@@ -13,6 +15,10 @@ interface ProcessResult {
 interface RunOptions extends Pick<SpawnOptions, "cwd" | "killSignal" | "timeout"> {
   /** Takes the standard output as it comes. The result then has none. */
   readonly onOutput?: (text: string) => void;
+  /** Takes each line of the standard error as it comes. The result has them too. */
+  readonly onErrorLine?: (line: string) => void;
+  /** Kills the command once its standard error matches. */
+  readonly until?: RegExp;
 }
 
 const interruption = new AbortController();
@@ -33,7 +39,7 @@ export const abortOnSignals = (): void => {
 export const run = (
   command: string,
   args: readonly string[],
-  { onOutput, ...options }: RunOptions = {},
+  { onOutput, onErrorLine, until, ...options }: RunOptions = {},
 ): Promise<ProcessResult> =>
   new Promise((resolve, reject) => {
     const child = spawn(command, args, {
@@ -44,6 +50,8 @@ export const run = (
     let [stdout, stderr] = ["", ""];
     child.stdout.setEncoding("utf8").on("data", onOutput ?? ((text: string) => (stdout += text)));
     child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
+    if (until) child.stderr.on("data", () => until.test(stderr) && child.kill("SIGKILL"));
+    if (onErrorLine) createInterface(child.stderr).on("line", onErrorLine);
     child.on("error", (error) => {
       if (interruption.signal.aborted) reject(new Error("interrupted"));
       else resolve({ status: null, signal: null, stdout, stderr: error.message });
@@ -65,15 +73,28 @@ export const compile = async (project: string): Promise<void> => {
   succeeded("tsc", await run(process.execPath, [COMPILER, "-p", project]));
 };
 
-/** Runs a compiled benchmark script, and returns its output. @throws if the script fails */
-export const runScript = async (
+/**
+ * Runs a compiled benchmark script, shows its progress, and returns its output.
+ * @throws if the script fails
+ */
+const runScript = async (
   script: string,
   args: readonly string[],
   options: RunOptions = {},
 ): Promise<string> => {
+  const what = [script.replace(/.*\//, ""), ...args].join(" ");
+  showProgress(what);
   // The live heap can be measured only after a garbage collection.
-  const result = await run(process.execPath, ["--expose-gc", script, ...args], options);
-  return succeeded([script.replace(/.*\//, ""), ...args].join(" "), result);
+  const result = await run(process.execPath, ["--expose-gc", script, ...args], {
+    onErrorLine: forwardProgress,
+    ...options,
+  });
+  return succeeded(what, result);
+};
+
+/** Runs a script that prints its own results, and passes them on as they come. */
+export const runPrintingScript = async (script: string, args: readonly string[]): Promise<void> => {
+  await runScript(script, args, { onOutput: printText });
 };
 
 export const runJsonScript = async (script: string, args: readonly string[]): Promise<unknown> =>

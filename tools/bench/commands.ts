@@ -1,6 +1,6 @@
 /** Times some documented commands and some large checks as whole processes, against the baseline. */
 import { alignColumns } from "../../checks/reports/render/terminal.ts";
-import { aimText, type Benchmark, figureText, medianOf, showProgress } from "./benchmark.ts";
+import { aimText, type Benchmark, figureText, medianOf } from "./benchmark.ts";
 import { type Build, timeProgram } from "./program.ts";
 
 const GRID = "bounds oral-messages --nodes 3..10 --traitors 0..3";
@@ -33,7 +33,6 @@ export const measureCommands: Benchmark = async ({ build, baseline, smoke, round
   const seconds = new Map<string, number>();
   const rows = [["elapsed seconds", build.name, earlier?.name ?? "no baseline", "times as fast"]];
   for (const command of smoke ? COMMANDS.slice(0, 1) : COMMANDS) {
-    showProgress(command);
     const [ours, theirs]: [number[], number[]] = [[], []];
     for (let round = 0; round < rounds; round++) {
       ours.push(await secondsOf(build, command));

@@ -39,19 +39,30 @@ export interface Row {
 }
 
 export const comparisonTexts = (rows: readonly Row[]): readonly string[] =>
-  rows[0]!.ours.flatMap(({ build }, at) => {
-    const cells = rows.map((row) => cellsOf(row, row.ours[at]!));
+  rows[0]!.ours.flatMap((_, at) => {
     const ratios = rows.map((row) => ratiosOf(row, row.ours[at]!));
     const all = (key: keyof (typeof ratios)[number]) => ratios.map((one) => one[key]);
-    const columns = cells.map((one, index) => [rows[index]!.name, ...Object.values(one)]);
     return [
-      ...alignColumns(transpose([[build, ...Object.keys(cells[0]!)], ...columns])),
+      ...tableOf(rows, at),
       `verdict, the least ratio: ${ratioText(Math.min(...all("verdict")))}`,
       `verdict, the geometric mean: ${ratioText(geometricMean(all("verdict")))}`,
       `bytes a state over SPIN's, the largest: ${ratioText(Math.max(...all("bytes")))}`,
       "",
     ];
   });
+
+/** The figures of one protocol, in a table for each build and without a summary. */
+export const protocolTexts = (row: Row): readonly string[] =>
+  row.ours.flatMap((_, at) => [...tableOf([row], at), ""]);
+
+/** @param at the index of the build. */
+const tableOf = (rows: readonly Row[], at: number): readonly string[] => {
+  const cells = rows.map((row) => cellsOf(row, row.ours[at]!));
+  const columns = cells.map((one, index) => [rows[index]!.name, ...Object.values(one)]);
+  return alignColumns(
+    transpose([[rows[0]!.ours[at]!.build, ...Object.keys(cells[0]!)], ...columns]),
+  );
+};
 
 const ratioText = (ratio: number): string =>
   Number.isNaN(ratio) ? "not measured" : figureText(ratio);

@@ -3,9 +3,15 @@ import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { type Context, medianOf, showProgress } from "./benchmark.ts";
+import { type Context, medianOf } from "./benchmark.ts";
 import { runJsonScript } from "./command.ts";
-import { comparisonTexts, type EngineFigures, type SpinFigures } from "./comparison-text.ts";
+import {
+  comparisonTexts,
+  type EngineFigures,
+  protocolTexts,
+  type SpinFigures,
+} from "./comparison-text.ts";
+import { printTable, showProgress } from "./output.ts";
 import type { Usage } from "./probe.ts";
 import { type Build, scriptOf, timeProgram, withFolder } from "./program.ts";
 import type { Protocol, Size } from "./protocols.ts";
@@ -34,7 +40,8 @@ export const compareWithSpin = (
     const others = [spin.MULTI_CORE, ...(spinAll ? [spin.PARTIAL_ORDER, spin.PARALLEL_BFS] : [])];
     const hasSpin = !smoke && (await spin.hasSpin());
     const rows = [];
-    for (const protocol of smoke ? protocols.slice(0, 1) : protocols) {
+    const measured = smoke ? protocols.slice(0, 1) : protocols;
+    for (const protocol of measured) {
       const size = smoke ? "tiny" : "full";
       const rival = hasSpin ? await spinFor(folder, protocol, others) : null;
       const engines = builds.map((build) => engineFor(folder, build, protocol, size));
@@ -45,6 +52,8 @@ export const compareWithSpin = (
       const ours = [];
       for (const engine of engines) ours.push(await engine.figures());
       rows.push({ name: protocol.name, ...protocol[size], spin: await rival?.figures(), ours });
+      // Each protocol takes minutes, so its column is also printed ahead of the whole table.
+      if (measured.length > 1) printTable(protocolTexts(rows.at(-1)!));
     }
     return [
       ...comparisonTexts(rows),
@@ -77,6 +86,7 @@ const spinFor = async (
     if (found?.verdict !== "holds") throw new Error(`${who}: ${found?.verdict ?? "failed"}`);
     return variant === spin.PARTIAL_ORDER ? found : verified(who, found, full);
   };
+  showProgress(`SPIN: compiling ${name}`);
   const { search, compileSeconds } = await spin.verifierOf(folder, file, full, spin.ONE_CORE);
   const runs: spin.SpinRun[] = [];
   return {
@@ -85,6 +95,7 @@ const spinFor = async (
       const seconds = medianBy(runs, "seconds");
       const verdicts = [{ name: spin.ONE_CORE.name, seconds, compileSeconds, states: full.states }];
       for (const variant of others) {
+        showProgress(`SPIN, ${variant.name}, ${name}`);
         const verifier = await spin.verifierOf(folder, file, full, variant);
         const found = await verifier.search();
         const works = found !== null && found.verdict !== "incomplete";

@@ -1,17 +1,11 @@
-/** Measures `consensus`: how soon it finds classic bugs of Raft, and that it raises no false alarm. */
+/** Measures `consensus`: how soon it finds planted bugs of Raft, and that it raises no false alarm. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { grouped } from "../../checks/base/text.ts";
+import { HARMLESS_FLAW, RAFT_FLAWS } from "../../examples/consensus/full-raft/flaws.ts";
 import type * as SmallRaft from "../../examples/consensus/small-raft.ts";
-import {
-  aimText,
-  type Benchmark,
-  type Context,
-  figureText,
-  medianOf,
-  showProgress,
-} from "./benchmark.ts";
-import { run, runJsonScript, runScript } from "./command.ts";
+import { aimText, type Benchmark, type Context, figureText, medianOf } from "./benchmark.ts";
+import { runJsonScript, runPrintingScript } from "./command.ts";
 import type { ConsensusSearch } from "./consensus-search.ts";
 import { COMPILED, scriptOf } from "./program.ts";
 
@@ -19,10 +13,8 @@ const SEEDS = [1, 2, 3, 4, 5];
 const AIM_SECONDS = 40;
 /** More runs than a search for a bug has time for. */
 const RUNS_MAX = 100_000;
-const PYTHON_RUNS = 200;
 
 const search = async ({ build }: Context, ...args: readonly (string | number)[]) => {
-  showProgress(args.join(" "));
   return (await runJsonScript(
     scriptOf(build, "consensus-search"),
     args.map(String),
@@ -37,25 +29,18 @@ export const measureConsensus: Benchmark = async (context) => {
   const limit = smoke ? 1 : undefined;
 
   const bugs = new Map<string, ConsensusSearch[]>();
-  for (const bug of Object.keys(RAFT_BUGS).slice(0, limit)) {
+  const flaws = Object.keys(RAFT_FLAWS).filter((flaw) => flaw !== HARMLESS_FLAW);
+  const planted = [
+    ...Object.keys(RAFT_BUGS).map((name) => ["bug", name] as const),
+    ...flaws.map((name) => ["flaw", name] as const),
+  ];
+  for (const [kind, bug] of planted.slice(0, limit)) {
     const searches = [];
     for (const seed of SEEDS.slice(0, limit))
-      searches.push(await search(context, "bug", bug, seed, limit ?? RUNS_MAX));
+      searches.push(await search(context, kind, bug, seed, limit ?? RUNS_MAX));
     bugs.set(bug, searches);
   }
-  return [...raftBugTexts(bugs), await measurePython(context)];
-};
-
-const measurePython = async (context: Context): Promise<string> => {
-  if ((await run("python3", ["--version"])).status !== 0) return "Raft in Python: no python3";
-
-  const file = join(context.build.root, "checks/templates/python/raft_node.py");
-  const figures = await search(context, "python", file, 1, context.smoke ? 1 : PYTHON_RUNS);
-  const { isFound, runs, searchSeconds, programSeconds } = figures;
-  if (isFound) throw new Error("the Raft in Python violates the contract");
-
-  const rate = runs / (searchSeconds + (programSeconds ?? NaN));
-  return `Raft in Python: ${figureText(rate, 1)} runs in a CPU second of both processes`;
+  return raftBugTexts(bugs);
 };
 
 const row = (name: string, ...cells: readonly string[]): string =>
@@ -68,22 +53,23 @@ const medianCost = (searches: readonly ConsensusSearch[], cost: "runs" | "search
 const bugRow = (bug: string, searches: readonly ConsensusSearch[]): string => {
   const found = searches.filter(({ isFound }) => isFound);
   const runs = medianCost(searches, "runs");
+  const shrinking = found.find((figures) => figures.shrinking !== null)?.shrinking;
   return row(
     bug,
     `${found.length} of ${searches.length}`,
     ...(runs === Infinity
       ? ["missed", "missed"]
       : [grouped(runs), figureText(medianCost(searches, "searchSeconds"), 1)]),
-    figureText(medianOf(found.map(({ shrinkSeconds }) => shrinkSeconds)), 1),
-    figureText(medianOf(found.map(({ before }) => before)), 0),
-    figureText(medianOf(found.map(({ after }) => after)), 0),
+    ...(shrinking
+      ? [figureText(shrinking.seconds, 1), `${shrinking.before}`, `${shrinking.after}`]
+      : []),
   );
 };
 
 export const raftBugTexts = (bugs: ReadonlyMap<string, readonly ConsensusSearch[]>): string[] => {
   const seconds = [...bugs.values()].map((searches) => medianCost(searches, "searchSeconds"));
   return [
-    "bugs of a small Raft, as medians of the seeds, in CPU seconds:",
+    "bugs of Raft, in CPU seconds: the median search, and the shrinking for the first seed:",
     row("", "found", "runs", "search", "shrinking", "faults", "left"),
     ...[...bugs].map(([bug, searches]) => bugRow(bug, searches)),
     aimText("CPU seconds to find the hardest bug", Math.max(...seconds), "at most", AIM_SECONDS),
@@ -92,8 +78,6 @@ export const raftBugTexts = (bugs: ReadonlyMap<string, readonly ConsensusSearch[
 
 export const soakConsensus: Benchmark = async ({ build, runs, smoke }) => {
   const args = ["--runs", `${runs}`, ...(smoke ? ["raft"] : [])];
-  await runScript(scriptOf(build, "consensus-soak"), args, {
-    onOutput: (text) => process.stdout.write(text),
-  });
+  await runPrintingScript(scriptOf(build, "consensus-soak"), args);
   return [];
 };

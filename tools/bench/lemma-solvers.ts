@@ -30,6 +30,7 @@ import { isWitness, propertiesOf } from "../../checks/model/properties/checked-p
 import paxos from "../../models/consensus/paxos.ts";
 import catalogueRaft from "../../models/consensus/raft.ts";
 import { largeRaft } from "./large-raft.ts";
+import { showProgress } from "./output.ts";
 
 const MAX_SECONDS = 240;
 /** As in `LemmaProver`, a hard goal waits for the next pass, which allows more conflicts. */
@@ -146,11 +147,13 @@ const CHECKS = process.argv.includes("--smoke")
     };
 
 for (const [name, instance] of Object.entries(CHECKS)) {
+  showProgress(`${name}: our solver`);
   const system = systemOf(instance);
   let since = performance.now();
   if (new LemmaProver(system, poll).nextCandidate() !== null) throw new Error(`${name}: no proof`);
   const own = secondsSince(since).toFixed(1);
 
+  showProgress(`${name}: Z3`);
   since = performance.now();
   const over = (await proveWithZ3(system)) ? "" : "over ";
   console.log(`${name}: our solver ${own} s, Z3 ${over}${secondsSince(since).toFixed(1)} s`);

@@ -3,8 +3,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CheckReport } from "../../checks/results/report.ts";
 import { catalogue } from "../../models/index.ts";
-import { aimText, type Benchmark, medianOf, showProgress } from "./benchmark.ts";
+import { aimText, type Benchmark, medianOf } from "./benchmark.ts";
 import { run } from "./command.ts";
+import { printTable, showProgress } from "./output.ts";
 import { type Build, COMPILED, programOf, withFolder } from "./program.ts";
 import { FIVE_NODES } from "./protocols.ts";
 import * as spin from "./spin.ts";
@@ -109,8 +110,9 @@ export const measureLemmas: Benchmark = async ({ build, smoke, rounds }) => {
   if (smoke) return [await measureCostOfRace(build, TINY, 1)];
 
   writeFileSync(join(build.root, RAFT_FILE), RAFT_MODULE);
+  for (const protocol of FIVE_NODES) printTable(await compareWithSearches(build, protocol));
+
   const lines = [];
-  for (const protocol of FIVE_NODES) lines.push(...(await compareWithSearches(build, protocol)));
   for (const [command, aim] of Object.entries(TIMED)) {
     for (const method of ["--fastest", "--method lemmas"]) {
       const { toVerdict } = await timeCheck(build, `${command} ${method}`, TIMEOUT.aims);
@@ -119,8 +121,11 @@ export const measureLemmas: Benchmark = async ({ build, smoke, rounds }) => {
   }
   const largest = await timeCheck(build, `${LARGEST} --fastest`, TIMEOUT.aims);
   lines.push(`${LARGEST}: ${largest.report.verdict} after ${largest.text}`);
-  for (const command of UNDECIDED) lines.push(await measureCostOfRace(build, command, rounds));
-  return lines;
+  printTable(lines);
+
+  const costs = [];
+  for (const command of UNDECIDED) costs.push(await measureCostOfRace(build, command, rounds));
+  return costs;
 };
 
 /** Says for each large scenario of the catalogue whether lemmas apply, and what they gain. */

@@ -11,6 +11,7 @@ import { propertiesOf } from "../../checks/model/properties/checked-property.ts"
 import raft from "../../models/consensus/raft.ts";
 import { alwaysPossible, eventually, type Model } from "../../models/language/protocol.ts";
 import twoPhase from "../../test/reference/two-phase.ts";
+import { showProgress } from "./output.ts";
 import { PROTOCOLS, unreduced } from "./protocols.ts";
 import { cpuSeconds } from "./usage.ts";
 
@@ -27,6 +28,7 @@ const measure = async (
   scenario: string,
   [role, ...goal]: readonly [string, ...string[]],
 ): Promise<void> => {
+  showProgress(model.name);
   const observation = { [role]: (node: object) => ("phase" in node ? String(node.phase) : "") };
   const isGoal = (seen: object): boolean =>
     (Object.values(seen)[0] as readonly string[]).some((phase) => goal.includes(phase));

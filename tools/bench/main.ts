@@ -1,6 +1,7 @@
 /**
  * Runs the benchmarks. Compare only figures of one run, on an idle machine. The exit status depends
- * on verdicts and counts, never on speed.
+ * on verdicts and counts, never on speed. Each table goes to stdout when it is ready, and progress
+ * goes to stderr.
  *
  *     --only NAMES    these benchmarks, separated by commas; see below
  *     --rounds N      medians of N rounds in `protocols`, `commands` and `lemmas`; default: 3
@@ -26,7 +27,8 @@
  *     lemma-solvers   only by name: the SAT solver of lemmas, against Z3
  *     portfolio       only by name: `--fastest` against the best single method, on 15 models
  *     simulate        only by name: time that guided simulation takes for each bug
- *     consensus       only by name: time to find and to shrink eight bugs of Raft; speed with Python
+ *     consensus       only by name: time to find and to shrink planted bugs of Raft
+ *     stepped         only by name: speed of the starters in Go and Python; give --baseline 03b9b629a
  *     consensus-soak  only by name: alarms, speed and heap of our Raft, Multi-Paxos, ZAB and PBFT
  *     service         only by name, since it installs packages: the first race of a NestJS service
  *     service-heap    only by name: the heap over 1,000 runs of that service
@@ -35,14 +37,15 @@
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { baselineOf, commitOf, DEFAULT_BASELINE } from "./baseline.ts";
-import { type Benchmark, type Context, showProgress } from "./benchmark.ts";
-import { clusterTexts, measureClusters } from "./clusters/clusters.ts";
-import { abortOnSignals, compile, runScript } from "./command.ts";
+import type { Benchmark, Context } from "./benchmark.ts";
+import { measureClusters } from "./clusters/clusters.ts";
+import { abortOnSignals, compile, runPrintingScript } from "./command.ts";
 import { measureCommands } from "./commands.ts";
 import { compareWithSpin } from "./comparison.ts";
 import { measureConsensus, soakConsensus } from "./consensus.ts";
 import { measureHistories } from "./histories.ts";
 import { measureLemmas, surveyLemmas } from "./lemmas.ts";
+import { printTable, showProgress } from "./output.ts";
 import { measurePortfolio } from "./portfolio.ts";
 import { scriptOf } from "./program.ts";
 import { measureProofs } from "./proofs.ts";
@@ -51,6 +54,7 @@ import { measureService, measureServiceHeap } from "./service.ts";
 import { measureSimulation } from "./simulate.ts";
 import { measureSizes } from "./sizes.ts";
 import { measureStarts } from "./start.ts";
+import { measureStepped } from "./stepped.ts";
 import { measureTransactions } from "./transactions.ts";
 import { measureValidation } from "./validate.ts";
 
@@ -59,9 +63,10 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 /** A benchmark that runs in a process of its own, and prints its result. */
 const script =
   (name: string): Benchmark =>
-  async ({ build, smoke }) => [
-    (await runScript(scriptOf(build, name), smoke ? ["--smoke"] : [])).trimEnd(),
-  ];
+  async ({ build, smoke }) => {
+    await runPrintingScript(scriptOf(build, name), smoke ? ["--smoke"] : []);
+    return [];
+  };
 
 const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   commands: measureCommands,
@@ -74,8 +79,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   worlds: script("worlds"),
   proofs: measureProofs,
   harness: script("harness"),
-  clusters: async ({ smoke }) =>
-    process.platform === "linux" ? clusterTexts(await measureClusters(ROOT, smoke)) : [],
+  clusters: async ({ smoke }) => (process.platform === "linux" ? measureClusters(ROOT, smoke) : []),
   lemmas: measureLemmas,
   "lemmas-survey": surveyLemmas,
   "lemma-solvers": script("lemma-solvers"),
@@ -83,6 +87,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   simulate: measureSimulation,
   consensus: measureConsensus,
   "consensus-soak": soakConsensus,
+  stepped: measureStepped,
   service: measureService,
   "service-heap": measureServiceHeap,
   sizes: measureSizes,
@@ -96,6 +101,7 @@ const ONLY_BY_NAME = new Set([
   "simulate",
   "consensus",
   "consensus-soak",
+  "stepped",
   "service",
   "service-heap",
   "sizes",
@@ -133,31 +139,36 @@ const readArguments = async () => {
   return { names, rounds, runs, smoke, commit, hasBaseline, spinAll: values["spin-all"] };
 };
 
-const print = (lines: readonly string[]): void => {
-  showProgress("");
-  console.log(`${lines.join("\n").trimEnd()}\n`);
-};
-
 // As in the program, wrong usage has the status 2.
 let statusOfError = 2;
 try {
   const { names, rounds, runs, smoke, commit, hasBaseline, spinAll } = await readArguments();
   statusOfError = 1;
   abortOnSignals();
+  showProgress("compiling the benchmarks");
   await compile(`${ROOT}tools/bench/tsconfig.build.json`);
   const build = { name: "now", root: ROOT };
-  const baseline = async () => (commit === null ? null : baselineOf(ROOT, commit));
+  const baseline = async () => {
+    if (commit === null) return null;
+    showProgress(`building the baseline ${commit.slice(0, 8)}`);
+    return baselineOf(ROOT, commit);
+  };
   const context: Context = { build, baseline, smoke, rounds, runs };
   const protocols = PROTOCOLS.filter(
     ({ name }) => names.includes("protocols") || names.includes(name),
   );
   if (protocols.length > 0) {
     const builds = hasBaseline ? [(await baseline())!, build] : [build];
-    print(await compareWithSpin(context, { protocols, builds, spinAll }));
+    showProgress("benchmark protocols");
+    printTable(await compareWithSpin(context, { protocols, builds, spinAll }));
   }
-  for (const [name, benchmark] of Object.entries(BENCHMARKS))
-    if (names.includes(name)) print(await benchmark(context));
+  for (const [name, benchmark] of Object.entries(BENCHMARKS)) {
+    if (!names.includes(name)) continue;
+    showProgress(`benchmark ${name}`);
+    printTable(await benchmark(context));
+  }
 } catch (error) {
+  showProgress("");
   console.error(`bench: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = statusOfError;
 }

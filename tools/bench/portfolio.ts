@@ -1,34 +1,43 @@
-/** Compares `--fastest` with the best single method, on models that give the engines no hints. */
+/** Compares `--fastest` and plain `check` with the best single method. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { CheckReport } from "../../checks/results/report.ts";
-import { aimText, type Benchmark, showProgress } from "./benchmark.ts";
+import { aimText, type Benchmark, figureText, medianOf } from "./benchmark.ts";
 import { run } from "./command.ts";
+import { showProgress } from "./output.ts";
 import { type Build, COMPILED, programOf } from "./program.ts";
 
+/** Marks a bug that is written into the model, so that the checker cannot know that there is one. */
+const WRITTEN = "written:";
+
 /**
- * None of these models declares symmetry, votes, obsolete messages, a reduction or a method. Some
- * single method decides each check within `MAX_SECONDS.single`.
+ * `fischer`, `voting`, `non-blocking-commit` and `ibft-locks` have joint steps. `ibft-locks` and
+ * `scylla-lwt-read` declare symmetry, and no other model gives the engines a hint.
  */
 const CHECKS = [
   "tools/bench/plain-raft.ts",
   "tools/bench/plain-raft.ts --bug any-log",
   "test/reference/read-index.ts --nodes 5 --bug reads-before-it-commits",
+  `tools/bench/plain-raft.ts ${WRITTEN}any-log`,
+  `tools/bench/plain-raft.ts ${WRITTEN}forgets-vote --scenario restarts`,
   "test/reference/two-phase.ts --param rms=12",
   "test/reference/paxos.ts --param clients=3 --bug proposes-its-own-value",
-  "test/reference/voting.ts --param values=3",
-  "test/reference/fischer.ts --param processes=4",
   "test/reference/fenced-manifest.ts --param writers=3 --bug no-fence",
+  "test/reference/fischer.ts --param processes=4",
+  "test/reference/voting.ts --param ballots=3",
+  "test/reference/non-blocking-commit.ts --param processes=4",
   "test/reference/non-blocking-commit.ts --param processes=4 --bug commits-on-a-majority",
   "two-phase-commit --param participants=7",
-  "three-phase-commit --param participants=4",
+  "three-phase-commit --param participants=5",
   "presumed-abort --param participants=4",
   "try-confirm-cancel --param branches=4",
   "chang-roberts --nodes 7",
   "rumour-mongering --nodes 5",
   "queue-redelivery --param consumers=3 --param jobs=3",
+  "test/reference/ibft-locks.ts --param rounds=4",
+  "test/reference/scylla-lwt-read.ts --param replicas=5 --bug empty-read",
 ];
-const TINY = "two-phase-commit";
+const TINY = "two-phase-commit --scenario coordinator-crashes";
 
 const SINGLE_METHODS = {
   simulation: "simulate --guided",
@@ -36,12 +45,14 @@ const SINGLE_METHODS = {
   search: "check --method search --fastest",
   "plain search": "check --method search",
 };
-/** The aim for `--fastest` is twice the time of the best single method, plus these seconds. */
-const SLACK = [
-  { threads: 1, seconds: 8 },
-  { threads: 2, seconds: 3 },
-];
-const MAX_SECONDS = { single: 40, race: 90 };
+/** The best method may have no verdict within these seconds. Its check then has no ratios. */
+const MAX_SECONDS = 40;
+/** A race is stopped at this multiple of the best time. */
+const MAX_RATIO = 6;
+/** A bug is easy if simulation finds it within these seconds, not counting the program's start-up. */
+const EASY_SECONDS = 1;
+/** What a plain check prints on standard error when another method has a violation. */
+const EARLY_VIOLATION = /found that .* is violated/;
 
 /** Copies a model's file so that it imports the built package, as a user's file does. */
 const asUserModel = ({ root }: Build, model: string): string => {
@@ -52,14 +63,40 @@ const asUserModel = ({ root }: Build, model: string): string => {
   return copy;
 };
 
+/** Writes a module whose model has a bug's rules and durable fields as its own, and returns its path. */
+const withBugWritten = (file: string, bug: string): string => {
+  const wrapper = file.replace(/\.ts$/, `-${bug}.ts`);
+  const source = `import model from "./${basename(file)}";
+    const { rules = {}, durable = {} } = model.bugs["${bug}"];
+    const extended = (byRole, more) =>
+      Object.fromEntries(Object.entries(byRole).map(([role, own]) => [role, { ...own, ...more(role) }]));
+    const roles = extended(model.vocabulary.roles, (role) => durable[role] && { durable: durable[role] });
+    const vocabulary = { ...model.vocabulary, roles };
+    export default { ...model, vocabulary, rules: extended(model.rules, (role) => rules[role]), bugs: {} };`;
+  writeFileSync(wrapper, source);
+  return wrapper;
+};
+
+interface Timing extends Pick<CheckReport, "verdict" | "method"> {
+  readonly seconds: number;
+}
+
 /** Returns null if the command has no verdict within the limit. */
-const timeVerdict = async (build: Build, command: string, check: string, limit: number) => {
+const timeVerdict = async (
+  build: Build,
+  command: string,
+  check: string,
+  limit: number,
+): Promise<Timing | null> => {
   showProgress(`${command} ${check}`);
-  const [model, ...choices] = check.split(" ");
+  const [model, ...words] = check.split(" ");
+  const written = words.find((word) => word.startsWith(WRITTEN));
+  const choices = words.filter((word) => word !== written);
+  const file = asUserModel(build, model!);
   const args = [
     programOf(build),
     ...command.split(" "),
-    asUserModel(build, model!),
+    written === undefined ? file : withBugWritten(file, written.slice(WRITTEN.length)),
     ...choices,
     "--json",
   ];
@@ -67,9 +104,11 @@ const timeVerdict = async (build: Build, command: string, check: string, limit: 
   const { status, stdout, stderr } = await run(process.execPath, args, {
     timeout: Math.ceil(1_000 * limit),
     killSignal: "SIGKILL",
+    ...(command === "check" && { until: EARLY_VIOLATION }),
   });
   const seconds = (performance.now() - since) / 1_000;
   if (status === 2) throw new Error(`${command} ${check} failed:\n${stderr}`);
+  if (EARLY_VIOLATION.test(stderr)) return { verdict: "violated", method: "simulation", seconds };
   if (status === null) return null;
 
   const { verdict, method } = JSON.parse(stdout) as CheckReport;
@@ -78,57 +117,87 @@ const timeVerdict = async (build: Build, command: string, check: string, limit: 
     : null;
 };
 
-/** Times one check under `--fastest` and by each single method. @throws if two methods disagree. */
-const compareMethods = async (build: Build, check: string, smoke: boolean) => {
-  const races = [];
-  for (const { threads } of smoke ? SLACK.slice(0, 1) : SLACK)
-    races.push(
-      await timeVerdict(build, `check --fastest --threads ${threads}`, check, MAX_SECONDS.race),
-    );
-  const verdicts = new Set(races.flatMap((race) => race?.verdict ?? []));
-
+/** Returns the fastest single method, and the time of each. @throws if two verdicts differ. */
+const timeSingleMethods = async (build: Build, check: string, race: Timing | null) => {
   // The race's winner runs first, since each later method is stopped at the best time so far.
-  const winner = races[0]?.method;
   const methods = Object.entries(SINGLE_METHODS)
-    .filter(([name]) => name !== "simulation" || !verdicts.has("holds-within-bounds"))
-    .toSorted(([one], [other]) => Number(other === winner) - Number(one === winner));
-  let best = { name: "no verdict in", seconds: MAX_SECONDS.single };
-  for (const [name, command] of smoke ? methods.slice(0, 1) : methods) {
-    const single = await timeVerdict(build, command, check, best.seconds);
+    .filter(([name]) => name !== "simulation" || race?.verdict !== "holds-within-bounds")
+    .toSorted(([one], [other]) => Number(other === race?.method) - Number(one === race?.method));
+  const times = new Map<string, number>();
+  for (const [name, command] of methods) {
+    const single = await timeVerdict(
+      build,
+      command,
+      check,
+      Math.min(MAX_SECONDS, ...times.values()),
+    );
     if (single === null) continue;
-    verdicts.add(single.verdict);
-    if (single.seconds < best.seconds) best = { name, seconds: single.seconds };
+    expectSameVerdict(check, race, single);
+    times.set(name, single.seconds);
   }
-  if (verdicts.size > 1)
-    throw new Error(`${check}: the verdicts are ${[...verdicts].join(" and ")}`);
+  const [best = ["no verdict", NaN] as const] = [...times].toSorted(
+    ([, one], [, other]) => one - other,
+  );
+  return { best: { name: best[0], seconds: best[1] }, times };
+};
 
-  const ratios = races.map(
-    (race, at) => (race?.seconds ?? Infinity) / (2 * best.seconds + SLACK[at]!.seconds),
-  );
-  const texts = races.map((race, at) =>
-    race === null
+const expectSameVerdict = (check: string, one: Timing | null, other: Timing | null): void => {
+  if (one !== null && other !== null && one.verdict !== other.verdict)
+    throw new Error(`${check}: the verdicts are ${one.verdict} and ${other.verdict}`);
+};
+
+/** Times one check, and returns its ratios under the aims that apply to it. */
+const compareMethods = async (build: Build, check: string, startSeconds: number) => {
+  const two = await timeVerdict(build, "check --fastest --threads 2", check, MAX_SECONDS);
+  const { best, times } = await timeSingleMethods(build, check, two);
+  const timeAgainstBest = async (command: string) => {
+    if (Number.isNaN(best.seconds)) return null;
+    const timing = await timeVerdict(build, command, check, MAX_RATIO * best.seconds);
+    expectSameVerdict(check, two, timing);
+    return timing;
+  };
+  const one = await timeAgainstBest("check --fastest --threads 1");
+  const isEasy = (times.get("simulation") ?? Infinity) <= startSeconds + EASY_SECONDS;
+  const plain = isEasy ? await timeAgainstBest("check") : null;
+
+  const ratioOf = (timing: Timing | null, seconds = best.seconds) =>
+    (timing?.seconds ?? Infinity) / seconds;
+  const textOf = (timing: Timing | null): string =>
+    timing === null
       ? "no verdict"
-      : `${race.seconds.toFixed(1)} s by ${race.method} (${ratios[at]!.toFixed(2)})`,
-  );
+      : `${timing.seconds.toFixed(1)} s by ${timing.method} (${figureText(ratioOf(timing))})`;
+  const isSearched = two?.method === "search" && two.verdict === "holds-within-bounds";
+  const others = isEasy || Number.isNaN(best.seconds) ? [] : [one, ...(isSearched ? [] : [two])];
+  const columns = [one, two, ...(isEasy ? [plain] : [])];
   return {
-    ratios,
-    text: `${check}\n  ${best.name} ${best.seconds.toFixed(1)} s; ${texts.join("; ")}`,
+    easy: isEasy ? columns.map((timing) => ratioOf(timing, times.get("simulation"))) : [],
+    searched: isSearched ? [ratioOf(two, times.get("search") ?? best.seconds)] : [],
+    others: others.map((timing) => ratioOf(timing)),
+    text: `${check}\n  ${best.name} ${figureText(best.seconds, 1)} s; ${columns.map(textOf).join("; ")}`,
   };
 };
 
 export const measurePortfolio: Benchmark = async ({ build, smoke }) => {
+  const start = await timeVerdict(build, SINGLE_METHODS.simulation, TINY, MAX_SECONDS);
   const rows: Awaited<ReturnType<typeof compareMethods>>[] = [];
-  for (const check of smoke ? [TINY] : CHECKS) rows.push(await compareMethods(build, check, smoke));
+  for (const check of smoke ? [TINY] : CHECKS)
+    rows.push(await compareMethods(build, check, start?.seconds ?? 0));
+
+  const ratios = (kind: "easy" | "searched" | "others") => rows.flatMap((row) => row[kind]);
+  const worst = (kind: Parameters<typeof ratios>[0]) =>
+    ratios(kind).toSorted((a, b) => b - a)[0] ?? NaN;
   return [
-    "the best single method; --fastest on one thread; on two (in brackets: the ratio to its aim)",
+    "the best single method; --fastest on one thread; on two; for an easy bug, plain check",
+    "(in brackets: the ratio to the best single method)",
     ...rows.map(({ text }) => text),
-    ...SLACK.map(({ threads, seconds }, at) =>
-      aimText(
-        `worst ratio of --threads ${threads} to twice the best time plus ${seconds} s`,
-        Math.max(...rows.map(({ ratios }) => ratios[at] ?? NaN)),
-        "at most",
-        1,
-      ),
+    aimText("an easy bug, worst ratio to simulation", worst("easy"), "at most", 1.5),
+    aimText(
+      "a pass by the search on two threads, worst ratio to the search alone",
+      worst("searched"),
+      "at most",
+      1.2,
     ),
+    aimText("any other check, worst ratio to the best method", worst("others"), "at most", 2.5),
+    aimText("any other check, median ratio", medianOf(ratios("others")), "at most", 1.5),
   ];
 };

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { run, succeeded } from "./command.ts";
+import { showProgress } from "./output.ts";
 import type { Usage } from "./probe.ts";
 
 /** A clone, or a copy of an earlier revision, with its `dist` and its compiled benchmarks. */
@@ -33,10 +34,12 @@ export const timeProgram = async (
   status = 0,
 ): Promise<ProcessTiming> => {
   const probe = pathToFileURL(scriptOf(build, "probe")).href;
+  const what = `${build.name}: ${args.join(" ")}`;
+  showProgress(what);
   const since = performance.now();
   const result = await run(process.execPath, ["--import", probe, programOf(build), ...args]);
   const seconds = (performance.now() - since) / 1_000;
-  const output = succeeded(`${build.name}: ${args.join(" ")}`, result, status);
+  const output = succeeded(what, result, status);
   const [, usage] = /usage: (.*)/.exec(result.stderr)!;
   return { seconds, output, ...(JSON.parse(usage!) as Usage) };
 };

@@ -2,15 +2,9 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { alignColumns } from "../../checks/reports/render/terminal.ts";
-import {
-  aimText,
-  type Benchmark,
-  type Context,
-  figureText,
-  medianOf,
-  showProgress,
-} from "./benchmark.ts";
+import { aimText, type Benchmark, type Context, figureText, medianOf } from "./benchmark.ts";
 import { run, runJsonScript, succeeded } from "./command.ts";
+import { showProgress } from "./output.ts";
 import { type Build, mebibytes, scriptOf } from "./program.ts";
 import { serviceFiles } from "./service-files.ts";
 import type { ServiceFigures } from "./service-search.ts";
@@ -23,6 +17,7 @@ const installService = async (folder: string): Promise<void> => {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), path.endsWith(".ts") ? `// ${Date.now()}${text}` : text);
   }
+  showProgress("installing the packages of the service");
   const args = ["install", "--ignore-scripts", "--no-audit", "--no-fund"];
   succeeded("npm install", await run("npm", args, { cwd: folder }));
 };

@@ -6,6 +6,7 @@ import { catalogue } from "../../models/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import type { Benchmark } from "./benchmark.ts";
 import { runJsonScript } from "./command.ts";
+import { printTable } from "./output.ts";
 import { scriptOf } from "./program.ts";
 import type { BugDetection, StepRates } from "./simulate-model.ts";
 
@@ -14,11 +15,6 @@ interface BugTable {
   readonly title: string;
   readonly seconds: number;
   readonly bugs: readonly BugDetection[];
-}
-
-interface SimulationTimings {
-  readonly tables: readonly BugTable[];
-  readonly rates: readonly StepRates[];
 }
 
 /** Bugs that need long and specific schedules, by model. */
@@ -60,7 +56,7 @@ export const measureSimulation: Benchmark = async ({ build, smoke }) => {
   /** @param groups for each process: the model, its parameters as JSON or "", and the bugs. */
   const table = async (title: string, seconds: number, groups: readonly (readonly string[])[]) => {
     const runs = groups.map(([model = "", ...rest]) => ["bugs", model, seconds, ...rest]);
-    return { title, seconds, bugs: await measured<BugDetection>(runs) };
+    printTable(bugTexts({ title, seconds, bugs: await measured<BugDetection>(runs) }));
   };
   const ofCatalogue = (kind: "safety" | "liveness") =>
     catalogue
@@ -70,23 +66,21 @@ export const measureSimulation: Benchmark = async ({ build, smoke }) => {
   const alone = deep.flatMap(([model, bugs]) => bugs.map((bug) => [model, "", bug]));
   const scenarioOf = (name: string, bug: string): string =>
     catalogue.find((model) => model.name === name)!.bugs[bug]!.in;
-  return simulationTexts({
-    tables: [
-      await table("safety bugs", 10, ofCatalogue("safety")),
-      await table("liveness bugs", 10, ofCatalogue("liveness")),
-      await table("deep bugs", 5, alone),
-      await table("bugs with five servers", 60, [["raft", '{"servers":5}', "figure-8"]]),
-    ],
-    rates: await measured<StepRates>(
+  await table("safety bugs", 10, ofCatalogue("safety"));
+  await table("liveness bugs", 10, ofCatalogue("liveness"));
+  await table("deep bugs", 5, alone);
+  await table("bugs with five servers", 60, [["raft", '{"servers":5}', "figure-8"]]);
+  return rateTexts(
+    await measured<StepRates>(
       deep.map(([model, [bug]]) => ["rates", model, RATE_SECONDS, scenarioOf(model, bug!)]),
     ),
-  });
+  );
 };
 
 const row = (name: string, ...cells: readonly string[]): string =>
   `  ${name.padEnd(64)}${cells.map((cell) => cell.padStart(11)).join("")}`;
 
-const tableTexts = ({ title, seconds: limit, bugs }: BugTable): readonly string[] => {
+export const bugTexts = ({ title, seconds: limit, bugs }: BugTable): readonly string[] => {
   const inTime = bugs.filter(({ shrunk, seconds }) => shrunk !== null && seconds <= limit).length;
   return [
     `${inTime} of ${bugs.length} ${title} are found and shrunk within ${limit} CPU seconds each:`,
@@ -97,8 +91,7 @@ const tableTexts = ({ title, seconds: limit, bugs }: BugTable): readonly string[
   ];
 };
 
-export const simulationTexts = ({ tables, rates }: SimulationTimings): readonly string[] => [
-  ...tables.flatMap(tableTexts),
+export const rateTexts = (rates: readonly StepRates[]): readonly string[] => [
   "steps of simulation in a CPU second:",
   row("", "guided", "unguided", "ratio"),
   ...rates.map(({ name, guided, unguided }) =>

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { alignColumns } from "../../checks/reports/render/terminal.ts";
 import { type Benchmark, medianOf } from "./benchmark.ts";
 import { run, succeeded } from "./command.ts";
+import { showProgress } from "./output.ts";
 import { programOf, withFolder } from "./program.ts";
 
 const ROUNDS = 9;
@@ -34,6 +35,7 @@ export const measureStarts: Benchmark = ({ build, smoke }) =>
     };
     const measured = new Map(Object.keys(commands).map((name) => [name, [] as number[]]));
     for (let round = 0; round < (smoke ? 1 : ROUNDS); round++) {
+      showProgress(`start-up, round ${round + 1}`);
       writeFileSync(file, `${lock}// ${round}\n`);
       for (const [name, args] of Object.entries(commands)) {
         const since = performance.now();

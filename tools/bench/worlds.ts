@@ -13,6 +13,7 @@ import { postgresFolder } from "../../checks/sim/postgres/cluster.ts";
 import { Requests } from "../../checks/sim/redis/resp.ts";
 import { simulate } from "../../checks/sim/search/simulate.ts";
 import { world, type World } from "../../checks/sim/world/world.ts";
+import { showProgress } from "./output.ts";
 import { cpuSeconds, descendantSeconds, liveHeap } from "./usage.ts";
 
 const timers = world(
@@ -122,6 +123,7 @@ const HAS_PROC = existsSync("/proc/self");
 const allSeconds = (): number => cpuSeconds() + (HAS_PROC ? descendantSeconds() : 0);
 
 const measure = async (subject: World, runs: number): Promise<void> => {
+  showProgress(subject.name);
   // The live heap after the first tenth of the runs, and after the last run.
   const heap: [number, number] = [0, 0];
   const onRuns = (done: number): void => {

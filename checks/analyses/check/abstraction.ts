@@ -11,8 +11,12 @@ import { openLedger, NO_EVIDENCE } from "./evidence/ledger.ts";
 import { openObligations } from "./evidence/verdict.ts";
 import { needsGlobalStates } from "./options.ts";
 import { type InstanceResult, resultOfLedger } from "./result.ts";
+import { atEndOfRun } from "./rounds/end-of-run.ts";
+import { verifyRounds } from "./rounds/verify-rounds.ts";
 import { type CheckTask, searchSettingsOf, runOptionsOf } from "./task.ts";
 import { withUnexercised } from "./unexercised/unexercised.ts";
+
+const PROVED_KINDS = new Set(["validity", "invariant", "terminal", "liveness", "truncation"]);
 
 /**
  * Checks a synchronous model on an over-approximation of its runs. Returns null if that is
@@ -25,7 +29,7 @@ export const checkByAbstraction = async (task: CheckTask): Promise<InstanceResul
   const tables = tablesOf(instance, false);
   const proof = await proveByAbstraction(
     tables,
-    properties,
+    properties.map(atEndOfRun),
     searchSettingsOf(task),
     host,
     runOptionsOf(task),
@@ -45,8 +49,9 @@ export const checkByAbstraction = async (task: CheckTask): Promise<InstanceResul
     .record(["abstraction"], ({ kind }) => {
       if (kind === "witness" || kind === "quiescence")
         return { answer: "run", details: { depth: proof.depth } };
-      const isProved = kind === "validity" || kind === "invariant" || kind === "terminal";
-      return isProved ? { answer: "no-run" } : NO_EVIDENCE;
+      // Every run triggers the kinds of `atEndOfRun`, and no bound ends a run early.
+      if (kind === "trigger") return { answer: "run" };
+      return PROVED_KINDS.has(kind) ? { answer: "no-run" } : NO_EVIDENCE;
     })
     .confirm(
       { technique: "abstraction", answer: "run", covers: ({ kind }) => kind === "witness" },
@@ -55,5 +60,9 @@ export const checkByAbstraction = async (task: CheckTask): Promise<InstanceResul
   if (openObligations(ledger).length > 0) return null;
 
   const result = resultOfLedger(ledger, task, { ...fields, ...sampledPurity(tables) });
-  return withUnexercised(result, task, tables, null);
+  const annotated = {
+    ...withUnexercised(result, task, tables, null),
+    method: "abstraction" as const,
+  };
+  return verifyRounds(annotated, task, tables);
 };

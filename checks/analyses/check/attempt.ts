@@ -4,6 +4,7 @@
  * lacks the reduction or abstraction that has failed.
  */
 import type { Tables } from "../../engine/states/tables.ts";
+import { AmbiguousSize } from "../../model/byzantine/certificate-size.ts";
 import { withOwnRefinement } from "../../model/properties/checked-property.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import { checkByAbstraction } from "./abstraction.ts";
@@ -19,8 +20,10 @@ import { minimise } from "./minimise.ts";
 import { type CheckPlan, planNormalised, planWithout } from "./plan.ts";
 import { checkByLemmas, checkBySimulation } from "./portfolio/entry.ts";
 import { type InstanceResult, resultOfLedger } from "./result.ts";
+import { verifyRounds } from "./rounds/verify-rounds.ts";
 import { resultOfSearch } from "./search-result.ts";
 import { findInapplicableReduction, searchStates } from "./search.ts";
+import { planWithSigners } from "./size-meanings.ts";
 import { type CheckContext, type CheckTask, createCheckTask, limitedTo } from "./task.ts";
 import { verifyTime } from "./time/verify-time.ts";
 import { withUnexercised } from "./unexercised/unexercised.ts";
@@ -33,6 +36,7 @@ type Outcome =
   | { readonly kind: "result"; readonly result: InstanceResult }
   | { readonly kind: "abstraction-failed" }
   | { readonly kind: "versions-grow" }
+  | { readonly kind: "ambiguous-size"; readonly error: AmbiguousSize }
   | RejectedReduction;
 
 const finishWith = (result: InstanceResult): Outcome => ({ kind: "result", result });
@@ -44,9 +48,11 @@ const finishWith = (result: InstanceResult): Outcome => ({ kind: "result", resul
 export const runPlan = async (plan: CheckPlan, context: CheckContext): Promise<Attempt> => {
   // If the engine notices in the middle of a search that a reduction is unsound, it throws. Turn
   // such an exception into a rejection of that reduction.
-  const outcome = await runMethod(plan, context).catch((error: unknown): Outcome =>
-    error instanceof VersionsGrow ? { kind: "versions-grow" } : blameReduction(error, plan),
-  );
+  const outcome = await runMethod(plan, context).catch((error: unknown): Outcome => {
+    if (error instanceof AmbiguousSize && plan.instance.impliedSize === "undecided")
+      return { kind: "ambiguous-size", error };
+    return error instanceof VersionsGrow ? { kind: "versions-grow" } : blameReduction(error, plan);
+  });
 
   switch (outcome.kind) {
     case "result":
@@ -59,6 +65,8 @@ export const runPlan = async (plan: CheckPlan, context: CheckContext): Promise<A
       );
     case "versions-grow":
       return { kind: "retry", fallbackPlan: planNormalised(plan) };
+    case "ambiguous-size":
+      return { kind: "retry", fallbackPlan: planWithSigners(plan, outcome.error) };
     case "rejected":
       return { kind: "retry", fallbackPlan: planWithout(plan, outcome) };
     case "abstraction-failed":
@@ -103,7 +111,7 @@ const runMethod = async (plan: CheckPlan, context: CheckContext): Promise<Outcom
   const task = createCheckTask({ ...plan, properties }, context);
   const choice = chooseCheckMethod(instance, plan.hasAbstractionFailed ? "search" : options.method);
   if (choice.method === "composition")
-    return finishWith({ ...(await checkByComposition(task)), ...choice });
+    return finishWith({ ...(await checkByComposition(task)), adversary: choice.adversary });
 
   if (exceedsStrategies(instance, choice, options.maxStrategies ?? Infinity))
     // Listing all obligations can take as long as listing the coalitions, which may be too many.
@@ -111,14 +119,19 @@ const runMethod = async (plan: CheckPlan, context: CheckContext): Promise<Outcom
       resultOfLedger(Ledger.open([VALIDITY]), plan, { ...choice, stopped: "strategies" }),
     );
 
-  if (options.bySimulation === true)
-    return finishWith({ ...(await checkBySimulation(task)), ...choice, method: "simulation" });
+  const { request } = options;
+  if (request?.method === "simulation") {
+    const result = await checkBySimulation(task, request);
+    return finishWith({ ...result, ...choice, method: request.method });
+  }
 
-  if (choice.method === "lemmas") return finishWith({ ...(await checkByLemmas(task)), ...choice });
+  if (choice.method === "lemmas")
+    return finishWith({ ...(await checkByLemmas(task, request)), ...choice });
 
   if (choice.method === "abstraction") {
     const result = await checkByAbstraction(task);
-    return result === null ? { kind: "abstraction-failed" } : finishWith({ ...result, ...choice });
+    if (result === null) return { kind: "abstraction-failed" };
+    return finishWith({ ...result, adversary: choice.adversary });
   }
 
   return checkBySearch(task, choice, plan.reusableTables);
@@ -149,5 +162,6 @@ const checkBySearch = async (
   // the states that the search has memoised. Symmetry reduction may have memoised unreachable
   // states, on which even a correct model can throw. So `verifyTime` runs here, where an error
   // still makes the check start again without symmetry.
-  return finishWith(await verifyTime(annotated, task, search.tables));
+  const timed = await verifyTime(annotated, task, search.tables);
+  return finishWith(await verifyRounds(timed, task, search.tables));
 };

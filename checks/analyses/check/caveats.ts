@@ -31,7 +31,13 @@ export const assuming = (result: InstanceResult, assumption: Assumption): Instan
  */
 export const confirming = (
   result: InstanceResult,
-  ...simplifications: readonly ("timeUnit" | "timerLimits" | "connections")[]
+  ...simplifications: readonly (
+    | "timeUnit"
+    | "timerLimits"
+    | "connections"
+    | "copies"
+    | "roundOrder"
+  )[]
 ): InstanceResult => ({
   ...result,
   ledger: result.ledger.confirm(

@@ -13,24 +13,28 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { host } from "../../base/host/host.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
+import { faultsField, withGivenFaults } from "../../model/faults/given-faults.ts";
 import { type Instance, instanceOf } from "../../model/instance.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import { BEFORE_ANY_RUN } from "../../results/constants.ts";
 import type { CheckReport } from "../../results/report.ts";
+import { refusedField } from "../../results/strict.ts";
 import { runPlan } from "./attempt.ts";
 import { verifyConnections } from "./connections.ts";
 import { checkLiftingEventCap } from "./event-cap/lift.ts";
 import { traceCheckFailure } from "./failing-run.ts";
 import { recordFallbacks } from "./fallback.ts";
 import { planFastest, planSymmetryVerification } from "./fastest.ts";
+import { withEvidence } from "./evidence/evidenced-report.ts";
 import { withOriginOfRun } from "./continue-trace.ts";
-import { reportIdentityOf, selectionOf, catchModelDefects } from "./identity.ts";
+import { modelDigest, reportIdentityOf, selectionOf, catchModelDefects } from "./identity.ts";
 import { withScenarioMethod } from "./lemmas/scenario-method.ts";
-import { type CheckResources, resolveOptions } from "./options.ts";
+import { type CheckResources, type InternalCheckOptions, resolveOptions } from "./options.ts";
 import { type CheckPlan, initialPlan } from "./plan.ts";
 import { checkByPortfolio } from "./portfolio/entry.ts";
 import { buildCheckReport, buildDefectReport } from "./report.ts";
 import type { InstanceResult } from "./result.ts";
+import { blamingSigners, confirmWithDistinctVotes } from "./size-meanings.ts";
 import { type CheckContext, type CheckTask, createCheckTask } from "./task.ts";
 import { withFailingRun } from "./traced-defect.ts";
 
@@ -49,10 +53,20 @@ import { withFailingRun } from "./traced-defect.ts";
  * ```
  * @category Checking a model
  */
-export const check = async (model: Model, given: CheckOptions = {}): Promise<CheckReport> =>
-  checkByPortfolio(withScenarioMethod(model, given), (options, onSearch) =>
-    checkByOneMethod(model, options, onSearch),
+export const check = async (model: Model, given: CheckOptions = {}): Promise<CheckReport> => {
+  const { faults, strict, ...others } = given;
+  const checked =
+    faults === undefined ? model : withGivenFaults(model, withOriginOfRun(model, given));
+  const report = await checkByPortfolio(withScenarioMethod(checked, others), (options, onSearch) =>
+    checkByOneMethod(checked, options, onSearch),
   );
+  return {
+    ...report,
+    // A replay applies the faults again, to the model as it is written.
+    ...(checked !== model && { digest: modelDigest(model), ...faultsField(faults) }),
+    ...refusedField(model, report, strict),
+  };
+};
 
 const checkByOneMethod = async (
   model: Model,
@@ -68,7 +82,8 @@ const checkByOneMethod = async (
   let latest: { readonly task: CheckTask; readonly search: CheckingSearch } | undefined;
 
   const runCheck = async (): Promise<CheckReport> => {
-    instance = instanceOf(model, selectionOf(options), options.from?.counterexample);
+    const choice = { ...selectionOf(options), impliedSize: "undecided" } as const;
+    instance = instanceOf(model, choice, options.from?.counterexample);
     const { settings, resources, observers } = resolveOptions(options);
     requested = initialPlan(instance, settings, observers);
     const plan = options.fastest ? planFastest(requested) : requested;
@@ -78,14 +93,17 @@ const checkByOneMethod = async (
     });
 
     const result = await checkLiftingEventCap(plan, context, searchAndVerify);
-    return buildCheckReport(identity, model, plan, result);
+    const report = buildCheckReport(identity, model, plan, result);
+    return (given as InternalCheckOptions).withEvidence
+      ? withEvidence(report, result.ledger)
+      : report;
   };
 
   return catchModelDefects(model, options, runCheck, async (defect, error) => {
     const task = latest?.task ?? (requested && context && createCheckTask(requested, context));
     const aborted = () => ({ instance, plan: requested, seconds: host.now() - since });
-    // Finding the run to an error may take a whole search, which `maxWork` would not limit.
-    if (requested?.options.maxWork !== undefined)
+    // Finding the run to an error may take a whole search, which a request would not limit.
+    if (requested?.options.request !== undefined)
       return buildDefectReport(identity, aborted(), defect, error);
 
     const traced = await withFailingRun(
@@ -106,7 +124,8 @@ const searchAndVerify = async (plan: CheckPlan, context: CheckContext): Promise<
 
 /**
  * Attempts a check as `plan` configures it, and retries with each fallback plan until an attempt
- * has a result. The loop ends, since each fallback gives up a reduction or the abstraction.
+ * has a result. The loop ends, since each fallback gives up a reduction or the abstraction, or
+ * chooses whether a certificate's size counts signers or distinct votes.
  *
  * Every attempt starts here, including those that verify a result (`checkVariant` and
  * `verifyAssumptions`). An attempt may itself run several searches, which do not pass through here:
@@ -122,9 +141,12 @@ const searchWithFallbacks = async (
   context: CheckContext,
 ): Promise<InstanceResult> => {
   let attempt = await runPlan(plan, context);
-  while (attempt.kind === "retry") attempt = await runPlan(attempt.fallbackPlan, context);
+  while (attempt.kind === "retry")
+    attempt = await blamingSigners(runPlan, attempt.fallbackPlan, context);
 
-  return recordFallbacks(attempt.result, attempt.plan.instance.model, attempt.plan.rejected);
+  const { instance, rejected } = attempt.plan;
+  const result = recordFallbacks(attempt.result, instance.model, rejected);
+  return confirmWithDistinctVotes(attempt.plan, result, context);
 };
 
 /**

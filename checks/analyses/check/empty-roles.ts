@@ -50,6 +50,11 @@ export const emptyRolesOfError = (
   return confinementHints(instance, property, observedRoles(instance, property).filter(isSmall));
 };
 
+export interface BlindProperty {
+  readonly name: string;
+  readonly reason: string;
+}
+
 /**
  * Reports the properties that check nothing because they are given only loyal nodes. If the
  * scenario makes all clients traitors, for example, these are the properties that read only
@@ -58,7 +63,7 @@ export const emptyRolesOfError = (
 export const blindProperties = (
   instance: Instance,
   properties: readonly CheckedProperty[],
-): readonly { readonly name: string; readonly reason: string }[] =>
+): readonly BlindProperty[] =>
   properties.flatMap(({ name, definition }) => {
     const observed = Object.keys(definition.observation).filter(
       (role) => role === "history" || idsOf(instance, role).length > 0,

@@ -19,7 +19,7 @@ import { expectsViolation } from "./search.ts";
 /** Adds to a plan every speed-up that may apply. Options that the user has set take precedence. */
 export const planFastest = (plan: CheckPlan): CheckPlan => {
   // Only a search has global states and interleavings to reduce.
-  if (plan.options.method === "lemmas" || plan.options.bySimulation === true) return plan;
+  if (plan.options.method === "lemmas" || plan.options.request !== undefined) return plan;
 
   const options = { ...fasterOptionsFor(plan), ...plan.options };
   const symmetric = withSymmetry(plan.instance);

@@ -13,6 +13,7 @@ import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
+import type { MethodRequest } from "./method-request.ts";
 import type { PortfolioTuning } from "./portfolio/tuning.ts";
 
 /** The options of `check`, with further options that only the checker and its tests may set. */
@@ -29,6 +30,7 @@ export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOption
   readonly versions?: "normalised" | "real";
   readonly searchTuning?: SearchTuning;
   readonly earlyLivenessTuning?: EarlyLivenessTuning;
+  readonly portfolioTuning?: Partial<PortfolioTuning>;
   /** Beyond this many states, a search is given up if it has more watch events than the default cap. */
   readonly maxUncappedStates?: number;
   /** The properties that the scenario leaves out. The report lists them as not checked. */
@@ -38,30 +40,27 @@ export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOption
    * ignored, and no other method joins the search.
    */
   readonly implicitMethods?: false;
-  /** Briefly tries simulation and lemmas during a long search, unless the model states the result. */
+  /** Briefly tries simulation and lemmas beside the search, unless the model states the result. */
   readonly shortTurn?: boolean;
   /** Skips the search for the counterexample with the fewest lies, for a caller that shows no trace. */
   readonly anyLies?: true;
-  /** Looks for a violation by guided simulation, in place of the search. */
-  readonly bySimulation?: true;
-  /** Makes lemmas verify as much as under `fastest`, since their pass may replace a long search. */
-  readonly replacesSearch?: true;
-  /** The most work of lemmas or simulation, which report their work as `generated`. */
-  readonly maxWork?: number;
+  readonly request?: MethodRequest;
+  /** Adds the standings of the check's ledger to its report, for `splitEvidence`. */
+  readonly withEvidence?: true;
   /** Called when other methods join the search, so that a short check loads nothing for them. */
   readonly loadServices?: () => Promise<PortfolioServices>;
-  /** Lemmas and simulation wait for this between their time slices, while the search runs. */
-  readonly awaitTurn?: () => Promise<void>;
-  readonly portfolioTuning?: Partial<PortfolioTuning>;
 }
 
 /** What only the CLI can do for simulation and lemmas: start a process, and print an early answer. */
 export interface PortfolioServices {
   /**
    * Checks the same model in another process. Resolves to null if that gives no report.
-   * @param urgentWork after this much work, the process gets a lower priority than the search.
+   * @param urgentSeconds after this time, the process gets a lower priority than the search.
    */
-  readonly checkBeside?: (options: CheckOptions, urgentWork: number) => Promise<CheckReport | null>;
+  readonly checkBeside?: (
+    options: CheckOptions,
+    urgentSeconds: number,
+  ) => Promise<CheckReport | null>;
   /** Called once with the report of another method, if that has ended and the search goes on. */
   readonly onAnswer?: (report: CheckReport) => void;
 }
@@ -101,14 +100,8 @@ const SETTINGS = [
     "anyLies",
   ] as const),
   ...(["method", "reduce", "fastest", "versions", "maxStrategies", "probeProperties"] as const),
-  ...([
-    "verifyReductions",
-    "verifiesSymmetry",
-    "maxUncappedStates",
-    "searchTuning",
-    "earlyLivenessTuning",
-  ] as const),
-  ...(["bySimulation", "replacesSearch", "maxWork", "awaitTurn"] as const),
+  ...(["verifyReductions", "verifiesSymmetry", "maxUncappedStates", "request"] as const),
+  ...(["searchTuning", "earlyLivenessTuning"] as const),
 ] as const;
 
 export type CheckSettings = Pick<InternalCheckOptions, (typeof SETTINGS)[number]>;
@@ -124,7 +117,7 @@ export type CheckObservers = Pick<CheckOptions, (typeof OBSERVERS)[number]>;
 
 export interface CheckResources extends Pick<InternalCheckOptions, (typeof CONTROLS)[number]> {
   readonly deadline: Deadline;
-  /** The work of all attempts so far, which `maxWork` limits. */
+  /** The work of all attempts so far, which a request limits. */
   readonly spent: { work: number };
   /** The limits of each search. Its time limit is whatever remains until `deadline`. */
   readonly limits: Omit<SearchLimits, "timeout">;
@@ -136,7 +129,10 @@ export const resolveOptions = (
 ): { settings: CheckSettings; resources: CheckResources; observers: CheckObservers } => {
   const { timeout, ...limits } = limitsOf(options, host);
   return {
-    settings: picked(options, ...SETTINGS),
+    settings: {
+      ...picked(options, ...SETTINGS),
+      ...(options.request?.method === "lemmas" && { method: "lemmas" }),
+    },
     resources: {
       ...picked(options, ...CONTROLS),
       deadline: new Deadline(timeout),

@@ -4,6 +4,7 @@
  * out.
  */
 import type { Tables } from "../../engine/states/tables.ts";
+import type { AmbiguousSize } from "../../model/byzantine/certificate-size.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import { type CheckedProperty, propertiesOf } from "../../model/properties/checked-property.ts";
@@ -28,6 +29,8 @@ export interface CheckPlan extends CheckQuestion {
   readonly hasAddedSymmetry?: true;
   /** If this plan normalises versions: the plan with real versions, whose search could not end. */
   readonly withRealVersions?: CheckPlan | undefined;
+  /** Set if an earlier attempt has found that the size of a certificate is ambiguous. */
+  readonly ambiguity?: AmbiguousSize | undefined;
   /** The memos of the previous attempt on the same instance, which save running its rules again. */
   readonly reusableTables?: Tables | undefined;
 }
@@ -82,7 +85,7 @@ export const planWithout = (
   plan: CheckPlan,
   { reusableTables, ...rejection }: RejectedReduction,
 ): CheckPlan => {
-  const { instance, properties, options, observers, withRealVersions } = plan;
+  const { instance, properties, options, observers, withRealVersions, ambiguity } = plan;
   const rejected = [...plan.rejected, rejection];
 
   if (rejection.reduction === "versions") {
@@ -96,7 +99,15 @@ export const planWithout = (
 
   if (rejection.reduction !== "reduce") {
     const unreduced = instanceWithout(instance, [...instance.without, rejection.reduction]);
-    return { instance: unreduced, properties, options, observers, rejected, withRealVersions };
+    return {
+      instance: unreduced,
+      properties,
+      options,
+      observers,
+      rejected,
+      withRealVersions,
+      ambiguity,
+    };
   }
 
   return {
@@ -106,6 +117,7 @@ export const planWithout = (
     observers,
     rejected,
     withRealVersions,
+    ambiguity,
     // Reuse the previous attempt's memoised rule results, unless checkpoints are written. A
     // checkpoint saves each memo entry at the moment it is added, so it would miss the reused
     // entries.

@@ -3,10 +3,10 @@ import type { Model } from "../../../models/language/protocol.ts";
 import type { InvalidModel } from "../../base/errors.ts";
 import { STORE_REVISION, storeRevisionOf } from "../../model/faults/store-revision.ts";
 import type { Instance } from "../../model/instance.ts";
+import { declaredName } from "../../model/instance/for-each.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { withUnchecked } from "../../model/validation/checkable.ts";
 import { assume, assumptionText, withAssumptions } from "../../results/assumptions.ts";
-import type { CheckReport, ReportSubject } from "../../results/report.ts";
+import type { CheckReport, PropertyReport, ReportSubject } from "../../results/report.ts";
 import { assumptionsOfLedger, decideVerdict } from "./evidence/verdict.ts";
 import { speedUpsUsed } from "./fastest.ts";
 import type { CheckPlan } from "./plan.ts";
@@ -50,7 +50,7 @@ export const buildCheckReport = (
     ...(storeVersion !== null && { storeVersion }),
     ...fields,
     verdict: decideVerdict(ledger),
-    properties: withUnchecked(model, selected, result.properties, options.skip),
+    properties: withSkipped(model, selected, result.properties, options.skip),
     ...collectWarnings(instance, result),
     ...(options.fastest && { fastest: speedUpsUsed(instance, result) }),
     ...(ofVerdict.length > 0 && { assumptions: ofVerdict.map(assumptionText) }),
@@ -63,6 +63,21 @@ export const buildCheckReport = (
     ofCheckpoints.map((text) => assume("checkpoint-inputs", text)),
   );
 };
+
+/** Adds each selected property that the scenario skips as `not-judged`, in declaration order. */
+const withSkipped = (
+  model: Model,
+  chosen: readonly string[] | undefined,
+  checked: readonly PropertyReport[],
+  skipped: readonly string[] = [],
+): readonly PropertyReport[] =>
+  Object.entries(model.properties).flatMap(([name, property]): readonly PropertyReport[] => {
+    const reports = checked.filter((report) => declaredName(model, report.name) === name);
+    if (reports.length > 0) return reports;
+    const isSelected = chosen?.some((choice) => declaredName(model, choice) === name) ?? true;
+    if (!isSelected || !skipped.includes(name)) return [];
+    return [{ name, kind: property.kind, status: "not-judged", depth: null }];
+  });
 
 /** How far a check had come when the model failed. A part is undefined if it was not built yet. */
 interface AbortedCheck {

@@ -71,6 +71,8 @@ export const evidenceOfSearch = (
         const property = properties.get(name)!;
         return monitor.settled.has(property) ? NO_EVIDENCE : ifSeen(property.refinement!.hasMoved);
       }
+      case "all-rounds":
+        return NO_EVIDENCE;
       case "budget":
         return ifSeen(tables.environment.spent.has(pool!));
       case "activity": {

@@ -105,13 +105,16 @@ export const warnOfTrivialGoals = (liveness: readonly LivenessOutcome[]): void =
     const { property, search, result } = outcome;
     if (result?.status !== "holds" || !search.isComplete || search.continuesTrace) continue;
     const why = whyTrivial(outcome);
-    if (why === null) continue;
-
-    const { model, parameters } = search.tables.instance;
-    const place = locateProperty(model, declaredName(model, property.name));
-    warn(parameters, place, modelWarning(why, property.name));
+    if (why !== null)
+      warnAtProperty(search.tables.instance, property.name, modelWarning(why, property.name));
   }
 };
+
+export const warnAtProperty = (
+  { model, parameters }: Instance,
+  name: string,
+  warning: ModelWarning,
+): void => warn(parameters, locateProperty(model, declaredName(model, name)), warning);
 
 const whyTrivial = ({ property, search }: LivenessOutcome) => {
   const { name, definition } = property;

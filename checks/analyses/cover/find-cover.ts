@@ -77,7 +77,8 @@ export const findCover = async (model: Model, options: CoverOptions): Promise<Fo
     model,
     options,
     () => {
-      const capped = instanceOf(model, { ...selectionOf(options), without: REDUCTIONS });
+      const choice = { ...selectionOf(options), without: REDUCTIONS };
+      const capped = instanceOf(model, { ...choice, impliedSize: "signers" });
       const instance = checked.uncappedEvents ? withoutDefaultEventCap(capped) : capped;
       return coverInstance(instance, report, options, deadline);
     },

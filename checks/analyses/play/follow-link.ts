@@ -1,9 +1,7 @@
 /** Replays the moves in a playground link and reports the result, for `strategos replay LINK`. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { CannotHappen } from "../../base/errors.ts";
-import { declaredName } from "../../model/instance/for-each.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { isSupported } from "../../model/validation/checkable.ts";
 import type { Followed } from "../../results/simulate-report.ts";
 import { MAX_FOLLOWING } from "../../semantics/traces/lasso-check.ts";
 import { reportIdentityOf } from "../check/identity.ts";
@@ -26,9 +24,7 @@ export const followLink = (model: Model, link: PlayLink): Followed => {
   // With an injected bug, the game only checks the property that the bug should violate. If that
   // property holds, the moves are replayed once for each other property.
   const shouldCheckOthers = position.end === null && link.property === undefined;
-  const names = game.notChecked.filter(
-    (name) => shouldCheckOthers && isSupported(model, model.properties[declaredName(model, name)]!),
-  );
+  const names = shouldCheckOthers ? game.notChecked : [];
   const others = names.map((property) =>
     new Game(model, { ...link, property }, MAX_FOLLOWING).play(moves),
   );

@@ -69,7 +69,7 @@ export class Game {
   readonly seeks: boolean;
   /**
    * The names of the properties whose violation the game would miss, because they are not among its
-   * `goals` or cannot be checked in synchronous rounds.
+   * `goals`.
    */
   readonly notChecked: readonly string[];
   /**
@@ -95,7 +95,8 @@ export class Game {
     ]);
     const given = values.length > 0 && { parameters: Object.fromEntries(values) };
     this.options = { ...withoutUndefined({ scenario, bug }), ...given };
-    const instance = withoutDefaultEventCap(instanceOf(model, this.options));
+    const choice = { ...this.options, impliedSize: "signers" } as const;
+    const instance = withoutDefaultEventCap(instanceOf(model, choice));
     this.instance = instance;
     if (hasTooFewLoyal(instance)) throw new UsageError(TOO_FEW_LOYAL);
 

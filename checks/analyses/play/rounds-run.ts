@@ -4,22 +4,31 @@
  * Turns in which nothing can happen are taken automatically.
  */
 import { equal } from "../../../models/language/protocol.ts";
-import { groupedBy, distinctBy } from "../../base/collections.ts";
+import { areEqual, groupedBy, distinctBy } from "../../base/collections.ts";
 import { subsetsOf } from "../../base/combinatorics.ts";
 import { isRecord } from "../../base/values.ts";
 import { applyRule } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { checkedState, type Instance, type Node } from "../../model/instance.ts";
-import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import {
+  type CheckedProperty,
+  isTerminal,
+  propertyScope,
+} from "../../model/properties/checked-property.ts";
 import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import { sameJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Message } from "../../results/trace.ts";
 import { forgeriesBy } from "../../semantics/adversary/signing.ts";
-import type { StrategyMessage, Strategy } from "../../semantics/adversary/strategy.ts";
+import {
+  type StrategyMessage,
+  type Strategy,
+  strategyMessageOf,
+} from "../../semantics/adversary/strategy.ts";
 import { MAX_ROUNDS, RoundRun } from "../../semantics/rounds/run.ts";
 import { messageOf } from "../../semantics/traces/counterexample.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { strategyReplayer } from "../../semantics/traces/round-counterexample.ts";
+import { roundLivenessTrace } from "../../semantics/traces/round-liveness.ts";
 import {
   byName,
   type MoveChoice,
@@ -31,6 +40,12 @@ import {
   nameParts,
   type PlayedRun,
 } from "./moves.ts";
+
+/**
+ * After this part of a move's name, the messages are read as they are listed, with repetitions.
+ * Without it, they are a set, and are read in the fixed order.
+ */
+const IN_THIS_ORDER = "in-order";
 
 export class RoundsRun implements PlayedRun {
   readonly isOutside: boolean;
@@ -79,20 +94,34 @@ export class RoundsRun implements PlayedRun {
   after(name: string): PlayedRun {
     const [head, ...parts] = nameParts(name);
     lookUpEnabled(new Map(this.moves.map((move) => [move.head, move])), head);
-    const said = [...new Set(parts)].map(
-      (offerName) => lookUpEnabled(this.#offers, offerName).said,
-    );
     const { instance, turns } = this.run;
-    return new RoundsRun(instance, this.#properties, withSaid(this.run, said), turns.length + 1);
+    const strategy = withSaid(this.run, this.#messagesNamed(parts));
+    return new RoundsRun(instance, this.#properties, strategy, turns.length + 1);
   }
 
-  checkProperty(property: CheckedProperty): Counterexample | null {
+  #messagesNamed([first, ...rest]: readonly string[]): readonly StrategyMessage[] {
+    if (first !== IN_THIS_ORDER) {
+      const names = new Set(first === undefined ? [] : [first, ...rest]);
+      const offers = Array.from(names, (name) => lookUpEnabled(this.#offers, name));
+      return inFixedOrder(this.run, offers);
+    }
+    const readable = new Map([...this.#offers, ...loyalMessagesIn(this.run)]);
+    return rest.map((name) => lookUpEnabled(readable, name).said);
+  }
+
+  checkProperty(property: CheckedProperty): Counterexample | null | undefined {
     const { instance, strategy, snapshot, turns } = this.run;
-    if (!settles(snapshot, property)) return null;
+    if (propertyScope(property) === "run") {
+      const selection = { property, properties: this.#properties };
+      return roundLivenessTrace(instance, { strategy, turns: turns.length }, selection);
+    }
+
+    const before = propertyScope(property) === "step" ? this.#stateBeforeMove() : undefined;
+    if (!settles(snapshot, property, before)) return null;
     // After the player's last move, the playground has automatically taken the steps in which
     // nothing can happen. Include these steps in the counterexample only if the property is about
     // the run's final state.
-    const isFinal = property.definition.kind === "atQuiescence";
+    const isFinal = isTerminal(property);
     return counterexampleOf(
       strategyReplayer(instance),
       { strategy, turns: isFinal ? turns.length : this.#played },
@@ -103,10 +132,24 @@ export class RoundsRun implements PlayedRun {
   nextMoveIn({ steps, traitors }: Counterexample): string | null {
     const step = steps[this.run.turns.length];
     if (step === undefined) return null;
+    const isAnyOrder = this.run.instance.scenario.inboxOrder === "any";
     const said = step.reads.flatMap(({ from, message }) =>
-      message !== null && traitors.includes(from) ? [sayName({ ...message, from })] : [],
+      message !== null && (isAnyOrder || traitors.includes(from))
+        ? [sayName({ ...message, from })]
+        : [],
     );
-    return joinNameParts([escapedNamePart("turn", step.node!), ...said]);
+    const isSet = areEqual(
+      said,
+      [...this.#offers.keys()].filter((name) => said.includes(name)),
+    );
+    const parts = isSet ? said : [IN_THIS_ORDER, ...said];
+    return joinNameParts([escapedNamePart("turn", step.node!), ...parts]);
+  }
+
+  #stateBeforeMove(): Snapshot | undefined {
+    const { instance, strategy } = this.run;
+    if (this.#played === 0) return undefined;
+    return new RoundRun(instance, strategy).run(this.#played - 1).snapshot;
   }
 }
 
@@ -123,7 +166,10 @@ const skipIdleTurns = (start: RoundRun) => {
     const forgeable = [...offers.values()];
     if (forgeable.some(({ isAccepted }) => isAccepted)) break;
 
-    const truths = forgeable.filter(({ isTrue }) => isTrue).map(({ said }) => said);
+    const truths = inFixedOrder(
+      run,
+      forgeable.filter(({ isTrue }) => isTrue),
+    );
     const next = new RoundRun(instance, withSaid(run, truths)).run(run.turns.length + 1);
     const { heard, sends, before, after } = next.turns.at(-1)!;
     if (heard.length > truths.length || sends.length > 0 || !equal(before, after)) break;
@@ -137,7 +183,30 @@ const skipIdleTurns = (start: RoundRun) => {
 const withSaid = ({ strategy }: RoundRun, said: readonly StrategyMessage[]): Strategy => ({
   ...strategy,
   said: [...strategy.said, ...said],
+  isInOrder: true,
 });
+
+/** Sorts the traitors' messages, and those of `loyalMessagesIn`, as the fixed order delivers them. */
+const inFixedOrder = (run: RoundRun, offers: readonly Offer[]): readonly StrategyMessage[] =>
+  [...offers, ...loyalMessagesIn(run).values()]
+    .toSorted((a, b) => run.envelopes.compare(a.envelope, b.envelope))
+    .map(({ said }) => said);
+
+/** The messages of loyal nodes to the next node, by name, if the scenario lets them be reordered. */
+const loyalMessagesIn = (run: RoundRun): ReadonlyMap<string, Readable> => {
+  const { next, instance, envelopes, strategy } = run;
+  if (next === null || instance.scenario.inboxOrder !== "any") return new Map();
+
+  const loyal = next.inbox.filter(
+    (envelope) => !strategy.traitors.includes(envelopes.sender(envelope)),
+  );
+  return new Map(
+    loyal.map((envelope) => [
+      sayName(messageOf(run, envelope)),
+      { envelope, said: strategyMessageOf(envelopes, envelope) },
+    ]),
+  );
+};
 
 const isOutside = (snapshot: Snapshot): boolean => {
   const { within } = snapshot.instance.scenario;
@@ -146,9 +215,14 @@ const isOutside = (snapshot: Snapshot): boolean => {
   return settles(snapshot, { name: "within", definition, outOfReach: false, decides: true });
 };
 
-/** A message that a traitor can forge for the node whose turn is next. */
-interface Offer {
+/** A message that the node whose turn is next can read. */
+interface Readable {
+  readonly envelope: number;
   readonly said: StrategyMessage;
+}
+
+/** A message that a traitor can forge for the node whose turn is next. */
+interface Offer extends Readable {
   readonly message: Message;
   /**
    * Groups forged messages that are alternative versions of one message, such as "attack" and
@@ -189,6 +263,7 @@ const offersIn = (run: RoundRun): ReadonlyMap<string, Offer> => {
   const readable = new Set([...inbox, ...candidates.map(({ envelope }) => envelope)]);
   const accepted = acceptedOf(run, node, [...readable].toSorted(envelopes.compare));
   const offers = candidates.map(({ said, slot, envelope }) => ({
+    envelope,
     said,
     slot,
     message: messageOf(run, envelope),

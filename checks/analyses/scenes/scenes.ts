@@ -15,14 +15,18 @@ import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { limitPollerOf } from "../../engine/search/graph-passes.ts";
 import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
-import { propertiesOf, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import {
+  propertiesOf,
+  propertyScope,
+  type CheckedProperty,
+} from "../../model/properties/checked-property.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { unlessStuck } from "../../model/stuck.ts";
-import { uncheckableNames } from "../../model/validation/checkable.ts";
 import { assumptionText } from "../../results/assumptions.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
+import { confirmTurns } from "../check/rounds/verify-rounds.ts";
 import { confirmFaults } from "../check/caveats.ts";
 import { openLedger } from "../check/evidence/ledger.ts";
 import { isPropertyObligation } from "../check/evidence/obligations.ts";
@@ -66,7 +70,9 @@ const findChain = async (model: Model, options: ScenesOptions): Promise<ScenesRe
   const instance = instanceOf(model, parameters === undefined ? {} : { parameters });
   const table = new SceneTable(instance, model.scenes);
 
-  const notChecked = uncheckableNames(model);
+  const notChecked = propertiesOf(instance, undefined, true)
+    .filter(isAboutRuns)
+    .map(({ name }) => name);
   const baseReport = {
     ...EMPTY_REPORT,
     ...(notChecked.length > 0 && { notChecked }),
@@ -117,12 +123,16 @@ const EMPTY_REPORT = {
   ...UNSTOPPED,
 } satisfies Partial<ScenesReport>;
 
+/** The search for scenes has no phase that checks liveness. */
+const isAboutRuns = (property: CheckedProperty): boolean => propertyScope(property) === "run";
+
 const searchScenes = async (
   instance: Instance,
   table: SceneTable,
   options: ScenesOptions,
 ): Promise<Partial<ScenesReport>> => {
-  const properties = propertiesOf(instance, undefined, true);
+  const all = propertiesOf(instance, undefined, true);
+  const properties = all.filter((property) => !isAboutRuns(property));
   // Keep searching after a property is violated. The impossibility proof looks for runs that a node
   // cannot tell apart, so it needs the final states of all runs.
   const nonStopping = properties.map((property) => ({ ...property, decides: false }));
@@ -133,8 +143,12 @@ const searchScenes = async (
   await search.run(options);
 
   const found = await searchChain(search, table, finalRows, options);
+  // If all properties are about runs, none was checked, and the verdict on the model stays unknown.
+  const isUnchecked = properties.length === 0 && all.length > 0;
   const modelVerdict =
-    search.stopped === null ? verdictOfModel(properties, nonStopping, search) : null;
+    search.stopped === null && !isUnchecked
+      ? verdictOfModel(properties, nonStopping, search)
+      : null;
   const { vote } = table.scenes;
   const isRuleCorrect =
     found.outcome === "no-chain" && modelVerdict?.verdict === "holds-within-bounds";
@@ -202,7 +216,7 @@ const verdictOfModel = (
     openLedger(question),
     { ...question, properties: searched },
     search,
-  ).confirm(confirmFaults(tables));
+  ).confirm(confirmFaults(tables), ...confirmTurns(tables));
 
   const verdict = decideVerdict(ledger);
   const failing = failedObligations(ledger).flatMap(({ obligation }) =>

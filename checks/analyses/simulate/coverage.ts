@@ -9,7 +9,6 @@ import {
   isWitness,
   propertiesOf,
   propertyScope,
-  selectedProperties,
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
 import { MAX_COUNTED_STATES } from "../../results/constants.ts";
@@ -113,6 +112,10 @@ export interface ExplainedViolation {
   readonly counterexample: Counterexample;
 }
 
+/** In rounds, a simulation does not know which turns need the traitors' help to reach a goal. */
+const canSimulate = ({ inRounds }: Instance, { definition }: CheckedProperty): boolean =>
+  !inRounds || definition.kind !== "alwaysPossible";
+
 /** Selects the properties of a simulation, and reports which of them it has checked. */
 export class SimulatedProperties {
   readonly all: readonly CheckedProperty[];
@@ -129,12 +132,15 @@ export class SimulatedProperties {
     // If the scenario expects one property to be violated, no other liveness property may decide
     // the verdict. `check` looks at liveness last, but a random run could violate liveness first,
     // and so hide the expected violation.
-    this.all = propertiesOf(instance, properties, parameters !== undefined).map((property) =>
-      expectedViolation !== null && isLivenessProperty(property)
-        ? { ...property, decides: isNamed(property.name, expectedViolation.property) }
-        : property,
-    );
-    this.#selected = selectedProperties(instance, properties).map(({ name }) => name);
+    const selected = propertiesOf(instance, properties, parameters !== undefined);
+    this.all = selected
+      .filter((property) => canSimulate(instance, property))
+      .map((property) =>
+        expectedViolation !== null && isLivenessProperty(property)
+          ? { ...property, decides: isNamed(property.name, expectedViolation.property) }
+          : property,
+      );
+    this.#selected = selected.map(({ name }) => name);
   }
 
   /**

@@ -6,6 +6,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { optionError } from "../../base/errors.ts";
 import type { RunState } from "../../engine/evaluation/state-checker.ts";
 import { withoutDefaultEventCap } from "../../model/default-event-cap.ts";
+import { faultsField, withGivenFaults } from "../../model/faults/given-faults.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import {
@@ -14,7 +15,6 @@ import {
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { uncheckableNames } from "../../model/validation/checkable.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { Followed } from "../../results/simulate-report.ts";
 import { reportIdentityOf } from "../check/identity.ts";
@@ -44,7 +44,10 @@ export const notCheckedFieldsOf = (
  * The options of `follow`: the scenario that the path belongs to, and the properties to check.
  * @category Traces
  */
-export type FollowOptions = Pick<CheckOptions, "scenario" | "bug" | "parameters" | "properties">;
+export type FollowOptions = Pick<
+  CheckOptions,
+  "scenario" | "bug" | "parameters" | "faults" | "properties"
+>;
 
 /**
  * Runs a model along a path (a list of choices, as `simulate` prints it), and returns the trace and
@@ -63,9 +66,11 @@ export type FollowOptions = Pick<CheckOptions, "scenario" | "bug" | "parameters"
  * @category Traces
  */
 export const follow = (model: Model, path: string, options: FollowOptions = {}): Followed => {
-  const { properties, ...choice } = options;
+  const { properties, faults, ...choice } = options;
   const [initial = 0, ...given] = parsePath(path);
-  const instance = withoutDefaultEventCap(instanceOf(model, choice));
+  const instance = withoutDefaultEventCap(
+    instanceOf(withGivenFaults(model, options), { ...choice, impliedSize: "signers" }),
+  );
   const checkedProperties = propertiesOf(instance, properties, choice.parameters !== undefined);
   const walker = new PathWalker(instance, checkedProperties);
 
@@ -109,6 +114,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const header = {
     ...reportIdentityOf(model, choice),
     parameters: toJsonRecord(instance.parameters),
+    ...faultsField(faults),
   };
   const undecided: string[] = [];
   for (const candidate of decisive ? [] : liveness) {
@@ -120,8 +126,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const property = decisive ?? violated[0] ?? settled[0] ?? null;
   return {
     ...header,
-    ...(violated.length === 0 &&
-      notCheckedFieldsOf(model, uncheckableNames(model, properties), undecided)),
+    ...(violated.length === 0 && notCheckedFieldsOf(model, [], undecided)),
     outcome: property === null ? "holds" : isViolation(property) ? "violates" : "meets",
     property: property?.name ?? null,
     trace: property === null ? walker.traceOf(walked) : walker.counterexampleOf(walked, property),

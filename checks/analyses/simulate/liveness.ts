@@ -8,7 +8,9 @@ import { areEqual, getOrCreate } from "../../base/collections.ts";
 import { endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { endOf } from "../../semantics/traces/replay.ts";
+import { roundLivenessTrace } from "../../semantics/traces/round-liveness.ts";
 import { isFault } from "../../semantics/actions.ts";
+import { strategyOf } from "../../engine/states/path-replayer.ts";
 import { pathArgument } from "../../engine/states/path.ts";
 import { isQuiescent, traitorActionTest } from "../../engine/states/quiescence.ts";
 import type { RunState } from "../../engine/evaluation/state-checker.ts";
@@ -95,7 +97,7 @@ export class LivenessChecker {
       if (!monitor.isViolatedByStuttering) return "holds";
       // Replay the run so far, to confirm that stopping here violates the temporal formula. The
       // answer depends on earlier states too, so it cannot be cached by the current state.
-      return this.#replay(this.#walker.prefixOf(path, length)).ending ? "violated" : null;
+      return this.#replay(this.#walker.prefixOf(path, length)) ? "violated" : null;
     });
   }
 
@@ -111,22 +113,26 @@ export class LivenessChecker {
    * undefined if that is undecided.
    */
   counterexampleOf(path: WalkedPath): Counterexample | null | undefined {
-    const { property } = this;
-    const { run, ending } = this.#replay(path);
-    if (ending === null || ending === undefined) return ending;
-    const { properties } = this.#walker;
-    const trace = livenessTrace(this.#interpreter, run, { property, properties }, ending);
-    return { ...trace, path: pathArgument(this.#walker.instance, path) };
+    const explain = this.#replay(path);
+    return explain && { ...explain(), path: pathArgument(this.#walker.instance, path) };
   }
 
-  #replay(path: WalkedPath) {
+  /** If the interpreter confirms a violation, returns the function that builds its trace. */
+  #replay(path: WalkedPath): (() => Counterexample) | null | undefined {
+    const { instance, tables, properties, checker } = this.#walker;
+    const selection = { property: this.property, properties };
+    if (instance.inRounds) {
+      const trace = roundLivenessTrace(instance, strategyOf(tables, path), selection);
+      return trace && (() => trace);
+    }
+
     // The engine's path includes the steps of an honest copy of each traitor, which serves only to
     // tell lies from true messages. Converting the path to a trace drops those steps. The trace is
     // then replayed, as by the command `replay`.
-    const trace = this.#walker.traceOf(withFewestLies(this.#walker.tables, path));
-    const run = endOf(this.#interpreter, trace);
-    const loop = this.#walker.checker.isOutside(path.moments.at(-1)!.columns) ? null : undefined;
-    return { run, ending: endingOf(this.#interpreter, this.property, run, loop) };
+    const run = endOf(this.#interpreter, this.#walker.traceOf(withFewestLies(tables, path)));
+    const loop = checker.isOutside(path.moments.at(-1)!.columns) ? null : undefined;
+    const ending = endingOf(this.#interpreter, this.property, run, loop);
+    return ending && (() => livenessTrace(this.#interpreter, run, selection, ending));
   }
 
   #isTriggered({ before, columns }: RunState): boolean {
@@ -143,6 +149,7 @@ export class LivenessChecker {
   #mayStutter({ columns, moves }: RunState): boolean {
     const { tables, checker } = this.#walker;
     if (checker.isOutside(columns)) return false;
+    if (tables.instance.inRounds) return moves.length === 0;
     if (this.property.definition.kind !== "alwaysPossible") {
       const fair = moves.filter(({ action }) => !tables.fairness.isListedUnfair(action));
       return isQuiescent(tables, columns, fair);
@@ -160,6 +167,6 @@ export class LivenessChecker {
    */
   #confirmViolation(path: WalkedPath): boolean {
     const state = path.moments.at(-1)!.columns.join();
-    return getOrCreate(this.#confirmed, state, () => Boolean(this.#replay(path).ending));
+    return getOrCreate(this.#confirmed, state, () => Boolean(this.#replay(path)));
   }
 }

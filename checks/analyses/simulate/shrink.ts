@@ -143,10 +143,21 @@ export const explainPath = (
  */
 export const explainLasso = (walker: PathWalker, path: WalkedPath, liveness: LivenessChecker) => {
   const isUnsafe: StopWhen = (moment) => walker.checker.settledProperties(moment).some(endsRun);
-  const shortest = withFewerActions(walker, liveness.violatingPrefix(path)!, (picks) => {
-    const taken = walker.walk(path.initial, picks, isUnsafe);
-    return taken.isStopped ? null : liveness.violatingPrefix(taken);
-  });
+  const violatingPart = (taken: WalkedPath & { readonly isStopped: boolean }) =>
+    taken.isStopped ? null : liveness.violatingPrefix(taken);
+  const withFewerLies = (longer: WalkedPath): WalkedPath => {
+    for (const candidate of shrinkCandidates(walker, longer, isUnsafe)) {
+      const shorter = violatingPart(candidate);
+      if (shorter !== null) return withFewerLies(shorter);
+    }
+    return longer;
+  };
+  const found = liveness.violatingPrefix(path)!;
+  const shortest = walker.instance.inRounds
+    ? withFewerLies(found)
+    : withFewerActions(walker, found, (picks) =>
+        violatingPart(walker.walk(path.initial, picks, isUnsafe)),
+      );
   return { property: liveness.property.name, counterexample: liveness.counterexampleOf(shortest)! };
 };
 

@@ -3,6 +3,7 @@
  * runs random schedules until one violates a property, shrinks that schedule, and builds the
  * report. The schedules are either guided by novelty (`guided/`) or unguided (`unguided.ts`).
  */
+import type { SizeMeaning } from "../../../models/language/merged-votes.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { Deadline } from "../../base/deadline.ts";
 import { isAborted } from "../../base/pacer.ts";
@@ -10,8 +11,10 @@ import { withDeadline } from "../../base/replay-deadline.ts";
 import { assumptionsOfSchedules } from "../../engine/reductions/assumptions.ts";
 import { type Instance, instanceOf } from "../../model/instance.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { warn } from "../../model/warnings.ts";
 import { withAssumptions } from "../../results/assumptions.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
+import { modelWarning } from "../../results/warnings.ts";
 import { catchModelDefects, reportIdentityOf, selectionOf } from "../check/identity.ts";
 import { BEFORE_ANY_RUN } from "../../results/constants.ts";
 import { withFailingRun } from "../check/traced-defect.ts";
@@ -23,9 +26,10 @@ import {
   GuidedSearcher,
   type SearchRunner,
 } from "./guided/searcher.ts";
+import { simulateWithEitherSize } from "./either-size.ts";
 import { unspentBudgetsOf } from "./spending.ts";
 import { UnguidedSimulation } from "./unguided.ts";
-import { simulationWarningsOf } from "./warnings.ts";
+import { simulationCaveatsOf } from "./warnings.ts";
 
 /** The default number of runs, and of steps per run, in an unguided simulation. */
 export const UNGUIDED_BUDGET = { runs: 1_000, steps: 200 };
@@ -81,9 +85,11 @@ export const simulateModel = async (
     return withDeadline(() => grace.isPast || isAborted(options.signal), shrink);
   };
 
-  const runSimulation = async (): Promise<SimulateReport> => {
-    const instance = instanceOf(model, selectionOf(options));
-    const searchOptions = { ...selectionOf(options), ...(properties && { properties }), ...random };
+  const runSimulation = async (impliedSize?: SizeMeaning): Promise<SimulateReport> => {
+    const choice = { ...selectionOf(options), ...(impliedSize && { impliedSize }) };
+    const instance = instanceOf(model, choice);
+    if (impliedSize !== undefined) warn(instance.parameters, null, modelWarning("inferred-counts"));
+    const searchOptions = { ...choice, ...(properties && { properties }), ...random };
     const simulation = guided
       ? new GuidedSearcher(instance, searchOptions)
       : new UnguidedSimulation(instance, options);
@@ -100,7 +106,12 @@ export const simulateModel = async (
     const assumptions = assumptionsOfSchedules(instance, isViolated);
     const isOver = (): boolean => options.signal?.aborted === true || deadline.isPast;
     const isPass = !isViolated && stopped === null;
-    const warnings = simulationWarningsOf(instance, random, isPass, isOver);
+    const { warnings, assumptions: observed } = simulationCaveatsOf(
+      instance,
+      random,
+      isPass,
+      isOver,
+    );
 
     return {
       ...emptyReport,
@@ -111,13 +122,14 @@ export const simulateModel = async (
       ...violation,
       stopped,
       random: { ...random, done: counts.schedules },
-      ...withAssumptions({}, assumptions),
+      ...withAssumptions({}, [...assumptions, ...observed]),
       ...(warnings.length > 0 && { warnings }),
       seconds: deadline.elapsedSeconds,
     };
   };
 
-  return catchModelDefects(model, options, runSimulation, async (defect, error) => {
+  const runWithEitherSize = () => simulateWithEitherSize(runSimulation);
+  return catchModelDefects(model, options, runWithEitherSize, async (defect, error) => {
     const traced = await withFailingRun(defect, error, shrinkSeconds(), async () => {
       if (started === undefined) return { untraced: BEFORE_ANY_RUN };
       const { instance, simulation } = started;

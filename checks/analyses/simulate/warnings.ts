@@ -9,6 +9,7 @@ import { fairOutcomesOf } from "../../model/fair-outcomes.ts";
 import type { Instance } from "../../model/instance.ts";
 import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
 import { modelWarningsOf } from "../../model/warnings.ts";
+import { type Assumption, assume } from "../../results/assumptions.ts";
 import { type ModelWarning, modelWarningText } from "../../results/warnings.ts";
 import { discardedValuesOf } from "../check/unexercised/discarded.ts";
 import { restartWarningsOf } from "../check/unexercised/faults.ts";
@@ -32,22 +33,23 @@ interface Simulated {
 }
 
 /**
- * Returns warnings about likely mistakes in the rules, by observing them in a few extra random
+ * Returns warnings about likely mistakes in the rules, and further assumptions, by observing them in a few extra random
  * runs. The simulation's own runs cannot be used: they may have run in other processes, and a seed
  * must give the same report on any number of cores.
  * @param isOver returns whether the simulation is out of time, or interrupted.
  */
-export const simulationWarningsOf = (
+export const simulationCaveatsOf = (
   instance: Instance,
   simulated: Simulated,
   isPass: boolean,
   isOver: () => boolean,
-): readonly string[] => {
-  if (!isPass && fairOutcomesOf(instance.model, instance.scenario).length === 0) return [];
+): { readonly warnings: readonly string[]; readonly assumptions: readonly Assumption[] } => {
+  if (!isPass && fairOutcomesOf(instance.model, instance.scenario).length === 0)
+    return { warnings: [], assumptions: [] };
 
   const tables = sampleSchedules(instance, simulated, isOver);
   const ofFairness = isOver() ? [] : unofferedOutcomeWarningsOf(tables, "a sample of schedules");
-  if (!isPass) return ofFairness.map(modelWarningText);
+  if (!isPass) return { warnings: ofFairness.map(modelWarningText), assumptions: [] };
 
   const { warnings } = discardedValuesOf(tables, sampledCalls(tables));
   const found = [
@@ -56,7 +58,14 @@ export const simulationWarningsOf = (
     ...warnings.map((warning): ModelWarning => ({ ...warning, seenIn: "sample" })),
     ...ofFairness,
   ];
-  return [...misspeltReadsOf(instance.parameters), ...found.map(modelWarningText)];
+  return {
+    warnings: [...misspeltReadsOf(instance.parameters), ...found.map(modelWarningText)],
+    // A simulation never raises the bound on the copies of a message, as a check does.
+    assumptions:
+      tables.copies.findings.has("merged") || tables.copies.mayHideRuns
+        ? [assume("few-copies")]
+        : [],
+  };
 };
 
 /** Runs the extra schedules, and returns the tables that have memoised their steps. */

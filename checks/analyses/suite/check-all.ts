@@ -18,6 +18,7 @@ import type {
 } from "../../results/check-all-report.ts";
 import type { LimitOptions, CheckOptions, Progress } from "../../results/check-options.ts";
 import type { CheckReport, UnboundedChannel } from "../../results/report.ts";
+import { refusedField } from "../../results/strict.ts";
 import {
   findDeadRules,
   locateDeadRules,
@@ -48,7 +49,8 @@ import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
  * apply to each check separately.
  * @category Checking a model
  */
-export interface CheckAllOptions extends LimitOptions, Pick<CheckOptions, "signal" | "fastest"> {
+export interface CheckAllOptions
+  extends LimitOptions, Pick<CheckOptions, "signal" | "fastest" | "strict"> {
   /**
    * Runs only one shard of the checks, to split them across machines; `strategos merge` combines
    * the results.
@@ -168,6 +170,7 @@ export const checkSubjects = async (
 
   return {
     version: 1,
+    ...(options.strict && { strict: true }),
     ...(shard !== null && { shard }),
     ...(isInterrupted() && { interrupted: true }),
     ...(nightly.length > 0 && { nightly }),
@@ -224,6 +227,8 @@ const checksOf = (subjects: readonly PlannedSubject[], options: CheckAllOptions)
     shard: _shard,
     nightly: _nightly,
     signal: _signal,
+    // `resultOf` applies it afterwards, so that a cache, a queue or a checkpoint cannot bypass it.
+    strict: _strict,
     onResult: _onResult,
     ...others
   } = options;
@@ -255,13 +260,13 @@ const checksOf = (subjects: readonly PlannedSubject[], options: CheckAllOptions)
 const collectResults = async (
   subject: PlannedSubject,
   outcomes: AsyncGenerator<CheckOutcome, void>,
-  { onResult }: CheckAllOptions,
+  { onResult, strict }: CheckAllOptions,
 ): Promise<readonly CheckResult[]> => {
   const results: CheckResult[] = [];
   for (const { options } of subject.checks) {
     const { done, value } = await outcomes.next();
     if (done) break;
-    const result = resultOf(subject, options, value);
+    const result = resultOf(subject, options, value, strict);
     onResult?.(result);
     results.push(result);
   }
@@ -284,7 +289,7 @@ const repeatEndedSearches = async (
     const search: SuiteCheck = { ...raced, options: { ...raced.options, method: "search" } };
     for await (const outcome of runSequentially([search], options.signal)) {
       if (outcome.report.verdict === "budget-exceeded") return repeated;
-      repeated[at] = resultOf(subject, subject.checks[at]!.options, outcome);
+      repeated[at] = resultOf(subject, subject.checks[at]!.options, outcome, options.strict);
     }
   }
   const hasNewViolation = repeated.some(
@@ -297,16 +302,19 @@ const resultOf = (
   { model, module, title }: PlannedSubject,
   selection: CheckOptions,
   { report, memory, marks }: CheckOutcome,
+  isStrict = false,
 ): CheckResult => {
   const expected = expectationOf(model, selection, report.scenario);
   const differences = unmetExpectations(expected, report);
+  const strictness = refusedField(model, report, isStrict);
   return {
     ...withPinWarnings(expected, report),
+    ...strictness,
     model: title,
     ...(module !== null && { module }),
     expected: expected.verdict,
     memory,
-    ok: differences.length === 0,
+    ok: differences.length === 0 && strictness.refused === undefined,
     differences,
     ...predictionFor(model, report),
     ...marks,

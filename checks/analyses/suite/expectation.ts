@@ -11,6 +11,7 @@ import { print } from "../../model/schema/print.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import type { ChangedCount } from "../../results/check-all-report.ts";
 import type { CheckOptions, Progress } from "../../results/check-options.ts";
+import { SEMANTICS_VERSIONS } from "../../results/constants.ts";
 import type { CheckReport, Verdict } from "../../results/report.ts";
 import { modelWarning, modelWarningText } from "../../results/warnings.ts";
 
@@ -23,8 +24,8 @@ export interface Expectation {
   readonly missed?: string;
   /** The counts that the model declares, which the check must match exactly. */
   readonly counts: Readonly<Partial<Record<"states" | "generated" | "depth" | "length", number>>>;
-  /** The version of the store's semantics with which the counts were measured, if it is recorded. */
-  readonly storeVersion?: number | undefined;
+  /** The versions of the semantics with which the counts were measured, where they are recorded. */
+  readonly versions?: Pick<CheckReport, (typeof SEMANTICS_VERSIONS)[number]>;
   /**
    * The text that follows "as expected" in a report, such as " of scenario small". It is empty if
    * the expectation does not come from a scenario or bug.
@@ -90,19 +91,18 @@ const expectationAfterTrace = ({ property }: NonNullable<CheckOptions["from"]>):
 const expectationOfScenario = (model: Model, name: string, hasOverrides: boolean): Expectation => {
   if (hasOverrides) return HOLDS;
   const of = ` of scenario ${name}`;
-  const { storeVersion, ...expect } = model.scenarios[name]?.expect ?? {
-    verdict: "holds-within-bounds",
-  };
+  const expect = model.scenarios[name]?.expect ?? { verdict: "holds-within-bounds" };
+  const versions = picked(expect, ...SEMANTICS_VERSIONS);
   if (expect.verdict === "violated")
     return {
       verdict: "violated",
       property: expect.property,
       counts: picked(expect, "length"),
-      storeVersion,
+      versions,
       of,
     };
-  const { verdict, ...counts } = expect;
-  return { verdict, counts, storeVersion, of };
+  const counts = picked(expect, "states", "generated", "depth");
+  return { verdict: expect.verdict, counts, versions, of };
 };
 
 const expectationOfBug = (model: Model, name: string, scenario: string): Expectation => {
@@ -113,7 +113,8 @@ const expectationOfBug = (model: Model, name: string, scenario: string): Expecta
   if (isWitnessIn(model, bug.breaks, scenario))
     return { verdict: "vacuous", missed: bug.breaks, counts: {}, of };
   const counts = bug.in === scenario ? picked(bug, "length") : {};
-  return { verdict: "violated", property: bug.breaks, counts, storeVersion: bug.storeVersion, of };
+  const versions = picked(bug, ...SEMANTICS_VERSIONS);
+  return { verdict: "violated", property: bug.breaks, counts, versions, of };
 };
 
 /** Lists the differences between the expected and actual result, one line each. */
@@ -132,7 +133,9 @@ export const unmetExpectations = (
     return [difference(missed, "not-met", statusIn(report, missed))];
   if (!isExpectedVerdict(expected, report))
     return [difference("property", expected.property ?? "none", report.property ?? "none")];
-  return isOfOlderStore(expected, report) ? [] : countDifferences(expected, report);
+  // Earlier releases guessed one meaning of an ambiguous size, and the counts may be of either.
+  const mayDiffer = outdatedVersions(expected, report).length > 0 || report.ambiguousSize === true;
+  return mayDiffer ? [] : countDifferences(expected, report);
 };
 
 const difference = (what: string, wanted: string | number, found: string | number): string =>
@@ -141,18 +144,24 @@ const difference = (what: string, wanted: string | number, found: string | numbe
 const countDifferences = (expected: Expectation, report: CheckReport): readonly string[] =>
   mismatchedCounts(expected, report).map(({ figure, from, to }) => difference(figure, from, to));
 
-/** Whether counts were pinned before a correction of the store that affects this check. */
-const isOfOlderStore = ({ counts, storeVersion = 0 }: Expectation, report: CheckReport): boolean =>
-  Object.keys(counts).length > 0 && storeVersion < (report.storeVersion ?? 0);
+/** Lists the corrections of the semantics that affect this check, and came after its pinned counts. */
+const outdatedVersions = ({ counts, versions }: Expectation, report: CheckReport) =>
+  SEMANTICS_VERSIONS.map((figure) => ({
+    figure,
+    from: versions?.[figure] ?? 0,
+    to: report[figure] ?? 0,
+  })).filter(({ from, to }) => from < to && Object.keys(counts).length > 0);
 
 /** Warns of differing counts that do not fail a check, since a correction may have changed them. */
 export const outdatedPinWarnings = (
   expected: Expectation,
   report: CheckReport,
 ): readonly string[] => {
-  if (!isOfOlderStore(expected, report) || !isExpectedVerdict(expected, report)) return [];
+  const [version] = outdatedVersions(expected, report);
+  if (version === undefined || !isExpectedVerdict(expected, report)) return [];
   const differences = countDifferences(expected, report).join("; ");
-  return differences === "" ? [] : [modelWarningText(modelWarning("outdated-pin", differences))];
+  const kind = version.figure === "storeVersion" ? "outdated-pin" : "outdated-pin-of-rounds";
+  return differences === "" ? [] : [modelWarningText(modelWarning(kind, differences))];
 };
 
 export const withPinWarnings = (expected: Expectation, report: CheckReport): CheckReport => ({
@@ -199,18 +208,15 @@ const mismatchedCounts = (expected: Expectation, report: CheckReport) => {
 /**
  * Lists the expected counts in the model's source that differ from the result, for `--update` to
  * rewrite. The list is empty if the verdict or the violated property differs too. A missing or
- * outdated `storeVersion` comes last, with 0 for a missing version.
+ * outdated version of the semantics comes last, with 0 for a missing version.
  */
 export const changedCounts = (model: Model, result: CheckReport): readonly ChangedCount[] => {
   const { scenario, bug } = result;
   const expected = expectationOfResult(model, result);
   if (!isExpectedVerdict(expected, result)) return [];
   const of = bug === null ? "scenarios" : "bugs";
-  const version =
-    isOfOlderStore(expected, result) && result.stopped === null
-      ? [{ figure: "storeVersion", from: expected.storeVersion ?? 0, to: result.storeVersion! }]
-      : [];
-  return [...mismatchedCounts(expected, result), ...version].map((mismatch) => ({
+  const versions = result.stopped === null ? outdatedVersions(expected, result) : [];
+  return [...mismatchedCounts(expected, result), ...versions].map((mismatch) => ({
     of,
     name: bug ?? scenario,
     ...mismatch,

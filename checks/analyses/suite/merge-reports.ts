@@ -1,5 +1,5 @@
 /** Merges JSON reports of `check --all`, and rejects reports that are inconsistent. */
-import { groupedBy } from "../../base/collections.ts";
+import { distinctBy, groupedBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import type { CheckAllReport, Shard } from "../../results/check-all-report.ts";
@@ -38,6 +38,11 @@ export const mergeReports = (parts: readonly ReportFile[]) => {
     ),
     isSharded: first !== undefined,
     interrupted: parts.some(({ document }) => document.interrupted === true),
+    isStrict: parts.every(({ document }) => document.strict === true),
+    notRun: distinctBy(
+      parts.flatMap(({ document }) => document.notRun ?? []),
+      ({ module, reason }) => `${module} ${reason}`,
+    ),
     // Every shard lists the skipped nightly checks of the whole run, so one list suffices.
     nightly: (first === undefined ? parts : [first]).flatMap(
       ({ document }) => document.nightly ?? [],
@@ -100,6 +105,9 @@ const assertSameRun = ({ file, shard, document }: ShardPart, first: ShardPart): 
   const other = runText(first.shard);
   if (run !== other)
     throw new UsageError(`${file}: one of ${run}, but ${first.file} is one of ${other}`);
+
+  if (document.strict !== first.document.strict)
+    throw new UsageError(`${file}: only one of it and ${first.file} was run with --strict`);
 
   const expectedSize = sizeOfShard(checks, shard);
   const actualSize = document.results.length;

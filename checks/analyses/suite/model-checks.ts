@@ -1,6 +1,5 @@
 /** Lists and names the checks of a model: one for each scenario, and one for each bug. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { isSupported } from "../../model/validation/checkable.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
 
@@ -28,17 +27,7 @@ export interface ModelCheck {
   readonly isNightly: boolean;
 }
 
-export const checksOfModel = (model: Model): readonly ModelCheck[] =>
-  allChecksOf(model).filter((check) => isCheckable(model, check));
-
-/**
- * Lists the scenarios and bugs that are skipped, because they expect a violation of a property
- * whose kind the checker does not support for this model.
- */
-export const unsupportedChecksOf = (model: Model): readonly ModelCheck[] =>
-  allChecksOf(model).filter((check) => !isCheckable(model, check));
-
-const allChecksOf = ({ name: model, scenarios, bugs }: Model): readonly ModelCheck[] => [
+export const checksOfModel = ({ name: model, scenarios, bugs }: Model): readonly ModelCheck[] => [
   ...Object.entries(scenarios).map(([scenario, { expect, nightly = false }]) => ({
     name: { model, scenario, bug: null },
     options: { scenario },
@@ -54,11 +43,6 @@ const allChecksOf = ({ name: model, scenarios, bugs }: Model): readonly ModelChe
     isNightly: nightly,
   })),
 ];
-
-const isCheckable = (model: Model, { breaks }: ModelCheck): boolean => {
-  const property = breaks === undefined ? undefined : model.properties[breaks];
-  return property === undefined || isSupported(model, property);
-};
 
 /** The full name of a check, including its model: `two-phase-commit nobody-crashes`. */
 export const checkNameOf = (check: ModelCheck["name"]): string =>

@@ -2,12 +2,8 @@
  * Records the modules that a loader such as `jiti` compiles. Their functions can then be located
  * without asking V8 to list all of its scripts, which takes longer than most checks.
  */
-import { createHash } from "node:crypto";
-import { pathToFileURL } from "node:url";
 import vm from "node:vm";
 import { announceScript } from "./locate.ts";
-
-const SOURCE_MAP = /^\/\/# sourceMappingURL=(\S+)/gm;
 
 /**
  * Intercepts `vm.runInThisContext`, since loaders have no hook for a compiled module. Returns a
@@ -20,11 +16,7 @@ export const recordCompiledScripts = (): (() => void) => {
     const file = typeof options === "object" ? options.filename : undefined;
     // A loader wraps each module in a function, and names the script after the module's file.
     if (typeof wrapper === "function" && file?.startsWith("/"))
-      announceScript(wrapper, () => ({
-        url: pathToFileURL(file).href,
-        sourceMap: [...source.matchAll(SOURCE_MAP)].at(-1)?.[1],
-        hash: createHash("sha256").update(source).digest("hex"),
-      }));
+      announceScript(wrapper, file, source);
     return wrapper;
   };
 

@@ -22,4 +22,5 @@ export {
   isInterruptPending,
   type StuckCall,
   watchCalls,
+  watchTurn,
 } from "./watchdog/stuck-calls.ts";

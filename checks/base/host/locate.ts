@@ -1,6 +1,7 @@
 /**
  * Finds the source positions of functions through V8's inspector, so models need not state them.
  */
+import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { Debugger, Session } from "node:inspector";
 import { SourceMap, type SourceMapping } from "node:module";
@@ -103,11 +104,14 @@ const SCRIPTS = new Map<string, Script | null>();
 /** Cache of loaded scripts by source hash, since a stack frame has no script id. */
 const SCRIPTS_BY_HASH = new Map<string, Script | null>();
 
+/** Loaders that evaluate source text name a script by a path instead of a URL. */
+const urlOfScript = (name: string): string =>
+  name.startsWith("/") ? pathToFileURL(name).href : name;
+
 /** Caches the URL and source map of every loaded script, which V8 lists on `Debugger.enable`. */
 const loadScripts = (session: Session): void => {
   session.on("Debugger.scriptParsed", ({ params }) => {
-    // Loaders that evaluate source text give a path instead of a URL.
-    const url = params.url.startsWith("/") ? pathToFileURL(params.url).href : params.url;
+    const url = urlOfScript(params.url);
     const script = url.startsWith("file:") ? { url, sourceMap: params.sourceMapURL } : null;
     if (!SCRIPTS.has(params.scriptId)) SCRIPTS.set(params.scriptId, script);
     if (!SCRIPTS_BY_HASH.has(params.hash)) SCRIPTS_BY_HASH.set(params.hash, script);
@@ -115,27 +119,29 @@ const loadScripts = (session: Session): void => {
   session.post("Debugger.enable");
 };
 
-type ScriptDescriber = () => Script & { readonly hash: string };
+const SOURCE_MAP = /^\/\/# sourceMappingURL=(\S+)/gm;
 
 /** The announced scripts that are not cached yet, each by a function that it defines. */
-const ANNOUNCED = new Map<object, ScriptDescriber>();
+const ANNOUNCED = new Map<object, { readonly name: string; readonly source: string }>();
 
 /**
  * Makes a compiled script known, so that locating its code needs no list of all scripts.
  * @param member any function that the script defines.
- * @param describe is called only when some code has to be located.
+ * @param name the script's path or file URL, as it was given to the compiler.
  */
-export const announceScript = (member: object, describe: ScriptDescriber): void => {
-  ANNOUNCED.set(member, describe);
+export const announceScript = (member: object, name: string, source: string): void => {
+  ANNOUNCED.set(member, { name, source });
 };
 
 const loadAnnouncedScripts = (session: Session): void => {
-  for (const [member, describe] of ANNOUNCED) {
+  for (const [member, { name, source }] of ANNOUNCED) {
     ANNOUNCED.delete(member);
-    const script = describe();
+    const sourceMap = [...source.matchAll(SOURCE_MAP)].at(-1)?.[1];
+    const script = { url: urlOfScript(name), sourceMap };
+    const hash = createHash("sha256").update(source).digest("hex");
     const location = locationOf(session, member);
     if (location) SCRIPTS.set(location.scriptId, script);
-    if (!SCRIPTS_BY_HASH.has(script.hash)) SCRIPTS_BY_HASH.set(script.hash, script);
+    if (!SCRIPTS_BY_HASH.has(hash)) SCRIPTS_BY_HASH.set(hash, script);
   }
 };
 

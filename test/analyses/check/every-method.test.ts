@@ -37,15 +37,17 @@ it("a property that sees no node is vacuous in scenes", async () => {
   expect(await scenes(BLIND)).toMatchObject(VACUOUS);
 });
 
-it("composition assumes its recursion for what holds, but not for a replayed violation", async () => {
+it("composition assumes the recursion of any rules but the catalogue's, and not for a replayed violation", async () => {
   const assumed = [{ kind: "recursion", about: [] }];
   const method = "composition";
-  expect(await check(oral, { ...FOUR, method })).toMatchObject({
+  const copy = { ...oral, recursion: { ...oral.recursion!, relays: () => 1 } };
+  expect(await check(copy, { ...FOUR, method })).toMatchObject({
     verdict: "holds-within-bounds",
     assumed,
   });
+  expect((await check(oral, { ...FOUR, method })).assumed).toBeUndefined();
 
-  const three = await check(oral, { parameters: { nodes: 3, traitors: 1 }, method });
+  const three = await check(copy, { parameters: { nodes: 3, traitors: 1 }, method });
   expect(three).toMatchObject({ verdict: "violated", assumed });
   expect(three.assumptions).toBeUndefined();
 });

@@ -9,6 +9,7 @@ import {
 } from "../../../checks/analyses/check/evidence/ledger.ts";
 import {
   type Obligation,
+  obligationOfAllRounds,
   obligationsOf,
   VALIDITY,
 } from "../../../checks/analyses/check/evidence/obligations.ts";
@@ -85,6 +86,23 @@ describe("confirmations", () => {
       "budget-exceeded",
     );
   });
+});
+
+it("merges the evidence of another method by obligation, with its assumptions", () => {
+  const searched = OPEN.record(["simulation"], asRequired);
+  const rival = Ledger.open([DONE, SAFE, VALIDITY]).record(["search"], () => ({
+    answer: "no-run",
+    assumes: [assume("symmetry", "rules")],
+  }));
+  const merged = Ledger.restore(searched.standings).merge(structuredClone(rival.standings));
+
+  expect(merged.standings.map(({ answer }) => answer)).toEqual(["no-run", "no-run", "run"]);
+  expect(assumedKinds(merged)).toEqual(["symmetry"]);
+});
+
+it("lets only the induction speak of all rounds", () => {
+  const ledger = Ledger.open([obligationOfAllRounds("safe")]).record(["search"], asRequired);
+  expect(decideVerdict(ledger)).toBe("budget-exceeded");
 });
 
 it("gives no pass without obligations", () => {

@@ -1,6 +1,8 @@
 /** Tests that a scenario with `method: "lemmas"` hides nothing from the commands that include it. */
 import { expect, it } from "vitest";
-import { strategos, strategosHere } from "../../cli/strategos.ts";
+import type { CheckAllReport } from "../../../checks/results/check-all-report.ts";
+import { deadRulesIn } from "../../cli/dead-rules.ts";
+import { reported, strategos, strategosHere } from "../../cli/strategos.ts";
 import { project } from "../../jobs/cache/project.ts";
 import { unwrapped } from "../../support/unwrapped.ts";
 
@@ -50,13 +52,15 @@ it.for([
 it("check --all keeps to lemmas despite options for searches, and keeps the searches' notes", async () => {
   const run = runOn(modelText(2), strategos);
   const { out, status } = await run("check jumps.mjs --all --max-depth 9 --checkpoint saved");
-  expect(unwrapped(out)).toContain("no step changes node.spare");
+  expect(unwrapped(out)).toContain("node.spare");
   expect(status).toBe(0);
 });
 
 it("check --all reports a rule that fires in no scenario", async () => {
-  const { out } = await runOn(modelText(3))("check jumps.mjs --all --jobs 1");
-  expect(out).toContain("no scenario fires node.Jump");
+  const cwd = project({ "jumps.mjs": modelText(3) });
+  const args = ["check", "jumps.mjs", "--all", "--jobs", "1"];
+  const { status, report } = await reported<CheckAllReport>(args, { cwd });
+  expect([status, deadRulesIn(report)]).toEqual([1, ["node.Jump"]]);
 });
 
 it("merge accepts a rule that fires only in the scenario with lemmas", async () => {

@@ -2,6 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
+import type { CheckReport } from "../../../checks/results/report.ts";
 import { range } from "../../../checks/base/collections.ts";
 import {
   add,
@@ -194,11 +195,16 @@ describe("countsVotes", () => {
 
   it("is verified as far in the short turn of a plain check", async () => {
     const abort = new AbortController();
+    let beside: Promise<CheckReport> | undefined;
     const scaled = scaledPortfolio(
-      { methods: ["lemmas"], firstTurn: { simulation: 0, lemmas: Infinity } },
-      { onAnswer: () => abort.abort() },
+      { methods: ["lemmas"], shortTurnWork: { simulation: 0, lemmas: Infinity } },
+      {
+        checkBeside: (options) => (beside = check(voters(14), options)),
+        onAnswer: () => abort.abort(),
+      },
     );
-    const options = { ...scaled, shortTurn: true, signal: abort.signal };
+    const onSlice = async () => void (await beside);
+    const options = { ...scaled, shortTurn: true, signal: abort.signal, onSlice };
     const { earlyAnswer } = await check(voters(14), options);
     expect(earlyAnswer).toEqual({ method: "lemmas", property: null });
   });

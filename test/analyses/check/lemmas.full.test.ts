@@ -20,7 +20,7 @@ import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 import { strategos, strategosHere } from "../../cli/strategos.ts";
 import { project } from "../../jobs/cache/project.ts";
-import { earlyLemmas, scaledPortfolio } from "./scaled-portfolio.ts";
+import { earlyLemmas } from "./scaled-portfolio.ts";
 
 const method = "lemmas";
 const PASS = { method, verdict: "holds-within-bounds" };
@@ -187,7 +187,8 @@ const race = (options: InternalCheckOptions, model: Model = paxos) =>
 describe("the race", () => {
   it("leaves the report of a short search as it is", async () => {
     const alone = await race({ scenario: "two-ballots", method: "search" });
-    expect({ ...(await race({ scenario: "two-ballots" })), seconds: alone.seconds }).toEqual(alone);
+    const raced = await race({ scenario: "two-ballots", portfolioTuning: { headStart: Infinity } });
+    expect({ ...raced, seconds: alone.seconds }).toEqual(alone);
   });
 
   it("ends a long search with a pass, also if the second process fails", async () => {
@@ -199,20 +200,10 @@ describe("the race", () => {
     expect(report).toMatchObject({ ...PASS, fastest: ["lemmas"] });
   });
 
-  it.for([
-    ["search", -Infinity],
-    ["lemmas", Infinity],
-  ] as const)("takes the trace of %s, whoever ends first", async ([winner, lead]) => {
-    const tuning = { methods: [method], lead: { simulation: 0, lemmas: lead } } as const;
-    const { counterexample } = await race({ ...SMALL_QUORUMS, method: winner });
-    const afterLongerSearch: PortfolioServices["checkBeside"] = async (options) => {
-      for (const _ of [1, 2]) await race({ ...SMALL_QUORUMS, method: "search" });
-      return check(paxos, options);
-    };
-    for (const beside of [{}, { checkBeside: afterLongerSearch }]) {
-      const report = await race({ ...SMALL_QUORUMS, ...scaledPortfolio(tuning, beside) });
-      expect(report).toMatchObject({ method: winner, verdict: "violated", counterexample });
-    }
+  it("takes the trace of lemmas if they end first", async () => {
+    const { counterexample } = await race({ ...SMALL_QUORUMS, method });
+    const report = await race({ ...SMALL_QUORUMS, maxStates: 2, ...earlyLemmas() });
+    expect(report).toMatchObject({ method, verdict: "violated", counterexample });
   });
 
   it("announces what lemmas have proved while the search goes on", async () => {

@@ -1,133 +1,185 @@
 /** Tests how simulation and lemmas join a search: in a race, and for one short turn. */
-import { setImmediate } from "node:timers/promises";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
 import type {
   InternalCheckOptions,
   PortfolioServices,
 } from "../../../checks/analyses/check/options.ts";
-import { MeteredSearch } from "../../../checks/analyses/check/portfolio/metered-search.ts";
 import { Rival } from "../../../checks/analyses/check/portfolio/rival.ts";
+import { TimedSearch } from "../../../checks/analyses/check/portfolio/timed-search.ts";
 import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { host } from "../../../checks/base/host/host.ts";
+import { PropertyMonitor } from "../../../checks/engine/evaluation/property-monitor.ts";
 import { withEarlyAnswer } from "../../../checks/reports/check/early-answer.ts";
 import type { CheckReport } from "../../../checks/results/report.ts";
+import type { Model } from "../../../models/language/protocol.ts";
 import twoPhase from "../../reference/two-phase.ts";
 import { scaledPortfolio } from "./scaled-portfolio.ts";
 
 const bug = "commits-when-one-is-prepared";
 const HOLDING = { parameters: { rms: 3 }, properties: ["consistent"] };
 const FAILING = { ...HOLDING, bug };
-const firstTurn = { simulation: 10, lemmas: 1_000 };
-/** With these first turns, simulation moves to another process before it has done any work. */
-const NO_TURNS = { simulation: -Infinity, lemmas: -Infinity };
+const LARGE = { parameters: { rms: 10 }, reduce: false };
+const shortTurnWork = { simulation: 10, lemmas: 1_000 };
+const NO_PROBE = { probe: { seconds: 0, work: 0 } };
 
 const timeless = (report: CheckReport): CheckReport => ({ ...report, seconds: 0 });
 
+const clock = { seconds: 0 };
+
 /** Makes time slices end at the same points on every machine. */
 const tickAtEachReading = (): void => {
-  let seconds = 0;
-  const now = vi.spyOn(host, "now").mockImplementation(() => (seconds += 0.01));
+  const now = vi.spyOn(host, "now").mockImplementation(() => (clock.seconds += 0.01));
   onTestFinished(() => now.mockRestore());
 };
 
+/** Stands for a process that has not ended when the check does. */
+const neverEnding: PortfolioServices["checkBeside"] = ({ signal }) =>
+  new Promise((resolve) => signal!.addEventListener("abort", () => resolve(null)));
+
 describe("a race", () => {
-  const race = async (simulation: number, lemmas: number, services: PortfolioServices = {}) => {
-    const scaled = scaledPortfolio({ firstTurn, lead: { simulation, lemmas } }, services);
-    return timeless(await check(twoPhase, { ...FAILING, fastest: true, ...scaled }));
-  };
-  const delaying = (method: "lemmas" | undefined): PortfolioServices => ({
-    checkBeside: async (options) => {
-      if (options.method === method) for (let turn = 0; turn < 500; turn++) await setImmediate();
-      return check(twoPhase, options);
-    },
+  beforeEach(tickAtEachReading);
+  const race = (options: InternalCheckOptions, tuning = {}, services: PortfolioServices = {}) =>
+    check(twoPhase, { ...options, fastest: true, ...scaledPortfolio(tuning, services) });
+  const LONG_FAILING = { ...FAILING, ...LARGE };
+
+  it("gives a simulated counterexample that replays, and does not call it minimal", async () => {
+    const { counterexample, fastest } = await race(LONG_FAILING, {}, { checkBeside: neverEnding });
+    expect([counterexample!.minimal, fastest]).toEqual([false, ["simulation"]]);
+    expect(follow(twoPhase, counterexample!.path!, LONG_FAILING).outcome).toBe("violates");
+  });
+
+  it.for([HOLDING, FAILING])("never makes a finished search wait: %o", async (options) => {
+    const report = await race({ ...options, workers: 3 }, NO_PROBE, { checkBeside: neverEnding });
+    const alone = await race({ ...options, method: "search" });
+    expect(timeless(report)).toEqual(timeless(alone));
+  });
+
+  it("ends with the answer of one process while another still runs", async () => {
+    const proof = await check(twoPhase, { ...HOLDING, method: "lemmas" });
+    const checkBeside: PortfolioServices["checkBeside"] = async (options, seconds) =>
+      seconds === Infinity ? proof : neverEnding(options, seconds);
+    const report = await race({ ...HOLDING, ...LARGE }, NO_PROBE, { checkBeside });
+    expect(report).toMatchObject({ method: "lemmas", verdict: "holds-within-bounds" });
   });
 
   it.for([
-    ["simulation", Infinity, Infinity],
-    ["lemmas", -Infinity, Infinity],
-    ["search", -Infinity, -Infinity],
+    [1, []],
+    [2, ["simulation 2", "lemmas Infinity"]],
   ] as const)(
-    "reports the violation of %s if that is due first, whoever ends first",
-    async ([method, ...leads]) => {
-      const report = await race(...leads);
-      expect(report).toMatchObject({ method, verdict: "violated" });
-      expect(await race(...leads, delaying("lemmas"))).toEqual(report);
-      expect(await race(...leads, delaying(undefined))).toEqual(report);
+    "with %i threads, starts these processes, urgent for so many seconds",
+    async ([workers, expected]) => {
+      const started: string[] = [];
+      const checkBeside: PortfolioServices["checkBeside"] = (options, seconds) => {
+        started.push(`${(options as InternalCheckOptions).request!.method} ${seconds}`);
+        return neverEnding(options, seconds);
+      };
+      await race({ ...HOLDING, workers }, NO_PROBE, { checkBeside });
+      expect(started).toEqual(expected);
     },
   );
-
-  it("gives a simulated counterexample that replays, and does not call it minimal", async () => {
-    const { counterexample, fastest } = await race(Infinity, 0);
-    expect([counterexample!.minimal, fastest]).toEqual([false, ["simulation"]]);
-    expect(follow(twoPhase, counterexample!.path!, FAILING).outcome).toBe("violates");
-  });
 
   it.for([{ goOn: true }, { counterexamples: 2 }, { maxDepth: 50 }])(
     "leaves %o to the search",
     async (options) => {
-      const scaled = scaledPortfolio({ firstTurn });
-      expect(
-        (await check(twoPhase, { ...FAILING, ...options, fastest: true, ...scaled })).method,
-      ).toBe("search");
+      expect((await race({ ...FAILING, ...options })).method).toBe("search");
     },
   );
 
   it("prefers a counterexample to a proof that contradicts it", async () => {
     const proof = await check(twoPhase, { ...HOLDING, method: "lemmas" });
-    const violation = await race(Infinity, 0);
-    const answers: (() => void)[] = [];
-    const checkBeside: PortfolioServices["checkBeside"] = ({ method }) =>
-      new Promise((resolve) => {
-        answers.push(() => resolve(method === "lemmas" ? proof : violation));
-        if (answers.length === 2) for (const answer of answers) answer();
-      });
-    const scaled = scaledPortfolio({ firstTurn: NO_TURNS }, { checkBeside });
-    const report = await check(twoPhase, { ...FAILING, fastest: true, maxStates: 3, ...scaled });
+    const violation = await race(LONG_FAILING);
+    const checkBeside: PortfolioServices["checkBeside"] = async (options) =>
+      (options as InternalCheckOptions).request!.method === "lemmas" ? proof : violation;
+    const report = await race(LONG_FAILING, NO_PROBE, { checkBeside });
     expect(report).toMatchObject({ method: "simulation", verdict: "violated" });
   });
 
-  it("finds the same counterexample after simulation has moved to another process", async () => {
-    tickAtEachReading();
-    const options = { ...FAILING, parameters: { rms: 6 }, fastest: true, reduce: false };
-    const tuning = { methods: ["simulation"], firstTurn: NO_TURNS } as const;
-    const checkBeside = vi.fn((beside: InternalCheckOptions) => check(twoPhase, beside));
-    const moved = await check(twoPhase, {
-      ...options,
-      ...scaledPortfolio(tuning, { checkBeside }),
-    });
-    expect([moved.method, checkBeside.mock.calls.length]).toEqual(["simulation", 1]);
-    const unmoved = await check(twoPhase, { ...options, ...scaledPortfolio(tuning) });
-    expect(timeless(moved)).toEqual(timeless(unmoved));
+  it("keeps the search's counterexample if a proof arrives while that is being minimised", async () => {
+    const proof = await check(twoPhase, { ...HOLDING, method: "lemmas" });
+    const searches = vi.spyOn(TimedSearch.prototype, "run");
+    let answer = (): void => {};
+    const checkBeside = () =>
+      new Promise<CheckReport>((resolve) => (answer = () => resolve(proof)));
+    const found = vi.spyOn(PropertyMonitor.prototype, "hasSeenEnough", "get");
+    onTestFinished(() => void vi.restoreAllMocks());
+    const onSlice = async () => (found.mock.results.at(-1)?.value === true ? answer() : undefined);
+
+    const options = { ...FAILING, reduce: false, onSlice };
+    const report = await race(options, { methods: ["lemmas"] }, { checkBeside });
+    expect((searches.mock.contexts[0] as TimedSearch).end.signal.aborted).toBe(true);
+    expect(report).toMatchObject({ method: "search", verdict: "violated" });
   });
 
-  it("gives a rival almost a tenth of the search's work after its first turn", async () => {
-    tickAtEachReading();
-    const searches = vi.spyOn(MeteredSearch.prototype, "run");
-    const turns = vi.spyOn(Rival.prototype, "advanceTo");
+  it("finds the same counterexample after simulation has moved to another process", async () => {
+    const tuning = { methods: ["simulation"], ...NO_PROBE };
+    const checkBeside = vi.fn((beside: InternalCheckOptions) => check(twoPhase, beside));
+    const moved = await race(LONG_FAILING, tuning, { checkBeside });
+    expect([moved.method, checkBeside.mock.calls.length]).toEqual(["simulation", 1]);
+    expect(timeless(moved)).toEqual(timeless(await race(LONG_FAILING, tuning)));
+  });
+
+  it("takes a rival back if its process fails", async () => {
+    const tuning = { methods: ["simulation"], ...NO_PROBE };
+    const report = await race(LONG_FAILING, tuning, { checkBeside: async () => null });
+    expect(report.method).toBe("simulation");
+  });
+
+  it("gives a rival that is not the favourite a small share of the time", async () => {
+    const searches = vi.spyOn(TimedSearch.prototype, "run");
+    const turns = vi.spyOn(Rival.prototype, "runWhile");
     onTestFinished(() => void vi.restoreAllMocks());
     const abort = new AbortController();
     let share = 0;
-    let previousClock = 0;
-    const options: InternalCheckOptions = {
-      ...HOLDING,
-      parameters: { rms: 10 },
-      fastest: true,
-      reduce: false,
-      signal: abort.signal,
-      ...scaledPortfolio({ methods: ["simulation"], firstTurn }),
-      onSlice: async () => {
-        // This runs before the rival's turn, so its work matches the clock of the previous slice.
-        const clock = previousClock;
-        previousClock = (searches.mock.contexts[0] as MeteredSearch).clock;
-        if (clock < 300 || abort.signal.aborted) return;
-        share = ((turns.mock.contexts[0] as Rival).work - 2 * firstTurn.simulation) / clock;
+    let previous = 0;
+    const onSlice = async (): Promise<void> => {
+      const { seconds } = searches.mock.contexts[0] as TimedSearch;
+      // This runs before the rival's turn, so the rival has had its share of the previous total.
+      if (previous >= 20) {
+        share = (turns.mock.contexts[0] as Rival).seconds / previous;
         abort.abort();
-      },
+      }
+      previous = seconds;
     };
-    await check(twoPhase, options);
-    expect(share).toBeGreaterThan(0.06);
-    expect(share).toBeLessThanOrEqual(0.1);
+    const options = {
+      ...HOLDING,
+      ...LARGE,
+      signal: abort.signal,
+      onProgress: () => void (clock.seconds += 10),
+      onSlice,
+    };
+    await race(options, { methods: ["simulation"], ...NO_PROBE });
+    expect(share).toBeGreaterThan(0.1);
+    expect(share).toBeLessThan(0.25);
+  });
+
+  it.for([0, Infinity])(
+    "has the same verdict at maxStates with a head start of %d seconds",
+    async (headStart) => {
+      const verdictOf = async (options: InternalCheckOptions) =>
+        (await race({ ...options, maxStates: 3 }, { headStart })).verdict;
+      expect(await verdictOf(HOLDING)).toBe("holds-within-bounds");
+      expect(await verdictOf(FAILING)).toBe("violated");
+    },
+  );
+
+  it("is not run if maxStates is small", async () => {
+    const report = await check(twoPhase, { ...FAILING, fastest: true, maxStates: 3 });
+    expect(report).toMatchObject({ method: "search", verdict: "budget-exceeded" });
+  });
+
+  it("aborts a rival whose phase cannot pause, and starts it again in a later turn", async () => {
+    const searches = vi.spyOn(TimedSearch.prototype, "run");
+    onTestFinished(() => searches.mockRestore());
+    await race(HOLDING, { methods: [] });
+    const search = searches.mock.contexts[0] as TimedSearch;
+    const attempts = vi.spyOn(search, "check");
+
+    const rival = new Rival("lemmas", search, Infinity);
+    await rival.runWhile(() => rival.seconds === 0, 0);
+    expect([attempts.mock.calls.length, rival.hasEnded]).toEqual([1, false]);
+    await rival.runWhile(() => true);
+    expect([attempts.mock.calls.length, rival.pass?.method]).toEqual([2, "lemmas"]);
   });
 
   it("is no pass if only a simulation has found nothing", async () => {
@@ -138,13 +190,17 @@ describe("a race", () => {
 });
 
 describe("a short turn", () => {
+  beforeEach(tickAtEachReading);
   const checkWithTurn = async (options: InternalCheckOptions, afterAnswer = (): void => {}) => {
     const answers: CheckReport[] = [];
     const onAnswer = (answer: CheckReport): void => {
       answers.push(answer);
       afterAnswer();
     };
-    const all = { ...options, shortTurn: true, ...scaledPortfolio({ firstTurn }, { onAnswer }) };
+    // The search seems to have run for 100 seconds, which earns the rivals their whole turns at once.
+    const onProgress = vi.fn().mockImplementationOnce(() => (clock.seconds += 100));
+    const scaled = scaledPortfolio({ shortTurnWork }, { onAnswer });
+    const all = { ...options, ...scaled, shortTurn: true, onProgress };
     return { report: await check(twoPhase, all), answers };
   };
   const CASES = [
@@ -164,10 +220,8 @@ describe("a short turn", () => {
   it.for(CASES)(
     "makes the answer of %s the verdict at a timeout",
     async ([method, verdict, options]) => {
-      vi.useFakeTimers({ toFake: ["performance"] });
-      onTestFinished(() => void vi.useRealTimers());
       const large = { ...options, parameters: { rms: 6 }, timeout: 1_000 };
-      const { report } = await checkWithTurn(large, () => vi.advanceTimersByTime(2e6));
+      const { report } = await checkWithTurn(large, () => (clock.seconds += 2_000));
       expect(report).toMatchObject({ method, verdict, stopped: null, answeredAfter: "time" });
     },
   );
@@ -175,7 +229,6 @@ describe("a short turn", () => {
   it.for(CASES)(
     "makes the answer of %s the verdict at the memory limit",
     async ([method, verdict, options]) => {
-      tickAtEachReading();
       const memory = vi.spyOn(process.memoryUsage, "rss").mockReturnValue(0);
       onTestFinished(() => memory.mockRestore());
       const large = { ...options, parameters: { rms: 6 }, maxMemory: 1_000 };
@@ -184,19 +237,60 @@ describe("a short turn", () => {
     },
   );
 
-  it.for(CASES)(
-    "repeats the answer of %s after an interrupt, which stays no verdict",
-    async ([method, , options]) => {
-      const abort = new AbortController();
-      const { report } = await checkWithTurn({ ...options, signal: abort.signal }, () =>
-        abort.abort(),
-      );
-      expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "interrupt" });
-      expect(withEarlyAnswer({ subject: "", result: "" }, report).details).toEqual([
-        expect.stringContaining(method),
-      ]);
-    },
-  );
+  const interrupted = async (options: InternalCheckOptions) => {
+    const abort = new AbortController();
+    const large = { ...options, parameters: { rms: 6 }, signal: abort.signal };
+    const { report } = await checkWithTurn(large, () => abort.abort());
+    return { report, details: withEarlyAnswer({ subject: "", result: "" }, report).details };
+  };
+
+  it("makes a violation the verdict after an interrupt, with a trace that replays", async () => {
+    const { report, details } = await interrupted(FAILING);
+    expect(report).toMatchObject({
+      verdict: "violated",
+      answeredAfter: "interrupt",
+      earlyAnswer: { method: "simulation", property: "consistent" },
+    });
+    const path = report.counterexample!.path!;
+    expect(follow(twoPhase, path, { ...FAILING, parameters: { rms: 6 } }).outcome).toBe("violates");
+    expect(details).toEqual([expect.stringContaining("The search was interrupted")]);
+  });
+
+  it("repeats a proof after an interrupt, which stays no verdict", async () => {
+    const { report, details } = await interrupted(HOLDING);
+    expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "interrupt" });
+    expect(details).toEqual([expect.stringContaining("lemmas")]);
+  });
+
+  it("finds a bug that is not planted, and that the probe has missed", async () => {
+    const { rules } = twoPhase.bugs[bug]!;
+    const merged = Object.entries(twoPhase.rules).map(([role, own]) => [
+      role,
+      { ...own, ...(rules as Model["rules"])[role] },
+    ]);
+    const written = { ...twoPhase, rules: Object.fromEntries(merged), bugs: {} };
+    const answers: CheckReport[] = [];
+    const tuning = { ...NO_PROBE, shortTurnAfter: Infinity };
+    const scaled = scaledPortfolio(tuning, { onAnswer: answers.push.bind(answers) });
+    await check(written, { ...HOLDING, parameters: { rms: 7 }, shortTurn: true, ...scaled });
+    expect(answers).toMatchObject([{ method: "simulation", verdict: "violated" }]);
+  });
+
+  it("is preceded by the probe, which starts no process", async () => {
+    const answers: CheckReport[] = [];
+    const checkBeside = vi.fn(neverEnding);
+    const services = { checkBeside, onAnswer: answers.push.bind(answers) };
+    const scaled = scaledPortfolio({ shortTurnAfter: Infinity }, services);
+    await check(twoPhase, { ...FAILING, parameters: { rms: 6 }, shortTurn: true, ...scaled });
+    expect(answers).toMatchObject([{ method: "simulation", verdict: "violated" }]);
+    expect(checkBeside).not.toHaveBeenCalled();
+  });
+
+  it("does not wait for ever on one thread for a process that never ends", async () => {
+    const scaled = scaledPortfolio({ methods: ["lemmas"] }, { checkBeside: neverEnding });
+    const report = await check(twoPhase, { ...HOLDING, workers: 1, shortTurn: true, ...scaled });
+    expect(report).toMatchObject({ method: "search", verdict: "holds-within-bounds" });
+  });
 
   it.for([
     { scenario: "rms-3" },

@@ -5,14 +5,14 @@ import type {
 } from "../../../checks/analyses/check/options.ts";
 import type { PortfolioTuning } from "../../../checks/analyses/check/portfolio/tuning.ts";
 
-const AT_ONCE = 1e-9;
-
 export const scaledPortfolio = (
   tuning: Partial<PortfolioTuning>,
   services: PortfolioServices = {},
 ): InternalCheckOptions => ({
   portfolioTuning: {
-    headStart: { race: AT_ONCE, shortTurn: AT_ONCE },
+    headStart: 0,
+    shortTurnAfter: 0,
+    minStateLimit: { race: 0, shortTurn: 2 ** 20 },
     workPerState: 64_000,
     ...tuning,
   },
@@ -21,3 +21,6 @@ export const scaledPortfolio = (
 
 export const earlyLemmas = (services: PortfolioServices = {}): InternalCheckOptions =>
   scaledPortfolio({ methods: ["lemmas"] }, services);
+
+/** The option `fastest` without its race, whose winner depends on the machine's speed. */
+export const FASTEST_SEARCH = { fastest: true, portfolioTuning: { methods: [] } } as const;

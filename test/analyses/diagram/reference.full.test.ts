@@ -15,11 +15,12 @@ const MAX_STATES = 150;
 const phaseIn = ({ cells }: World, node: number): string | undefined =>
   (cells[node]!.state as { phase?: string } | null)?.phase;
 
-/** Lists every change of a node's phase; null if the model is too large. */
+/** Lists every change of a node's phase; null if the model is too large, or has no initial state. */
 const referenceArrows = ({ model, scenarioName, nodes }: Instance): readonly string[] | null => {
   const scenario = withDrops(model.scenarios[scenarioName]!, model);
   const system = jumpingSystemOf(model, scenario, scenario.within ? [scenario.within] : []);
   const worlds = new Map(system.initial.map((world) => [keyOfWorld(world), world]));
+  if (worlds.size === 0) return null;
   const arrows = new Set<string>();
 
   for (const world of worlds.values()) {

@@ -19,7 +19,7 @@ import { randomRecipe as recipeInRounds } from "../../fuzz/rounds/models.ts";
 import { randomTimedRecipe } from "../../fuzz/time.ts";
 import { runs } from "../../support/tiers.ts";
 
-const MODELS = runs({ usual: 14, nightly: 600 });
+const MODELS = runs({ usual: 25, nightly: 600 });
 /** The brute-force search gives up after this many positions. */
 const MAX_POSITIONS = 150;
 const MAX_STATES = 2_000;

@@ -1,30 +1,37 @@
 import { describe, expect, it } from "vitest";
-import { document, strategosHere, temporaryFolder, write } from "../../cli/strategos.ts";
+import { document, reported, strategosHere, temporaryFolder, write } from "../../cli/strategos.ts";
 
 const generals = "models/traitors/oral-messages.ts";
 const run = (...args: readonly string[]) => strategosHere(["scenes", generals, ...args]);
+const report = (...args: readonly string[]) => reported(["scenes", generals, ...args]);
 
 describe("strategos scenes", () => {
   it("exits with 0 whether or not an indistinguishability chain exists", async () => {
-    const chain = await run("--nodes", "3", "--traitors", "1");
-    const none = await run("--nodes", "4", "--traitors", "1", "--param", "m=2");
-    expect([chain.status, chain.err, none.status, none.err]).toEqual([0, "", 0, ""]);
-    expect(chain.out).toContain("no decision rule works: a chain of 3 scenes\n");
-    expect(none.out).toContain("no chain: some decision rule works\n");
+    expect(await report("--nodes", "3", "--traitors", "1")).toMatchObject({
+      status: 0,
+      err: "",
+      report: { outcome: "chain", chain: [{}, {}, {}] },
+    });
+    expect(await report("--nodes", "4", "--traitors", "1", "--param", "m=2")).toMatchObject({
+      status: 0,
+      err: "",
+      report: { outcome: "no-chain", chain: null },
+    });
   });
 
   it("exits with 1 if fewer than two nodes are loyal", async () => {
-    const { status, out } = await run("--nodes", "3", "--traitors", "2");
-    expect(status).toBe(1);
-    expect(out).toContain("so agreement is trivial");
+    expect(await report("--nodes", "3", "--traitors", "2")).toMatchObject({
+      status: 1,
+      report: { outcome: "vacuous" },
+    });
   });
 
   it("exits with 3 at a limit, or if there is too much to explore", async () => {
     const limited = await run("--max-states", "5");
-    const large = await run("--nodes", "10", "--traitors", "3");
+    const large = await report("--nodes", "10", "--traitors", "3");
     expect([limited.status, large.status]).toEqual([3, 3]);
     expect(limited.out).toContain("Stopped by --max-states 5.");
-    expect(large.out).toContain("stopped at a limit\n");
+    expect(large.report).toMatchObject({ outcome: "budget-exceeded", stopped: "strategies" });
   });
 
   it("uses the parameters of the first scenario by default", async () => {

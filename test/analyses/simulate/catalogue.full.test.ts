@@ -69,7 +69,7 @@ const NOT_FOUND: ReadonlySet<string> = new Set([
 const breaksLiveness = ({ bugs, properties }: Model, bug: string): boolean =>
   KINDS[properties[bugs[bug]!.breaks]!.kind].scope === "run";
 
-/** Only the nightly run confirms that a bug is not found, since that takes all 1,000 schedules. */
+/** Only the soak confirms that a bug is not found, since that takes all 1,000 schedules. */
 const bugs = catalogue
   .flatMap((model) =>
     Object.keys(model.bugs)

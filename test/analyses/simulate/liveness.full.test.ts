@@ -139,7 +139,7 @@ describe("a simulation", () => {
 
   it("reports only violations that check confirms, on random graphs", async () => {
     let violations = 0;
-    for (let run = 1; run <= runs({ usual: 20, nightly: 2_000 }); run++) {
+    for (let run = 1; run <= runs({ usual: 40, nightly: 2_000 }); run++) {
       const model = randomGraph(prngOf(1, run));
       for (const { name, status } of (await check(model, { goOn: true })).properties) {
         const { verdict } = await simulated(model, { properties: [name], runs: 5 });
@@ -195,20 +195,23 @@ describe("a liveness property in synchronous rounds", () => {
     bugs: {},
   };
 
-  it("is reported as not checked by simulate and scheduleArbitrary", async () => {
-    expect((await simulated(model)).notChecked).toEqual([{ name: "live", reason: "rounds" }]);
-    expect(fc.sample(scheduleArbitrary(model), 1)).toMatchObject([{ notChecked: ["live"] }]);
-  });
-
-  it("is reported as not checked by follow and scenes", async () => {
-    expect(follow(model, "0")).toMatchObject({ outcome: "holds", notChecked: ["live"] });
-    expect(await scenes(model)).toMatchObject({ notChecked: ["live"] });
-  });
-
-  it("fails the Vitest matchers unless it is excluded", async () => {
-    const message = "the verdict does not cover live (not-judged)";
-    await expect(expect(model).toHold()).rejects.toThrow(message);
-    await expect(expect(model).not.toViolate()).rejects.toThrow(message);
+  it("is refuted by simulate, follow and the Vitest matchers", async () => {
+    expect(await simulated(model)).toMatchObject({ verdict: "violated", notChecked: [] });
+    const [schedule] = fc.sample(scheduleArbitrary(model), 1);
+    expect(schedule).toMatchObject({ violated: ["live"] });
+    expect(follow(model, schedule!.path).outcome).toBe("violates");
+    await expect(expect(model).toHold()).rejects.toThrow("it violates live");
     await expect(model).toHold({ properties: ["safe"] });
+  });
+
+  it("is reported as not checked by simulate and scenes if it is an alwaysPossible", async () => {
+    const possible = {
+      ...model,
+      properties: { ...model.properties, live: alwaysPossible({}, () => false) },
+    };
+    expect((await simulated(possible)).notChecked).toEqual([{ name: "live", reason: "rounds" }]);
+    expect(await scenes(possible)).toMatchObject({ notChecked: ["live"] });
+    const alone = { ...model, properties: { live: possible.properties.live } };
+    expect(await scenes(alone)).toMatchObject({ verdict: "budget-exceeded", notChecked: ["live"] });
   });
 });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { verified } from "../../../tools/bench/comparison.ts";
-import { comparisonTexts, type Row } from "../../../tools/bench/comparison-text.ts";
+import { comparisonTexts, protocolTexts, type Row } from "../../../tools/bench/comparison-text.ts";
 
 const rowOf = (name: string, seconds: number): Row => ({
   name,
@@ -43,6 +43,11 @@ it("reports the ratios for equal states and for threads", () => {
   expect(text).toMatch(/one thread: times as fast as SPIN +8\.00 +0\.50/);
   expect(text).toMatch(/times as fast as one +2\.00 +2\.00/);
   expect(text).toMatch(/serial share, % +2 +24/);
+});
+
+it("gives the table of one protocol without a summary", () => {
+  const row = rowOf("fast", 1.5);
+  expect(protocolTexts(row)).toEqual([...comparisonTexts([row]).slice(0, -4), ""]);
 });
 
 it("gives no ratio that needs SPIN without it", () => {

@@ -5,12 +5,10 @@ const found = (searchSeconds: number) => ({
   isFound: true,
   runs: 100 * searchSeconds,
   searchSeconds,
-  shrinkSeconds: 50,
+  shrinking: { seconds: 50, before: 30, after: 4 },
   programSeconds: 0,
-  before: 30,
-  after: 4,
 });
-const missed = { ...found(1), isFound: false, shrinkSeconds: 0, before: 0, after: 0 };
+const missed = { ...found(1), isFound: false, shrinking: null };
 
 it("compares the median search with the aim, and leaves the shrinking out", () => {
   const [, , row, aim] = raftBugTexts(new Map([["bug", [found(2), missed, found(12)]]]));

@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { alignColumns } from "../../../checks/reports/render/terminal.ts";
+import { printTable, showProgress } from "../output.ts";
 import { startCluster, startEtcd, type System } from "./systems.ts";
 
 interface Load {
@@ -16,15 +17,11 @@ interface Load {
   readonly failed: number;
 }
 
-export interface ClusterTimings {
-  /** The medians of all rounds. `computedMessages` is the column `next` of `compare`. */
-  readonly loads: readonly (Load & {
-    system: string;
-    clients: number;
-    computedMessages: number | null;
-  })[];
-  /** The resident MiB of the largest Raft node, after each tenth of the writes. */
-  readonly memory: { readonly writes: number; readonly mebibytes: readonly number[] };
+/** The medians of all rounds. `computedMessages` is the column `next` of `compare`. */
+interface MedianLoad extends Load {
+  readonly system: string;
+  readonly clients: number;
+  readonly computedMessages: number | null;
 }
 
 const PROTOCOLS = ["raft", "multi-paxos", "zab", "pbft"];
@@ -36,7 +33,7 @@ const SIZES = {
 };
 
 /** @param root the root of the built repository */
-export const measureClusters = async (root: string, smoke: boolean): Promise<ClusterTimings> => {
+export const measureClusters = async (root: string, smoke: boolean): Promise<readonly string[]> => {
   const { protocols, clients: counts, rounds, ms, writes } = SIZES[smoke ? "smoke" : "full"];
   const systems: System[] = [];
   try {
@@ -55,12 +52,16 @@ export const measureClusters = async (root: string, smoke: boolean): Promise<Clu
       ...medianOf(all),
       computedMessages: computedMessages(root, name),
     }));
+    printTable(loadTexts(loads));
+
     const [raft, mebibytes] = [systems.find(({ name }) => name === "raft")!, [] as number[]];
     for (let tenth = 0; tenth < 10; tenth++) {
       await load(raft, 64, { writes: writes / 10 });
       mebibytes.push(Math.max(...raft.pids.map(residentMebibytes)));
     }
-    return { loads, memory: { writes, mebibytes } };
+    return [
+      `raft: MiB of the largest node over ${writes.toLocaleString("en")} writes: ${mebibytes.join(" ")}`,
+    ];
   } finally {
     await Promise.all(systems.map(({ stop }) => stop()));
   }
@@ -72,6 +73,7 @@ const load = async (
   clients: number,
   { ms = Infinity, writes = Infinity },
 ): Promise<Load> => {
+  showProgress(`${system.name}, ${clients} clients`);
   const { put, close } = await system.connect();
   const [messages, cpu, since] = [await system.messages(), cpuMicros(system), performance.now()];
   const latencies: number[] = [];
@@ -127,7 +129,7 @@ const computedMessages = (root: string, name: string): number | null => {
   return row === undefined ? null : Number(row.split("|")[4]);
 };
 
-export const clusterTexts = ({ loads, memory }: ClusterTimings): readonly string[] => {
+const loadTexts = (loads: readonly MedianLoad[]): readonly string[] => {
   const rows = loads.map((one) => {
     const etcd = loads.find(({ system, clients }) => system === "etcd" && clients === one.clients);
     const beside = (name: "writesPerSecond" | "cpuMicrosPerWrite") =>
@@ -151,8 +153,5 @@ export const clusterTexts = ({ loads, memory }: ClusterTimings): readonly string
     "messages/write (computed)",
     "failed",
   ];
-  return [
-    ...alignColumns([heading, ...rows]),
-    `raft: MiB of the largest node over ${memory.writes.toLocaleString("en")} writes: ${memory.mebibytes.join(" ")}`,
-  ];
+  return alignColumns([heading, ...rows]);
 };

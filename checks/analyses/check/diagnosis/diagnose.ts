@@ -6,6 +6,7 @@
  * A diagnosis is advice: it never changes a verdict, and an error in it only ends it early.
  */
 import type { Model } from "../../../../models/language/protocol.ts";
+import { withGivenFaults } from "../../../model/faults/given-faults.ts";
 import { unlessStuck } from "../../../model/stuck.ts";
 import type { CheckOptions } from "../../../results/check-options.ts";
 import type { Diagnosis, SmallerScenario } from "../../../results/diagnosis-report.ts";
@@ -55,6 +56,10 @@ export const diagnose = async (
   options: CheckOptions,
   report: CheckReport,
 ): Promise<CheckReport> => {
+  const { faults, ...others } = options;
+  if (faults !== undefined)
+    return diagnose(withGivenFaults(model, { ...report, faults }), others, report);
+
   const { verdict, problem } = report;
   if (verdict !== "invalid-model") return diagnoseStop(model, options, report, investigate);
   if (problem?.trace === undefined || problem.field === null || options.from !== undefined)

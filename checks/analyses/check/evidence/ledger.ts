@@ -98,6 +98,21 @@ export class Ledger {
     });
   }
 
+  /** Restores a ledger from its `standings`, which are plain data, and may come from another process. */
+  static restore(standings: readonly Standing[]): Ledger {
+    return new Ledger(standings.map(entryOf), []);
+  }
+
+  /** Closes open obligations with the standings of another method, and takes over their assumptions. */
+  merge(standings: readonly Standing[]): Ledger {
+    return this.#map((entry) => {
+      const { obligation } = entry;
+      const found = standings.find((standing) => isSame(standing.obligation, obligation));
+      if (found === undefined || standingOf(entry).answer !== "open") return entry;
+      return entryOf({ ...found, obligation });
+    });
+  }
+
   /** Whether some evidence still needs a confirmation for this technique. */
   awaits(technique: Technique): boolean {
     return this.#entries.some(({ unconfirmed }) => unconfirmed.includes(technique));
@@ -134,6 +149,15 @@ export class Ledger {
 /** Returns the ledger of a check, with no evidence yet. */
 export const openLedger = (question: CheckQuestion): Ledger =>
   Ledger.open(obligationsOf(question), simplificationsOf(question.instance));
+
+const entryOf = ({ obligation, ...evidence }: Standing): Entry => ({
+  obligation,
+  evidence,
+  unconfirmed: [],
+});
+
+const isSame = (one: Obligation, other: Obligation): boolean =>
+  one.kind === other.kind && one.name === other.name && one.pool === other.pool;
 
 const needsEvidence = (
   obligation: Obligation,

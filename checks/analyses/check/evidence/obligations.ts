@@ -15,7 +15,7 @@ import {
 } from "../../../model/properties/checked-property.ts";
 import { type Assumption, assume } from "../../../results/assumptions.ts";
 import { TOO_FEW_LOYAL, hasTooFewLoyal } from "../../../semantics/adversary/coalitions.ts";
-import { blindProperties } from "../empty-roles.ts";
+import { type BlindProperty, blindProperties } from "../empty-roles.ts";
 import type { CheckQuestion } from "../options.ts";
 
 /**
@@ -36,6 +36,9 @@ import type { CheckQuestion } from "../options.ts";
  * Listing a property in `outOfReach` inverts what a pass requires of the last two:
  * - `refinement-step`: a step changes the state of the specification, as some run must;
  * - `truncation`: the bounds end a run before a liveness property is decided, as they must not.
+ *
+ * `all-rounds` is a claim of `prove` beside its verdict: no run with any number of rounds violates an
+ * invariant.
  */
 export type ObligationKind =
   | PropertyObligationKind
@@ -48,7 +51,8 @@ export type ObligationKind =
   | "observed-node"
   | "loyal-nodes"
   | "refinement-step"
-  | "truncation";
+  | "truncation"
+  | "all-rounds";
 
 const OF_PROPERTIES = ["invariant", "step", "terminal", "liveness", "witness"] as const;
 type PropertyObligationKind = (typeof OF_PROPERTIES)[number];
@@ -119,6 +123,9 @@ const impossible = (kind: ObligationKind, name: string, vacuity: string): Obliga
   isImpossible: true,
 });
 
+export const obligationOfBlindProperty = ({ name, reason }: BlindProperty): Obligation =>
+  impossible("observed-node", name, reason);
+
 /** Lists the obligations of a check, in the order in which a vacuous verdict names them. */
 export const obligationsOf = (question: CheckQuestion): readonly Obligation[] => {
   const { instance, properties, options } = question;
@@ -144,9 +151,7 @@ export const obligationsOf = (question: CheckQuestion): readonly Obligation[] =>
     ),
     ...(instance.inRounds ? [] : [someRun("activity", "")]),
     ...properties.flatMap(ofLiveness),
-    ...blindProperties(instance, properties).map(({ name, reason }) =>
-      impossible("observed-node", name, reason),
-    ),
+    ...blindProperties(instance, properties).map(obligationOfBlindProperty),
   ];
   if (options.seek === undefined && options.from === undefined) return obligations;
 
@@ -172,6 +177,8 @@ export const obligationsOfProof = (name: string, kind: Property["kind"]): readon
     ? [noRun("liveness", name), someRun("trigger", name, `${name} is never triggered`)]
     : [noRun("invariant", name)];
 };
+
+export const obligationOfAllRounds = (name: string): Obligation => noRun("all-rounds", name);
 
 const assumedFairness = (
   { scenario: { stronglyFair = [] } }: Instance,

@@ -21,7 +21,14 @@ export type Technique =
   | "faults"
   | "timeUnit"
   | "timerLimits"
-  | "connections";
+  | "connections"
+  | "copies"
+  | "roundOrder"
+  | "induction"
+  | "opaqueRounds"
+  | "foldedCertificates"
+  | "sampledSizes"
+  | "boundedProof";
 
 /**
  * When an answer that was obtained with a technique counts:
@@ -43,31 +50,38 @@ const UNSUPPORTED: TrustByAnswer = { run: "never", "no-run": "never" };
 /** The kinds of obligation that need evidence. The scenario alone decides the others. */
 export type EvidencedKind = Exclude<ObligationKind, "joint-step" | "observed-node" | "loyal-nodes">;
 
+type BoundedKind = Exclude<EvidencedKind, "all-rounds">;
+
 interface TechniqueRules {
   /** A single entry means that the technique treats every kind of obligation in the same way. */
-  readonly preserves: TrustByAnswer | Readonly<Record<EvidencedKind, TrustByAnswer>>;
+  readonly preserves: TrustByAnswer | Readonly<Record<BoundedKind, TrustByAnswer>>;
+  /** Set if `preserves` also applies to `all-rounds`, of which other techniques say nothing. */
+  readonly coversAllRounds?: true;
   /** What an answer assumes until it is confirmed. Without this field, such an answer is ignored. */
   readonly unconfirmed?: Assumption;
 }
 
+const PREMISE_OF_INDUCTION: TechniqueRules = { preserves: CONFIRM_NO_RUN, coversAllRounds: true };
+
 export const TECHNIQUES: Readonly<Record<Technique, TechniqueRules>> = {
   search: { preserves: EXACT },
 
-  // Composition computes with the declared recursion, and runs the rules only to replay a violation.
+  // Composition computes with the declared recursion, which only the catalogue's rules are known to
+  // follow. A replay confirms a violation.
   composition: {
     preserves: {
       validity: CONFIRM_BOTH,
       invariant: CONFIRM_BOTH,
-      step: UNSUPPORTED,
+      step: CONFIRM_BOTH,
       terminal: CONFIRM_BOTH,
-      liveness: UNSUPPORTED,
+      liveness: CONFIRM_BOTH,
       witness: CONFIRM_BOTH,
-      trigger: UNSUPPORTED,
+      trigger: CONFIRM_BOTH,
       quiescence: CONFIRM_BOTH,
       budget: UNSUPPORTED,
       activity: UNSUPPORTED,
       "refinement-step": UNSUPPORTED,
-      truncation: UNSUPPORTED,
+      truncation: CONFIRM_BOTH,
     },
     unconfirmed: assume("recursion"),
   },
@@ -79,14 +93,14 @@ export const TECHNIQUES: Readonly<Record<Technique, TechniqueRules>> = {
       invariant: CONFIRM_RUN,
       step: UNSUPPORTED,
       terminal: CONFIRM_RUN,
-      liveness: UNSUPPORTED,
+      liveness: CONFIRM_RUN,
       witness: CONFIRM_RUN,
-      trigger: UNSUPPORTED,
+      trigger: ONLY_RUN,
       quiescence: ONLY_RUN,
       budget: UNSUPPORTED,
       activity: UNSUPPORTED,
       "refinement-step": UNSUPPORTED,
-      truncation: UNSUPPORTED,
+      truncation: CONFIRM_RUN,
     },
   },
 
@@ -184,10 +198,23 @@ export const TECHNIQUES: Readonly<Record<Technique, TechniqueRules>> = {
   timeUnit: { preserves: CONFIRM_NO_RUN, unconfirmed: assume("time-unit", "discrete steps") },
   timerLimits: { preserves: CONFIRM_NO_RUN, unconfirmed: assume("limit-ends-runs", "a timer") },
   connections: { preserves: CONFIRM_NO_RUN, unconfirmed: assume("connection-defaults") },
+
+  // In rounds, a search counts many copies of a message as few, and orders inboxes and turns.
+  copies: { preserves: CONFIRM_NO_RUN, unconfirmed: assume("few-copies") },
+  roundOrder: { preserves: CONFIRM_NO_RUN, unconfirmed: assume("inbox-order") },
+
+  // `proofs/prove/all-rounds/evidence.ts` says what confirms each of these.
+  induction: PREMISE_OF_INDUCTION,
+  opaqueRounds: PREMISE_OF_INDUCTION,
+  foldedCertificates: PREMISE_OF_INDUCTION,
+  sampledSizes: PREMISE_OF_INDUCTION,
+  boundedProof: PREMISE_OF_INDUCTION,
 };
 
 export const trustIn = (technique: Technique, kind: EvidencedKind, answer: RunAnswer): Trust => {
-  const { preserves } = TECHNIQUES[technique];
+  const { preserves, coversAllRounds } = TECHNIQUES[technique];
+  if (kind === "all-rounds")
+    return coversAllRounds && "run" in preserves ? preserves[answer] : "never";
   return ("run" in preserves ? preserves : preserves[kind])[answer];
 };
 
@@ -198,7 +225,7 @@ export const simplificationsOf = (instance: Instance): readonly Technique[] => {
   return [
     ...(hasOmittedFaults ? (["faults"] as const) : []),
     ...(time === null ? [] : (["timeUnit", "timerLimits"] as const)),
-    ...(inRounds ? [] : (["connections"] as const)),
+    ...(inRounds ? (["copies", "roundOrder"] as const) : (["connections"] as const)),
   ];
 };
 

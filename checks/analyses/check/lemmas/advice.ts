@@ -15,10 +15,8 @@ const MAX_SECONDS = 30;
 export const tryLemmas = (model: Model, options: CheckOptions): Promise<CheckReport> => {
   const trial: InternalCheckOptions = {
     ...picked(options, "scenario", "bug", "parameters", "properties", "maxMemory", "signal"),
-    maxWork: TRIAL.work,
+    request: { method: "lemmas", maxWork: TRIAL.work, replacesSearch: false },
     timeout: Math.min(MAX_SECONDS, TRIAL.shareOfTimeout * (options.timeout ?? Infinity)),
-    method: "lemmas",
-    implicitMethods: false,
   };
   return check(model, trial);
 };

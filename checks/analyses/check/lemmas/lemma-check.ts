@@ -41,6 +41,7 @@ import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
 import { sampledPurity, confirmFaults } from "../caveats.ts";
 import { BUDGETS_ARE_USED, confirmUsage } from "../confirm-usage.ts";
 import { type Obligation, requiredBudgets } from "../evidence/obligations.ts";
+import type { LemmaRequest } from "../method-request.ts";
 import type { InstanceResult } from "../result.ts";
 import { type CheckTask, searchSettingsOf, runOptionsOf } from "../task.ts";
 import { isDecidableByLemmas, obstacleToLemmas } from "./applicability.ts";
@@ -54,12 +55,18 @@ import { describeUnconfirmed } from "./unconfirmed.ts";
 /** A property is given up after this many proposals for which no real run is found. */
 const MAX_PROPOSALS = 4;
 
-/** Checks a scenario by lemmas alone. What they do not decide is reported as unknown. */
-export const decideByLemmas = async (task: CheckTask): Promise<InstanceResult> => {
+/**
+ * Checks a scenario by lemmas alone. What they do not decide is reported as unknown.
+ * @param request absent if the user has chosen the method.
+ */
+export const decideByLemmas = async (
+  task: CheckTask,
+  request?: LemmaRequest,
+): Promise<InstanceResult> => {
   const findings = new LemmaFindings();
   findings.obstacle = obstacleToLemmas(task);
   try {
-    if (findings.obstacle === null) await new LemmaCheck(task, findings).run();
+    if (findings.obstacle === null) await new LemmaCheck(task, findings, request).run();
   } catch (error) {
     if (error instanceof OutsideLocalGraphs) findings.obstacle = error.message;
     else if (error instanceof OutOfMemory) findings.stopped = "memory";
@@ -76,6 +83,7 @@ const aimOf = (property: CheckedProperty | null): string =>
 class LemmaCheck {
   readonly #task: CheckTask;
   readonly #findings: LemmaFindings;
+  readonly #request: LemmaRequest | undefined;
   readonly #pacer: Pacer;
   readonly #runs: RealRunFinder;
   readonly #builder: LocalSystemBuilder;
@@ -84,14 +92,15 @@ class LemmaCheck {
   #isPauseDue = false;
   #acceptedProofs = 0;
 
-  constructor(task: CheckTask, findings: LemmaFindings) {
+  constructor(task: CheckTask, findings: LemmaFindings, request: LemmaRequest | undefined) {
     const { instance, properties, options } = task;
     this.#task = task;
     this.#findings = findings;
+    this.#request = request;
     this.#pacer = new Pacer(host, { ...searchSettingsOf(task), signal: task.signal });
 
     const tables = tablesOf(instance, readsHistory(instance, properties));
-    this.#replacesSearch = options.fastest === true || options.replacesSearch === true;
+    this.#replacesSearch = options.fastest === true || request?.replacesSearch === true;
     const limited = this.#replacesSearch ? "racing" : "usual";
     const verification = options.verifyReductions === true ? "exhaustive" : limited;
     this.#builder = new LocalSystemBuilder(instance, { poll: this.#poll, verification });
@@ -104,9 +113,9 @@ class LemmaCheck {
       await this.#decide();
     } finally {
       this.#findings.localStates += this.#builder.unfinishedStates;
-      // With `maxWork`, the checker has chosen lemmas by itself, so the user needs no explanation
-      // of why they left a property open.
-      if (this.#task.options.maxWork === undefined) this.#explainOpenProperties();
+      // If the checker has chosen lemmas by itself, the user needs no explanation of why they left
+      // a property open.
+      if (this.#request === undefined) this.#explainOpenProperties();
     }
   }
 
@@ -360,7 +369,7 @@ class LemmaCheck {
   /** Yields to the event loop, without which no timer or message could abort the signal. */
   async #pause(): Promise<void> {
     this.#isPauseDue = false;
-    await this.#task.options.awaitTurn?.();
+    await this.#request?.awaitTurn?.();
     await host.pause();
     this.#checkLimits();
     if (this.#findings.stopped !== null) throw new Interrupted("a limit was reached");
@@ -377,10 +386,11 @@ class LemmaCheck {
 
   /** Counts a unit of work, and returns whether a limit is reached. */
   #countWork(): boolean {
-    const { limits, options } = this.#task;
+    const { limits, spent } = this.#task;
+    const request = this.#request;
     const findings = this.#findings;
-    findings.work = options.maxWork === undefined ? findings.work + 1 : ++this.#task.spent.work;
-    if (findings.localStates > limits.maxStates || findings.work > (options.maxWork ?? Infinity))
+    findings.work = request === undefined ? findings.work + 1 : ++spent.work;
+    if (findings.localStates > limits.maxStates || findings.work > (request?.maxWork ?? Infinity))
       findings.stopped ??= "states";
 
     // Measuring memory is slow, so the other limits are checked once in each time slice.

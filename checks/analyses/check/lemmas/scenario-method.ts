@@ -16,7 +16,7 @@ export const withScenarioMethod = (
   const { method, skip = [] } = model.scenarios[chosenScenario(model, given)] ?? {};
   if (method === undefined || (given.method ?? method) !== method) return given;
   if (needsGlobalStates(given) || (given.maxDepth ?? given.reduce) !== undefined) return given;
-  if (given.implicitMethods === false) return given;
+  if (given.implicitMethods === false || given.request !== undefined) return given;
 
   // `fastest` has nothing to add, and would refuse a pass that names an assumption.
   const { fastest: _, ...options } = given;

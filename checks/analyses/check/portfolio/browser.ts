@@ -3,12 +3,10 @@ import { UsageError } from "../../../base/errors.ts";
 import type * as node from "./entry.ts";
 
 const searchAlone: typeof node.checkByPortfolio = (options, check) => check(options);
-const refusalOf =
-  (method: string): typeof node.checkByLemmas =>
-  () =>
-    Promise.reject(new UsageError(`method ${method}: it needs Node`));
-const refuseLemmas = refusalOf("lemmas");
-const refuseSimulation = refusalOf("simulation");
+const refusalOf = (method: string) => (): Promise<never> =>
+  Promise.reject(new UsageError(`method ${method}: it needs Node`));
+const refuseLemmas: typeof node.checkByLemmas = refusalOf("lemmas");
+const refuseSimulation: typeof node.checkBySimulation = refusalOf("simulation");
 
 export {
   searchAlone as checkByPortfolio,

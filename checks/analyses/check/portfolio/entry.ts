@@ -3,30 +3,32 @@
  * that a short check starts no slower. The browser bundle replaces it with `browser.ts`.
  */
 import type { CheckReport } from "../../../results/report.ts";
+import type { LemmaRequest, SimulationRequest } from "../method-request.ts";
 import type { InternalCheckOptions } from "../options.ts";
 import type { InstanceResult } from "../result.ts";
 import type { CheckTask } from "../task.ts";
-import { type CheckByOneMethod, MeteredSearch, type PortfolioPolicy } from "./metered-search.ts";
+import { type CheckByOneMethod, TimedSearch, type PortfolioPolicy } from "./timed-search.ts";
 
-/** Runs a check. If its options allow that, simulation and lemmas join a long search. */
+/** Runs a check. If its options allow that, simulation and lemmas join the search. */
 export const checkByPortfolio = async (
   options: InternalCheckOptions,
   check: CheckByOneMethod,
 ): Promise<CheckReport> => {
-  const { fastest = false, shortTurn = false, method, implicitMethods } = options;
-  if (!(fastest || shortTurn) || method !== undefined || implicitMethods === false)
+  const { fastest = false, shortTurn = false, method, request, implicitMethods } = options;
+  if (!(fastest || shortTurn) || (method ?? request) !== undefined || implicitMethods === false)
     return check(options);
 
-  const search = new MeteredSearch(options, check);
-  const headStart = search.tuning.headStart[fastest ? "race" : "shortTurn"];
+  const search = new TimedSearch(options, check);
   let policy: PortfolioPolicy | undefined;
 
   try {
     const searched = await search.run(async () => {
-      if (search.clock >= headStart) policy ??= await loadPolicy(search);
-      await policy?.takeTurn();
+      policy ??= await loadPolicy(search);
+      await policy.takeTurn();
     });
-    if (policy === undefined && search.work < headStart) return searched;
+    // The verdict of a race must not depend on whether `maxStates` was reached within the head start.
+    const needsRivals = fastest && search.hasStarted && searched.stopped === "states";
+    if (policy === undefined && !needsRivals) return searched;
 
     policy ??= await loadPolicy(search);
     const report = await policy.conclude(searched);
@@ -36,7 +38,7 @@ export const checkByPortfolio = async (
   }
 };
 
-const loadPolicy = async (search: MeteredSearch): Promise<PortfolioPolicy> => {
+const loadPolicy = async (search: TimedSearch): Promise<PortfolioPolicy> => {
   const { fastest = false, loadServices } = search.options;
   const services = (await loadServices?.()) ?? {};
   return fastest
@@ -44,8 +46,14 @@ const loadPolicy = async (search: MeteredSearch): Promise<PortfolioPolicy> => {
     : new (await import("./short-turn.ts")).ShortTurn(search, services);
 };
 
-export const checkByLemmas = async (task: CheckTask): Promise<InstanceResult> =>
-  (await import("../lemmas/lemma-check.ts")).decideByLemmas(task);
+export const checkByLemmas = async (
+  task: CheckTask,
+  request?: LemmaRequest,
+): Promise<InstanceResult> =>
+  (await import("../lemmas/lemma-check.ts")).decideByLemmas(task, request);
 
-export const checkBySimulation = async (task: CheckTask): Promise<InstanceResult> =>
-  (await import("./simulation-check.ts")).refuteBySimulation(task);
+export const checkBySimulation = async (
+  task: CheckTask,
+  request: SimulationRequest,
+): Promise<InstanceResult> =>
+  (await import("./simulation-check.ts")).refuteBySimulation(task, request);

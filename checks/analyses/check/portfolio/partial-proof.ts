@@ -5,8 +5,12 @@ import { assumptionText, listAssumptions } from "../../../results/assumptions.ts
 import type { Progress } from "../../../results/check-options.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { isAboutAllRuns } from "../caveats.ts";
+import { Ledger, type Standing } from "../evidence/ledger.ts";
+import { isPropertyObligation } from "../evidence/obligations.ts";
+import { assumptionsOfLedger, propertyReportsOf } from "../evidence/verdict.ts";
 import { isDecidableByLemmas } from "../lemmas/applicability.ts";
 import type { CheckTask } from "../task.ts";
+import type { TimedSearch } from "./timed-search.ts";
 
 /** Says how far the lemmas got, for each property that they might have decided. */
 export const withLemmaProgress = (
@@ -24,22 +28,39 @@ export const withLemmaProgress = (
   return { ...report, properties };
 };
 
-/** Takes over the statuses that lemmas have decided, with their assumptions. */
-export const withProved = (searched: CheckReport, lemmas: CheckReport): CheckReport => {
+/**
+ * Merges the evidence of lemmas into that of the search, and reads the statuses and their assumptions
+ * from the result. The verdict stays that of the search.
+ */
+export const withProved = (
+  searched: CheckReport,
+  search: TimedSearch,
+  lemmas: CheckReport,
+  evidence: readonly Standing[],
+): CheckReport => {
+  const own = Ledger.restore(search.evidence);
+  const ledger = own.merge(evidence);
+  const merged = propertyReportsOf(ledger, search.task.properties);
   const obstacle = lemmas.skipped !== undefined && { reason: lemmas.skipped };
-  const properties = searched.properties.map((entry, at) => {
+  const properties = searched.properties.map((entry) => {
     if (entry.status !== "unknown") return entry;
-    const found = lemmas.properties[at] ?? entry;
+    const found = merged.find(({ name }) => name === entry.name) ?? entry;
     return found.status === "unknown" ? { ...obstacle, ...found } : found;
   });
   if (!lemmas.properties.some(isAboutAllRuns)) return { ...searched, properties };
 
-  const assumed = listAssumptions([...(searched.assumed ?? []), ...(lemmas.assumed ?? [])]);
+  const ofStatuses = listAssumptions(
+    ledger.standings.flatMap(({ obligation, assumes }) =>
+      isPropertyObligation(obligation) ? assumes : [],
+    ),
+    assumptionsOfLedger(own, searched.property).ofVerdict,
+  );
+  const assumed = listAssumptions([...(searched.assumed ?? []), ...ofStatuses]);
   return {
     ...searched,
     properties,
     fastest: [...(searched.fastest ?? []), "lemmas"],
     ...picked(lemmas, "sampled"),
-    ...(assumed.length > 0 && { holdingAssumptions: assumed.map(assumptionText), assumed }),
+    ...(ofStatuses.length > 0 && { holdingAssumptions: ofStatuses.map(assumptionText), assumed }),
   };
 };

@@ -1,59 +1,71 @@
 /**
- * A *rival* checks the same scenario as the search, by another method. In a second process it runs
- * freely. In this process it runs only during a call of `advanceTo`.
+ * A *rival* checks the same scenario as the search, by another method. In the search's process it runs
+ * only during a call of `runWhile`. In a process of its own it runs freely.
  */
-import { host } from "../../../base/host/host.ts";
+import { host, watchTurn } from "../../../base/host/host.ts";
 import { picked } from "../../../base/values.ts";
 import type { Progress } from "../../../results/check-options.ts";
 import type { CheckReport } from "../../../results/report.ts";
-import { isDecidableByLemmas, obstacleToLemmas } from "../lemmas/applicability.ts";
-import {
-  type InternalCheckOptions,
-  needsGlobalStates,
-  type PortfolioServices,
-} from "../options.ts";
-import { expectsViolation } from "../search.ts";
-import type { CheckTask } from "../task.ts";
-import type { MeteredSearch } from "./metered-search.ts";
-import { isRefutableBySimulation } from "./refutable.ts";
+import { splitEvidence } from "../evidence/evidenced-report.ts";
+import type { Standing } from "../evidence/ledger.ts";
+import type { MethodRequest } from "../method-request.ts";
+import type { InternalCheckOptions, PortfolioServices } from "../options.ts";
+import type { TimedSearch } from "./timed-search.ts";
 import type { RivalMethod } from "./tuning.ts";
 
 const MIB = 2 ** 20;
 
-export interface RivalSetup extends PortfolioServices {
-  readonly timeout?: number;
-  readonly maxWork: number;
-  /** The work after which the rival's own process gets a low priority; by default its `firstTurn`. */
-  readonly urgentWork?: number;
-}
+/** Runs a check in another process, and resolves to null if that gives no report. */
+type CheckBeside = (
+  options: InternalCheckOptions,
+) => ReturnType<NonNullable<PortfolioServices["checkBeside"]>>;
 
 export class Rival {
   readonly method: RivalMethod;
-  /** Null while the method runs, and if it has thrown. */
-  report: CheckReport | null = null;
-  progress: Progress | null = null;
+  /** Resolves once the method has ended, or has been stopped. */
+  readonly ended: Promise<void>;
   hasEnded = false;
-  /** Whether the method is running in a process of its own. */
-  isBeside = false;
-  readonly #search: MeteredSearch;
-  readonly #end = new AbortController();
-  /** In this process, the method pauses once its work exceeds this. */
-  #granted = -1;
+  /** Null while the method runs, and if it has thrown or has been stopped. */
+  report: CheckReport | null = null;
+  /** The standings of the method's ledger, once it has a report. */
+  evidence: readonly Standing[] = [];
+  progress: Progress | null = null;
+  /** The time that the method has taken in the search's process. */
+  seconds = 0;
+  hasMoved = false;
+  readonly #search: TimedSearch;
+  readonly #maxWork: number;
+  /** Aborts the method's current run. Unless the rival was stopped, a new run follows from the beginning. */
+  #run = new AbortController();
+  #isStopped = false;
+  #checkBeside: CheckBeside | null = null;
+  #overdueAt = Infinity;
   #resume = (): void => {};
-  #onReached = (): void => {};
+  #onPause = (): void => {};
 
-  constructor(method: RivalMethod, search: MeteredSearch, setup: RivalSetup) {
+  constructor(method: RivalMethod, search: TimedSearch, maxWork: number) {
     this.method = method;
     this.#search = search;
-    void this.#run(setup)
+    this.#maxWork = maxWork;
+    this.ended = this.#runToEnd()
       // Lemmas call the model in unreachable states. Whatever fails there, the search decides.
       .catch(() => null)
-      .then((report) => {
-        [this.report, this.hasEnded, this.isBeside] = [report, true, false];
-        this.#onReached();
+      .then((result) => {
+        const { report = null, evidence = [] } = result ? splitEvidence(result) : {};
+        this.report = report;
+        this.evidence = evidence;
+        this.hasEnded = true;
+        this.#checkBeside = null;
+        this.#onPause();
       });
   }
 
+  /** Whether the method is running in a process of its own. */
+  get isBeside(): boolean {
+    return this.#checkBeside !== null;
+  }
+
+  /** The units of work of the current run. */
   get work(): number {
     return this.report?.generated ?? this.progress?.generated ?? 0;
   }
@@ -69,87 +81,109 @@ export class Rival {
     return report.properties.every(({ status }) => status !== "unknown") ? report : null;
   }
 
-  /** Resolves once the method has ended, or has done more than this much work in all. */
-  async advanceTo(work: number): Promise<void> {
-    if (this.hasEnded || this.work > work) return;
-    this.#granted = work;
-    this.#resume();
-    await new Promise<void>((resolve) => (this.#onReached = resolve));
+  /**
+   * Runs the method in this process for as long as it is due, unless the race has ended. It does
+   * nothing while the method has a process of its own.
+   * @param patience the most seconds between two pauses. Some phases of a method cannot pause. If such
+   * a phase takes longer, the method is aborted, and starts again in a later turn. If a single call of
+   * a rule takes that long, the method ends without a verdict.
+   */
+  async runWhile(isDue: () => boolean, patience = Infinity): Promise<void> {
+    const { signal } = this.#search.end;
+    while (isDue() && !this.hasEnded && !this.isBeside && !signal.aborted) {
+      const since = host.now();
+      this.#overdueAt = since + patience;
+      await watchTurn(this, patience, this.#runSlice);
+      this.seconds += host.now() - since;
+    }
+  }
+
+  /** Starts the method again in a process of its own. If that process fails, the method returns here. */
+  move(checkBeside: CheckBeside): void {
+    if (this.hasEnded) return;
+    this.hasMoved = true;
+    this.#checkBeside = checkBeside;
+    this.#abortRun();
   }
 
   stop(): void {
-    this.#end.abort();
+    this.#isStopped = true;
+    this.#abortRun();
+  }
+
+  readonly #runSlice = (): Promise<void> =>
+    new Promise((resolve) => {
+      this.#onPause = resolve;
+      this.#resume();
+    });
+
+  #abortRun(): void {
+    this.#run.abort();
     this.#resume();
   }
 
-  async #run({ checkBeside, urgentWork, ...limits }: RivalSetup): Promise<CheckReport | null> {
-    const { task, tuning, check } = this.#search;
-    const { maxMemory } = task.limits;
-    if (checkBeside !== undefined) {
-      this.isBeside = true;
-      const options = {
-        ...this.#optionsWith(limits),
-        maxMemory: (maxMemory - host.memory()) / MIB,
-      };
-      const report = await checkBeside(options, urgentWork ?? tuning.firstTurn[this.method]);
-      if (report !== null) return report;
-      this.isBeside = false;
+  async #runToEnd(): Promise<CheckReport | null> {
+    for (;;) {
+      this.#run = new AbortController();
+      this.progress = null;
+      if (!this.isBeside) await this.#awaitTurn();
+      const { signal } = this.#run;
+      const report = signal.aborted ? null : await this.#check();
+      if (this.#isStopped) return null;
+      if (report !== null && (!signal.aborted || report.verdict === "violated")) return report;
     }
+  }
 
-    await this.#awaitTurn();
-    if (this.#end.signal.aborted) return null;
-    return check({
-      ...this.#optionsWith(limits),
-      // In one process, a rival gives up once half of the remaining memory is used.
-      maxMemory: (maxMemory + host.memory()) / 2 / MIB,
-      awaitTurn: this.#awaitTurn,
+  async #check(): Promise<CheckReport | null> {
+    const { task, check } = this.#search;
+    const { maxMemory } = task.limits;
+    if (this.#checkBeside === null)
+      return check({
+        ...this.#optionsWith({ ...this.#request, awaitTurn: this.#awaitTurn }),
+        // In one process, a rival gives up once half of the remaining memory is used.
+        maxMemory: (maxMemory + host.memory()) / 2 / MIB,
+      });
+
+    this.#overdueAt = Infinity;
+    const report = await this.#checkBeside({
+      ...this.#optionsWith(this.#request),
+      maxMemory: (maxMemory - host.memory()) / MIB,
     });
+    this.#checkBeside = null;
+    return report;
   }
 
   readonly #awaitTurn = async (): Promise<void> => {
-    if (this.work <= this.#granted || this.#end.signal.aborted) return;
-    this.#onReached();
-    await new Promise<void>((resolve) => (this.#resume = resolve));
+    if (this.#run.signal.aborted) return;
+    await new Promise<void>((resolve) => {
+      this.#resume = resolve;
+      this.#onPause();
+    });
   };
 
-  #optionsWith({ maxWork, timeout = Infinity }: RivalSetup): InternalCheckOptions {
+  get #request(): MethodRequest {
+    const maxWork = this.#maxWork;
+    return this.method === "lemmas"
+      ? { method: "lemmas", maxWork, replacesSearch: true }
+      : { method: "simulation", maxWork };
+  }
+
+  #optionsWith(request: MethodRequest): InternalCheckOptions {
     const { options, task } = this.#search;
+    const run = this.#run;
     return {
       ...picked(options, "scenario", "bug", "parameters", "properties", "goOn", "fastest"),
       ...picked(options, "verifyReductions", "probeProperties"),
-      ...(this.method === "lemmas" ? { method: "lemmas" } : { bySimulation: true, reduce: false }),
-      // The search does not leave out what the scenario lists in `skip`, so a rival must not either.
-      implicitMethods: false,
-      replacesSearch: true,
-      maxWork,
-      timeout: Math.min(timeout, task.deadline.remainingSeconds),
-      signal: this.#search.signalOf(this.#end),
+      ...(this.method === "simulation" && { reduce: false }),
+      request,
+      withEvidence: true,
+      timeout: task.deadline.remainingSeconds,
+      signal: this.#search.signalOf(run),
       onProgress: (progress) => {
         // Progress without a phase is that of a search which verifies the rival's result.
         if (progress.phase !== undefined) this.progress = progress;
-        if (this.isBeside && this.work > this.#granted) this.#onReached();
+        if (host.now() > this.#overdueAt) run.abort();
       },
     };
   }
 }
-
-/** Lists the methods that may decide some property of a search's check. */
-export const rivalMethodsOf = ({ task, tuning }: MeteredSearch): readonly RivalMethod[] =>
-  expectsViolation(task.instance) ? [] : tuning.methods.filter((method) => applies(method, task));
-
-const applies = (method: RivalMethod, task: CheckTask): boolean => {
-  const { instance, options, observers, limits } = task;
-  const deciding = task.properties.filter(({ decides }) => decides);
-  if (method === "lemmas")
-    return obstacleToLemmas(task) === null && deciding.some(isDecidableByLemmas);
-  if (needsGlobalStates({ ...options, ...observers }) || limits.maxDepth < Infinity) return false;
-  return deciding.some((property) => isRefutableBySimulation(instance, property));
-};
-
-/** Stops one rival's process if all processes together exceed the memory limit, to spare the search. */
-export const stopRivalsAtMemoryLimit = (rivals: readonly Rival[], { limits }: CheckTask): void => {
-  const beside = rivals.filter(({ isBeside }) => isBeside);
-  if (beside.length === 0) return;
-  const used = beside.reduce((sum, { progress }) => sum + (progress?.memory ?? 0), host.memory());
-  if (used > limits.maxMemory) beside[0]!.stop();
-};

@@ -1,60 +1,63 @@
 /**
- * The command `check` gives simulation and lemmas one short turn each during a long search, and shows the
- * first verdict at once. The search goes on, for its exact counts and its shortest trace.
+ * The command `check` probes a search for an easy bug, gives simulation and then lemmas one short turn
+ * if the search lasts, and shows the first verdict at once. The search goes on, for its exact counts
+ * and its shortest trace.
  *
- * Invariant: another method's report replaces that of the search only if time or memory ran out.
+ * Invariant: another method's report never replaces that of a search which has finished.
  */
-import { collectGarbage } from "../../../base/host/host.ts";
+import { host } from "../../../base/host/host.ts";
 import { picked } from "../../../base/values.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import type { PortfolioServices } from "../options.ts";
 import { pinnedResultOf } from "../pinned-result.ts";
-import type { MeteredSearch, PortfolioPolicy } from "./metered-search.ts";
-import { Rival, rivalMethodsOf, stopRivalsAtMemoryLimit } from "./rival.ts";
-import type { RivalMethod } from "./tuning.ts";
+import type { Rival } from "./rival.ts";
+import {
+  answerInFreedMemory,
+  favouriteOf,
+  giveShare,
+  isInOpening,
+  probe,
+  rivalForOneTurn,
+  rivalMethodsOf,
+  stopRivalsAtMemoryLimit,
+} from "./rivals.ts";
+import type { PortfolioPolicy, TimedSearch } from "./timed-search.ts";
+import { MAX_TURN_SECONDS, SHARES } from "./tuning.ts";
 
-/** The time limit of a method's turn. Lemmas call rules in unreachable states, where they may hang. */
-const MAX_SECONDS = 30;
-/** If `maxStates` is below this, the search ends soon, so no other method is tried. */
-const MIN_STATE_LIMIT = 2 ** 20;
+/** How often a search that waits for another process looks whether that process has ended. */
+const POLL_SECONDS = 0.02;
 
 export class ShortTurn implements PortfolioPolicy {
-  readonly #search: MeteredSearch;
+  readonly #search: TimedSearch;
   readonly #services: PortfolioServices;
-  readonly #methods: readonly RivalMethod[];
-  readonly #rivals: Rival[] = [];
+  readonly #rivals: readonly Rival[];
   #answer: CheckReport | null = null;
 
-  constructor(search: MeteredSearch, services: PortfolioServices) {
+  constructor(search: TimedSearch, services: PortfolioServices) {
     this.#services = services;
     this.#search = search;
-    const { instance, options, limits } = search.task;
+    const { instance, options } = search.task;
     const isPinned = pinnedResultOf(instance.model, instance.scenarioName, options) !== null;
-    const isShort = limits.maxStates < MIN_STATE_LIMIT;
-    this.#methods = isShort || isPinned ? [] : rivalMethodsOf(search);
+    const methods = isPinned ? [] : rivalMethodsOf(search);
+    this.#rivals = methods.map((method) => rivalForOneTurn(method, search));
+    for (const rival of this.#rivals) void rival.ended.then(() => this.#showAnswerOf(rival));
   }
 
   async takeTurn(): Promise<void> {
-    const { options, task, hasViolation } = this.#search;
+    const { task, tuning, seconds } = this.#search;
     stopRivalsAtMemoryLimit(this.#rivals, task);
-    for (const [at, method] of this.#methods.entries()) {
-      if (this.#answer !== null || (hasViolation && at === this.#rivals.length)) return;
-      // A second process is used even with `--workers 1`, so that the rival cannot fill the search's
-      // heap. The search then waits for that process.
-      this.#rivals[at] ??= rivalForOneTurn(method, this.#search, this.#services);
-      const rival = this.#rivals[at];
-      if (rival.isBeside && options.workers !== 1) return;
+    if (!(await probe(this.#search, this.#rivals))) return;
 
-      await rival.advanceTo(Infinity);
-      this.#answer = rival.violation ?? rival.pass;
-      if (this.#answer !== null) this.#services.onAnswer?.(this.#answer);
+    for (const rival of this.#rivals) {
+      if (rival.method === "lemmas" && seconds < tuning.shortTurnAfter) return;
+      if (this.#answer === null && !rival.hasEnded) await this.#giveTurn(rival);
+      if (!rival.hasEnded) return;
     }
   }
 
   async conclude(searched: CheckReport): Promise<CheckReport> {
     const { verdict, stopped, problem } = searched;
-    if (verdict !== "budget-exceeded" || problem !== null || this.#methods.length === 0)
-      return searched;
+    if (verdict !== "budget-exceeded" || problem !== null) return searched;
 
     const answer =
       this.#answer ??
@@ -66,41 +69,40 @@ export class ShortTurn implements PortfolioPolicy {
     // A search that `maxStates` stops has one report on every machine, so it omits the answer.
     if (stopped !== "interrupt") return searched;
     const { method, property } = answer;
-    return { ...searched, earlyAnswer: { method, property, ...picked(answer, "assumptions") } };
+    const earlyAnswer = { method, property, ...picked(answer, "assumptions") };
+    // A script must not take an interrupted check for a pass, so only a violation becomes the verdict.
+    return answer.verdict === "violated"
+      ? { ...answer, answeredAfter: stopped, earlyAnswer }
+      : { ...searched, earlyAnswer };
   }
 
   stop(): void {
     for (const rival of this.#rivals) rival.stop();
   }
-}
 
-const rivalForOneTurn = (
-  method: RivalMethod,
-  search: MeteredSearch,
-  services: PortfolioServices = {},
-): Rival => {
-  const maxWork = search.tuning.firstTurn[method];
-  return new Rival(method, search, { ...services, maxWork, timeout: MAX_SECONDS });
-};
-
-/** After the search has run out of memory, reruns each rival that has not finished its first turn. */
-export const answerInFreedMemory = async (
-  search: MeteredSearch,
-  earlier: readonly Rival[],
-): Promise<CheckReport | null> => {
-  const served = earlier.filter(
-    ({ method, report, work }) =>
-      report?.stopped === null || work > search.tuning.firstTurn[method],
-  );
-  for (const rival of earlier) rival.stop();
-
-  for (const method of rivalMethodsOf(search)) {
-    if (served.some((rival) => rival.method === method)) continue;
-    collectGarbage();
-    const rival = rivalForOneTurn(method, search);
-    await rival.advanceTo(Infinity);
-    const answer = rival.violation ?? rival.pass;
-    if (answer !== null) return answer;
+  #showAnswerOf({ violation, pass }: Rival): void {
+    if (this.#answer !== null) return;
+    this.#answer = violation ?? pass;
+    if (this.#answer !== null) this.#services.onAnswer?.(this.#answer);
   }
-  return null;
-};
+
+  async #giveTurn(rival: Rival): Promise<void> {
+    const { options, seconds, task, tuning } = this.#search;
+    const { checkBeside } = this.#services;
+    const hasFreeCore = options.workers !== 1;
+    // Lemmas get a process even on one thread, so that they cannot fill the search's heap. The search
+    // then waits for that process, for at most as long as it has run itself.
+    if (checkBeside && !rival.hasMoved && (hasFreeCore || rival.method === "lemmas")) {
+      rival.move(({ timeout = Infinity, ...beside }) =>
+        checkBeside({ ...beside, timeout: Math.min(timeout, MAX_TURN_SECONDS) }, Infinity),
+      );
+      const until = host.now() + (hasFreeCore ? 0 : seconds);
+      while (rival.isBeside && host.now() < until) await host.pause(POLL_SECONDS);
+    }
+
+    const isUrgent = () =>
+      seconds >= tuning.shortTurnAfter || isInOpening(rival) || favouriteOf(task) === rival.method;
+    await giveShare(rival, this.#search, () => (isUrgent() ? SHARES.favourite : SHARES.other));
+    if (rival.seconds >= MAX_TURN_SECONDS) rival.stop();
+  }
+}

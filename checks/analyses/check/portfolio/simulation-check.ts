@@ -18,6 +18,7 @@ import { GUIDED_BUDGET, SEARCH_SIZE } from "../../simulate/guided/searcher.ts";
 import { type Confirmation, NO_EVIDENCE, openLedger } from "../evidence/ledger.ts";
 import { reductionsOfTables } from "../evidence/techniques.ts";
 import { isViolable } from "../evidence/verdict.ts";
+import type { SimulationRequest } from "../method-request.ts";
 import { type InstanceResult, resultOfLedger } from "../result.ts";
 import { type CheckTask, searchSettingsOf } from "../task.ts";
 import { verifyTime } from "../time/verify-time.ts";
@@ -27,8 +28,11 @@ const SEED = 1;
 /** Errors that end a simulation with no verdict. An invalid model is left for the search to report. */
 const INCONCLUSIVE = [Interrupted, OutOfMemory, NotReducible, InvalidModel];
 
-export const refuteBySimulation = async (task: CheckTask): Promise<InstanceResult> => {
-  const simulation = new SimulationCheck(task);
+export const refuteBySimulation = async (
+  task: CheckTask,
+  request: SimulationRequest,
+): Promise<InstanceResult> => {
+  const simulation = new SimulationCheck(task, request);
   const result = await simulation.run().catch((error: unknown) => {
     if (INCONCLUSIVE.some((kind) => error instanceof kind)) return null;
     throw error;
@@ -38,13 +42,15 @@ export const refuteBySimulation = async (task: CheckTask): Promise<InstanceResul
 
 class SimulationCheck {
   readonly #task: CheckTask;
+  readonly #request: SimulationRequest;
   readonly #pacer: Pacer;
   readonly #meter = { isOver: () => this.#countWork(), work: 0 };
   #stopped: StopReason | "states" | null = null;
   #states = 0;
 
-  constructor(task: CheckTask) {
+  constructor(task: CheckTask, request: SimulationRequest) {
     this.#task = task;
+    this.#request = request;
     this.#pacer = new Pacer(host, { ...searchSettingsOf(task), signal: task.signal });
   }
 
@@ -105,17 +111,23 @@ class SimulationCheck {
 
   /** Counts a unit of work, and returns whether a limit is reached. */
   #countWork(): boolean {
-    const { spent, options } = this.#task;
-    this.#stopped ??= ++spent.work > (options.maxWork ?? Infinity) ? "states" : this.#pacer.poll();
+    // A run cannot pause. If it outlasts the time slice, its progress lets the caller abort it.
+    if (this.#pacer.shouldYield) this.#reportProgress();
+    const isSpent = ++this.#task.spent.work > this.#request.maxWork;
+    this.#stopped ??= isSpent ? "states" : this.#pacer.poll();
     return this.#stopped !== null;
   }
 
   async #pause(): Promise<void> {
-    const { options, observers } = this.#task;
+    this.#reportProgress();
+    await this.#request.awaitTurn?.();
+    this.#stopped ??= await this.#pacer.pause();
+  }
+
+  #reportProgress(): void {
+    const { observers } = this.#task;
     const { states, generated, seconds } = this.statistics;
     const counts = { states, generated, depth: 0, frontier: 0 };
     observers.onProgress?.({ ...counts, phase: "simulating", seconds, memory: host.memory() });
-    await options.awaitTurn?.();
-    this.#stopped ??= await this.#pacer.pause();
   }
 }

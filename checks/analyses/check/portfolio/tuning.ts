@@ -1,29 +1,43 @@
-/**
- * How the methods share a check. All amounts are *work*, which is counted and so the same on every
- * machine. A unit takes one to five milliseconds on a slow core.
- */
-export type RivalMethod = "simulation" | "lemmas";
+/** When the methods of a check run. Decision 33 has the reasons and the measurements. */
+import type { MethodRequest } from "../method-request.ts";
 
+export type RivalMethod = MethodRequest["method"];
+
+/** The seconds that a rival gets on the search's thread, for each second of the search. */
+export const SHARES = { probe: 3, favourite: 0.9, other: 0.15 };
+/** Simulation is treated as the favourite until it has run for these seconds. */
+export const OPENING_SECONDS = 1;
+/** The same for a simulation in a process of its own, which first has to start and load the model. */
+export const OPENING_SECONDS_BESIDE = 2;
+/** A rival may run without a pause for its share of the search's time, as if the search had run this much longer. */
+export const ADVANCE_SECONDS = 2;
+/** The time limit of a short turn. */
+export const MAX_TURN_SECONDS = 30;
+
+/** What tests scale down, so that rivals join the search of a tiny model. */
 export interface PortfolioTuning {
   /** The methods that join the search, in the order of their turns. */
   readonly methods: readonly RivalMethod[];
-  /** The work that the search does before any other method starts. */
-  readonly headStart: Readonly<Record<"race" | "shortTurn", number>>;
-  /** The work that a method gets in a plain check. A race opens with multiples of it. */
-  readonly firstTurn: Readonly<Record<RivalMethod, number>>;
-  /**
-   * A method's violation wins a race only once the search, after its head start, has done as much
-   * work as that method, minus this lead.
-   */
-  readonly lead: Readonly<Record<RivalMethod, number>>;
-  /** Converts the option `maxStates` into a limit on the work of each method. */
+  /** The seconds that the search runs alone. A search that ends sooner loads no other method. */
+  readonly headStart: number;
+  /** The *probe* is a brief simulation in the search's process, which ends at either of these limits. */
+  readonly probe: { readonly seconds: number; readonly work: number };
+  /** The seconds of search after which a plain check gives lemmas their short turn. */
+  readonly shortTurnAfter: number;
+  /** The units of work of a short turn. */
+  readonly shortTurnWork: Readonly<Record<RivalMethod, number>>;
+  /** If the option `maxStates` is below this, the search ends soon, so no other method joins it. */
+  readonly minStateLimit: Readonly<Record<"race" | "shortTurn", number>>;
+  /** Converts the option `maxStates` into a limit on the work of each method in a race. */
   readonly workPerState: number;
 }
 
 export const PORTFOLIO_TUNING: PortfolioTuning = {
   methods: ["simulation", "lemmas"],
-  headStart: { race: 200, shortTurn: 1_000 },
-  firstTurn: { simulation: 800, lemmas: 1_500 },
-  lead: { simulation: 800, lemmas: 0 },
+  headStart: 0.15,
+  probe: { seconds: 0.8, work: 64 },
+  shortTurnAfter: 3,
+  shortTurnWork: { simulation: 800, lemmas: 1_500 },
+  minStateLimit: { race: 1_000, shortTurn: 2 ** 20 },
   workPerState: 1 / 32,
 };

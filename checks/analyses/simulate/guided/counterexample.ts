@@ -18,8 +18,8 @@ import { type CheckedProperty, propertyScope } from "../../../model/properties/c
 import { kindOf } from "../../../semantics/actions.ts";
 import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
 import type { ExplainedViolation } from "../coverage.ts";
-import { isLivenessProperty } from "../liveness.ts";
-import { explainPath } from "../shrink.ts";
+import { isLivenessProperty, LivenessChecker } from "../liveness.ts";
+import { explainLasso, explainPath } from "../shrink.ts";
 import { nearestInTime, withMergedElapses } from "../timing.ts";
 import { PathWalker, type WalkedMove } from "../walker.ts";
 import type { Explorer } from "./explorer.ts";
@@ -73,7 +73,9 @@ const explainSynchronous = (
   const [initial = 0, ...numbers] = found.numbers;
   const picks = numbers.map((number) => (possible: readonly WalkedMove[]) => possible[number]!);
   const path = walker.walk(initial, picks, () => false);
-  return explainPath(walker, path, property);
+  return isLivenessProperty(property)
+    ? explainLasso(walker, path, new LivenessChecker(walker, property))
+    : explainPath(walker, path, property);
 };
 
 /**

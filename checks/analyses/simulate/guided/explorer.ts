@@ -30,7 +30,8 @@ export class Explorer {
     this.starts = distinctStarts(this.tables);
     this.run = new GuidedRun(this.tables, properties);
     this.novelty = new Novelty(this.tables, this.run.observations, properties);
-    this.goalSearches = properties
+    // In rounds, these tables do not tell which turns need the traitors' help.
+    this.goalSearches = (instance.inRounds ? [] : properties)
       .filter(({ decides, definition }) => decides && definition.kind === "alwaysPossible")
       .map((property) => new GoalSearch(this.tables, this.run, property));
   }

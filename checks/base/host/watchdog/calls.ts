@@ -61,19 +61,22 @@ export const callUser = <T>(call: () => T, place: UserCall["place"]): T => {
   }
 };
 
-const resets = new Set<() => void>();
+/** @param sparesSearch whether the hang was in a turn (see `watchTurn`), so that the waiting search goes on. */
+type Reset = (sparesSearch: boolean) => void;
+
+const resets = new Set<Reset>();
 
 /**
  * Registers cleanup for when the watchdog terminates a hanging call, which skips all `finally`
  * blocks. Returns a function that unregisters the cleanup.
  */
-export const onTermination = (reset: () => void): (() => void) => {
+export const onTermination = (reset: Reset): (() => void) => {
   resets.add(reset);
   return () => void resets.delete(reset);
 };
 
-export const resetAfterTermination = (): void => {
+export const resetAfterTermination: Reset = (sparesSearch): void => {
   depth = 0;
   endCall();
-  for (const reset of resets) reset();
+  for (const reset of resets) reset(sparesSearch);
 };

@@ -132,7 +132,17 @@ export const isInterruptPending = (): boolean => Atomics.load(watchdogMemory.int
  * The active requests to stop hanging calls. Their times are values of `process.uptime()`, since
  * `performance.now` is not available while a model's code runs.
  */
-let watchers: readonly (Watcher & { readonly since: number; readonly deadline: number })[] = [];
+let watchers: readonly Registration[] = [];
+
+interface Registration extends Watcher {
+  readonly since: number;
+  readonly deadline: number;
+  /** The `guest` at the time of registration. */
+  readonly guest: object | null;
+}
+
+/** Identifies the analysis that has the thread while its caller waits; null outside `watchTurn`. */
+let guest: object | null = null;
 
 /**
  * Returns the watchdog's registrations for the running analyses, such as checks, without the
@@ -160,10 +170,33 @@ export const watchCalls = (watcher: Watcher): (() => void) => {
   const { timeout } = watcher;
   const inherited = watchers.find(({ isFallback }) => isFallback)?.deadline ?? Infinity;
   const deadline = timeout === undefined ? inherited : process.uptime() + timeout;
-  const added = { ...watcher, since: process.uptime(), deadline };
+  const added = { ...watcher, since: process.uptime(), deadline, guest };
   setWatchers([...watchers, added]);
   if (watcher.isFallback !== true) startIfTimed();
   return () => setWatchers(watchers.filter((other) => other !== added));
+};
+
+/** A turn's own watcher only sets a deadline. The analysis that runs in the turn reports the hang. */
+const ofTurn = (): void => {};
+
+/**
+ * Watches one turn of an analysis that shares the thread with a waiting one, as a simulation does with
+ * a search. A hang during the turn ends only the analyses that have started in turns of this `owner`.
+ * @param timeout a call of the user's code is terminated `GRACE_SECONDS` after these seconds.
+ */
+export const watchTurn = async (
+  owner: object,
+  timeout: number,
+  run: () => Promise<void>,
+): Promise<void> => {
+  guest = owner;
+  const endWatch = watchCalls({ timeout, onStuck: ofTurn });
+  try {
+    await run();
+  } finally {
+    endWatch();
+    if (guest === owner) guest = null;
+  }
 };
 
 export const startWatchdog = (): void => {
@@ -287,9 +320,17 @@ const isLoader = (file: string): boolean =>
 
 /**
  * Returns whom to notify when user code hangs. A hang blocks the whole thread, so these are the
- * watchers of all running analyses or, if no analysis runs, the watcher of the whole command.
+ * watchers of all running analyses or, if no analysis runs, the watcher of the whole command. A hang
+ * in a turn spares the analysis that waits for that turn.
  */
-const affectedWatchers = (): typeof watchers => (analyses().length > 0 ? analyses() : watchers);
+const affectedWatchers = (): typeof watchers => {
+  if (isInTurn()) return watchers.filter((watcher) => watcher.guest === guest);
+  return analyses().length > 0 ? analyses().filter(({ onStuck }) => onStuck !== ofTurn) : watchers;
+};
+
+/** Whether the running code belongs to a turn. With concurrent checks, it might belong to any of them. */
+const isInTurn = (): boolean =>
+  guest !== null && analyses().filter((watcher) => watcher.guest === null).length === 1;
 
 const reasonToStop = (call: UserCall): StuckCall["stopped"] | null => {
   const isInterrupted = isInterruptPending();
@@ -329,9 +370,10 @@ const describeStuckCall = (
 const stop = (call: UserCall, stopped: StuckCall["stopped"]): void => {
   const { site } = seen;
   const stuck = affectedWatchers();
+  const sparesSearch = isInTurn();
   // The stack frame is dropped, since it would keep its function's variables alive.
   seen = { ...seen, beat: 0, site: undefined };
-  resetAfterTermination();
+  resetAfterTermination(sparesSearch);
   clearAsyncContexts();
   // The code runs on until V8 next checks for interrupts, and may enter another async context.
   process.nextTick(clearAsyncContexts);
@@ -344,7 +386,7 @@ const stop = (call: UserCall, stopped: StuckCall["stopped"]): void => {
     while (Atomics.load(turn, 0) !== SIGNALS.done);
     // Reset a second time: the terminated code ran on until V8 next checked for interrupts, and may
     // have begun another call of user code meanwhile.
-    resetAfterTermination();
+    resetAfterTermination(sparesSearch);
     // The hanging code has blocked the event loop, so a Ctrl-C may still be queued. Let it be
     // handled before the hang is reported.
     await host.pause();

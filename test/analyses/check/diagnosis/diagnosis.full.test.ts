@@ -9,7 +9,7 @@ import {
 } from "../../../../checks/index.ts";
 import { adviceText } from "../../../../checks/reports/check/advice-text.ts";
 import raft from "../../../../models/consensus/raft.ts";
-import { strategosHere, temporaryFolder, write } from "../../../cli/strategos.ts";
+import { reported, strategosHere, temporaryFolder, write } from "../../../cli/strategos.ts";
 import {
   COUNTER,
   type Design,
@@ -231,10 +231,12 @@ describe("the command", () => {
     const words = ["check", fileOf("many.js", MANY_NODES), "--param=nodes=8", "--max-states=300"];
     const { out } = await strategosHere(words);
     const [, command = ""] = /npx strategos (check .* --param nodes=\d.*)\n/.exec(out) ?? [];
-    const again = await strategosHere([...command.split(" "), "--max-states=300"]);
-    expect(again.out).toMatch(/^PASS\b/m);
+    const again = await reported([...command.split(" "), "--max-states=300"]);
 
     const { diagnosis } = JSON.parse((await strategosHere([...words, "--format=json"])).out);
-    expect(again.out).toMatch(new RegExp(`\\(${diagnosis.largest.states}\\s+states\\)`));
+    expect(again).toMatchObject({
+      status: 0,
+      report: { verdict: "holds-within-bounds", states: diagnosis.largest.states },
+    });
   });
 });

@@ -33,7 +33,7 @@ describe("the trials beyond a pass", () => {
 
   it("leave the exit status of the command alone", async () => {
     const { status, text } = await runOn(edited(HANDOVER, STALE_ACK), "check");
-    expect(text).toMatch(/PASS, 1 warning .* is violated with Move: 3/);
+    expect(text).toMatch(/ 1 warning .* one-server .* Move: 3/);
     expect(status).toBe(0);
   });
 

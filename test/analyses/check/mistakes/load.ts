@@ -1,7 +1,8 @@
 /** Saves the source of a design, for the command line or the library. */
 import { join } from "node:path";
+import type { CheckReport } from "../../../../checks/index.ts";
 import type { Model } from "../../../../models/language/protocol.ts";
-import { root, strategosHere, temporaryFolder, write } from "../../../cli/strategos.ts";
+import { reported, root, strategosHere, temporaryFolder, write } from "../../../cli/strategos.ts";
 
 const LANGUAGE = JSON.stringify(join(root, "models/language/protocol.ts"));
 
@@ -17,4 +18,12 @@ export const runOn = async (source: string, command: string, ...options: readonl
   save(source, cwd);
   const { status, out, err } = await strategosHere([command, "design.js", ...options], { cwd });
   return { status, out, text: (out + err).replaceAll(/\s+/g, " ") };
+};
+
+/** Runs `check` on a design, and returns its exit status and its JSON report. */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters
+export const reportOn = <Report = CheckReport>(source: string, ...options: readonly string[]) => {
+  const cwd = temporaryFolder();
+  save(source, cwd);
+  return reported<Report>(["check", "design.js", ...options], { cwd });
 };

@@ -1,32 +1,41 @@
 import { describe, expect, it } from "vitest";
+import type { Verdict } from "../../../../checks/index.ts";
 import { edited, WEBHOOK } from "./designs.ts";
-import { runOn } from "./load.ts";
+import { reportOn, runOn } from "./load.ts";
 import { type Ending, MISTAKES } from "./table.ts";
 
 const LIMITS = ["--threads", "1", "--max-states", "20000"];
 
-const endingOf = ({ status, out }: Awaited<ReturnType<typeof runOn>>): Ending => {
+/** A violation and a vacuous check have the same exit status, so only the report tells them apart. */
+const endingOf = async (source: string, status: number | null): Promise<Ending | Verdict> => {
   if (status === 2) return "refused";
   if (status === 0) return "passes";
-  return /\(vacuous\)/.test(out) ? "vacuous" : "violated";
+  return (await reportOn(source, ...LIMITS)).report.verdict;
 };
 
 describe("a beginner's mistake beside a real bug is never a plain pass", () => {
   it("finds the bug of each design without a mistake", async () => {
     for (const design of new Set(MISTAKES.map(({ design }) => design)))
-      expect((await runOn(design, "check", ...LIMITS)).out).toMatch(/^FAIL.* is violated/m);
+      expect(await reportOn(design, ...LIMITS)).toMatchObject({
+        status: 1,
+        report: { verdict: "violated" },
+      });
   });
 
   it("has nothing to say about a correct design", async () => {
     const { status, text } = await runOn(WEBHOOK, "check", ...LIMITS);
     expect(status).toBe(0);
     expect(text).not.toMatch(/warning|assumed|never fired/);
-    expect(text).toContain("not covered larger bounds;");
+    const { report } = await reportOn(WEBHOOK, ...LIMITS);
+    const { unexercised = [], unexamined = [], warnings, properties } = report;
+    expect([...unexercised, ...unexamined, ...warnings]).toEqual([]);
+    expect(new Set(properties.map(({ status }) => status))).toEqual(new Set(["holds", "met"]));
   });
 
   it.each(MISTAKES)("$name", async ({ design, edits, ending, cause }) => {
-    const result = await runOn(edited(design, ...edits), "check", ...LIMITS);
+    const source = edited(design, ...edits);
+    const result = await runOn(source, "check", ...LIMITS);
     expect(result.text).toContain(cause);
-    expect(endingOf(result), result.text).toBe(ending);
+    expect(await endingOf(source, result.status), result.text).toBe(ending);
   });
 });

@@ -1,5 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { assertHolds, check, type CheckOptions } from "../../../../checks/index.ts";
+import type { CheckAllReport } from "../../../../checks/results/check-all-report.ts";
+import { deadRulesIn } from "../../../cli/dead-rules.ts";
 import { strategos, temporaryFolder, write } from "../../../cli/strategos.ts";
 import {
   CLEANER,
@@ -10,7 +12,7 @@ import {
   NO_DEDUPLICATION,
   WEBHOOK,
 } from "./designs.ts";
-import { modelOf, runOn } from "./load.ts";
+import { modelOf, reportOn, runOn } from "./load.ts";
 
 const HOOK = 'to(nodes.receiver, "Hook", { id: node.last })';
 const RETRY = `(node.phase === "sending" ? become(node, ${HOOK}) : null)`;
@@ -242,21 +244,24 @@ describe("check --all", () => {
     const source = withBug(
       '(node, { from }) => become({ ...node, applied: node.applied + 9 }, to(from, "Nack"))',
     );
-    const { status, text } = await runOn(source, "check", "--all", "--jobs", "1");
-    expect(text).toContain("all as expected");
-    expect(status).toBe(0);
+    expect(await reportOn(source, "--all", "--jobs", "1")).toMatchObject({
+      status: 0,
+      report: { conclusion: "passed" },
+    });
   });
 
   it("accepts the rule for a store's reply that only a bug asks for", async () => {
-    const { status, text } = await runOn(CLEANER, "check", "--all", "--jobs", "1");
-    expect(text).toContain("all as expected");
-    expect(status).toBe(0);
+    expect(await reportOn(CLEANER, "--all", "--jobs", "1")).toMatchObject({
+      status: 0,
+      report: { conclusion: "passed" },
+    });
   });
 
   it("still fails for a rule that fires nowhere", async () => {
     const source = withBug("(node) => become({ ...node, applied: 9 })");
-    const { status, text } = await runOn(source, "check", "--all", "--jobs", "1");
-    expect(text).toContain("vacuous: no scenario fires sender.Nack");
+    const { status, report } = await reportOn<CheckAllReport>(source, "--all", "--jobs", "1");
+    expect(report).toMatchObject({ conclusion: "vacuous" });
+    expect(deadRulesIn(report)).toEqual(["sender.Nack"]);
     expect(status).toBe(1);
   });
 });
@@ -281,8 +286,11 @@ describe("the assumptions of a violation", () => {
     });
     expect(report.assumptions).toBeUndefined();
 
-    const { out, text } = await runOn(source, "check", "--continue");
-    expect(out).toMatch(/^FAIL.*: once is violated/m);
+    expect(await reportOn(source, "--continue")).toMatchObject({
+      status: 1,
+      report: { verdict: "violated", property: "once" },
+    });
+    const { text } = await runOn(source, "check", "--continue");
     expect(text).toContain("assumed for some other properties, fairness is strong");
   });
 });

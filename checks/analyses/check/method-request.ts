@@ -1,0 +1,22 @@
+/** How the checker itself asks for simulation or lemmas, such as beside a search or after a proof. */
+
+/** What a method may spend. */
+interface WorkShare {
+  /** The most units of work, which the method reports as `generated`. A unit takes milliseconds. */
+  readonly maxWork: number;
+  /** The method waits for this between its time slices, so that it can share a thread. */
+  readonly awaitTurn?: () => Promise<void>;
+}
+
+export interface SimulationRequest extends WorkShare {
+  readonly method: "simulation";
+}
+
+export interface LemmaRequest extends WorkShare {
+  readonly method: "lemmas";
+  /** Whether a pass may replace a long search. Lemmas then verify more, and assume less. */
+  readonly replacesSearch: boolean;
+}
+
+/** A check with a request runs only that method, and ignores the scenario's `method` and `skip`. */
+export type MethodRequest = SimulationRequest | LemmaRequest;
