@@ -73,7 +73,7 @@ export {
 export { follow, type FollowOptions } from "./analyses/simulate/follow.ts";
 export type { Followed, SimulateOptions, SimulateReport } from "./results/simulate-report.ts";
 export { simulateSubject as simulate } from "./simulate.ts";
-export type { WorldOptions, WorldReport } from "./results/world-report.ts";
+export type { WorldViolation, WorldOptions, WorldReport } from "./results/world-report.ts";
 export { scenes } from "./analyses/scenes/scenes.ts";
 export type {
   VoteTally,

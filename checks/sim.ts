@@ -19,6 +19,7 @@ export {
 export type {
   WorldBounds,
   WorldFaults,
+  WorldViolation,
   WorldOptions,
   WorldReport,
 } from "./results/world-report.ts";
@@ -34,6 +35,7 @@ export type {
 } from "./sim/app/options.ts";
 export { consensus } from "./sim/consensus/consensus.ts";
 export type {
+  AsyncNodeStorage,
   ConsensusNode,
   ConsensusOptions,
   NodeStorage,

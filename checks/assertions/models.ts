@@ -9,9 +9,20 @@ import { check } from "../analyses/check/check.ts";
 import { diagnose } from "../analyses/check/diagnosis/diagnose.ts";
 import { UsageError } from "../base/errors.ts";
 import { fileOf } from "../base/host/locate-model.ts";
-import { unknownName } from "../base/names.ts";
+import {
+  BOOLEAN,
+  enforceOptionRules,
+  exactly,
+  FUNCTION,
+  NAME_LIST,
+  oneOf,
+  type Rule,
+  TABLE,
+  TEXT,
+} from "../base/options.ts";
 import { commandLine, counted, grouped, listed, sanitize } from "../base/text.ts";
-import { isCompound, isRecord, withoutUndefined } from "../base/values.ts";
+import { isCompound, withoutUndefined } from "../base/values.ts";
+import { withGivenFaults } from "../model/faults/given-faults.ts";
 import { assertNotWitness, assertWitness } from "../model/properties/witnesses.ts";
 import { adviceText, warnOfUnboundedChannel } from "../reports/check/advice-text.ts";
 import { boundsOf, parametersText } from "../reports/check/bounds-text.ts";
@@ -26,8 +37,9 @@ import {
 import { causeLines } from "../reports/check/diagnosis-text.ts";
 import { failingRunLines } from "../reports/check/failure-text.ts";
 import { HEAP_LIMIT_TEXT, limitWords, problemLine } from "../reports/check/stop-text.ts";
+import { refusalText } from "../reports/check/strict-ending.ts";
 import { unexercisedNotes } from "../reports/check/unexercised-text.ts";
-import { choiceWords } from "../reports/render/command-lines.ts";
+import { choiceWords, faultTextsOf } from "../reports/render/command-lines.ts";
 import { lengthUnit, statesText } from "../reports/render/numbers.ts";
 import { rowLines } from "../reports/render/summary-text.ts";
 import { filledRows, type Row } from "../reports/render/summary.ts";
@@ -38,6 +50,7 @@ import type { CheckReport, PropertyReport } from "../results/report.ts";
 import { failureEndingLines } from "./failure-ending.ts";
 import {
   type Assertion,
+  assertSelectsOnly,
   isPass,
   type MatcherResult,
   matcherResult,
@@ -77,9 +90,9 @@ interface CompletedCheck {
 export const checkHolds = async (
   context: AssertionContext,
   model: Model,
-  options: AssertionOptions,
+  options: MatcherOptions,
 ): Promise<MatcherResult> => {
-  const checked = await runCheck(context, model, options);
+  const checked = await runCheck(model, enforceOptionRules(options, context.name, OPTIONS));
   const holds = allPropertiesHold(checked.report);
   if (holds === true) warnOfOtherScenarios(context, checked);
   return resultOf(context, checked, "hold", holds);
@@ -108,14 +121,16 @@ export const checkViolates = async (
   context: AssertionContext,
   model: Model,
   property: string | undefined,
-  { within: given, ...checkOptions }: TraceMatcherOptions = {},
+  given: TraceMatcherOptions = {},
 ): Promise<MatcherResult> => {
-  const within = maxLengthOf(given);
+  const { within: limit, ...checkOptions } = enforceOptionRules(given, context.name, TRACE_OPTIONS);
+  const within = maxLengthOf(limit);
+  assertSelectsOnly(context, property, checkOptions);
   if (property !== undefined) assertNotWitness(model, property, checkOptions);
 
   const options =
     property === undefined ? checkOptions : { ...checkOptions, properties: [property] };
-  const checked = await runCheck(context, model, options);
+  const checked = await runCheck(model, options);
   const expectation = `violate ${property ?? "a property"}${withinText(model, within)}`;
   return resultOf(context, checked, expectation, hasTraceWithin(checked.report, within));
 };
@@ -124,12 +139,14 @@ export const checkReaches = async (
   context: AssertionContext,
   model: Model,
   witness: string,
-  { within: given, ...checkOptions }: TraceMatcherOptions = {},
+  given: TraceMatcherOptions = {},
 ): Promise<MatcherResult> => {
-  const within = maxLengthOf(given);
+  const { within: limit, ...checkOptions } = enforceOptionRules(given, context.name, TRACE_OPTIONS);
+  const within = maxLengthOf(limit);
   assertWitness(model, witness);
+  assertSelectsOnly(context, witness, checkOptions);
 
-  const checked = await runCheck(context, model, { ...checkOptions, seek: witness });
+  const checked = await runCheck(model, { ...checkOptions, seek: witness });
   const expectation = `reach ${witness}${withinText(model, within)}`;
   return resultOf(context, checked, expectation, hasTraceWithin(checked.report, within));
 };
@@ -140,28 +157,49 @@ const maxLengthOf = (within: number | undefined): number => {
   throw new UsageError(`within: expected a whole number of at least 0, actual ${String(within)}`);
 };
 
-/**
- * The valid option names. A misspelt option would make a test check something else than intended,
- * so the `assert...` functions reject it. The Vitest matchers only warn, for compatibility with
- * releases that ignored unknown options.
- */
-const KNOWN_OPTIONS =
-  `scenario bug properties parameters maxStates maxDepth maxMemory timeout maxStrategies
-  method workers workersAfter signal goOn verifyReductions reduce counterexamples samples seek from
-  fastest probeProperties checkpoints onGraph onProgress onPile verbose`.split(/\s+/);
+const NUMBER: Rule = ["a number", (value) => typeof value === "number" && value >= 0];
+
+/** The options of all assertions on models. One that was ignored would make a test check too little. */
+const OPTIONS = {
+  scenario: TEXT,
+  bug: TEXT,
+  properties: NAME_LIST,
+  parameters: TABLE,
+  faults: TABLE,
+  strict: BOOLEAN,
+  maxStates: NUMBER,
+  maxDepth: NUMBER,
+  maxMemory: NUMBER,
+  timeout: NUMBER,
+  maxStrategies: NUMBER,
+  method: oneOf(["search", "composition", "abstraction", "lemmas"]),
+  workers: NUMBER,
+  workersAfter: NUMBER,
+  // A signal from another realm, as under Jest, is no instance of this realm's class.
+  signal: ["an AbortSignal", (value) => "aborted" in Object(value)],
+  goOn: BOOLEAN,
+  verifyReductions: exactly(true, false, "never"),
+  reduce: BOOLEAN,
+  counterexamples: NUMBER,
+  samples: NUMBER,
+  from: ["a report with a trace, or a run", (value) => "counterexample" in Object(value)],
+  fastest: BOOLEAN,
+  probeProperties: BOOLEAN,
+  checkpoints: ["a store of checkpoints", isCompound],
+  onGraph: FUNCTION,
+  onProgress: FUNCTION,
+  onPile: FUNCTION,
+  verbose: BOOLEAN,
+} satisfies Record<Exclude<keyof MatcherOptions, "copies">, Rule>;
+
+/** `maxLengthOf` validates `within`. */
+const TRACE_OPTIONS = { ...OPTIONS, within: ["anything", () => true] satisfies Rule };
 
 /**
  * Runs `check` and prints warnings: about unbounded channels, since the test could otherwise time
  * out unexplained, and about the caveats of a verdict, since a passing assertion prints nothing.
  */
-const runCheck = async (context: AssertionContext, model: Model, options: AssertionOptions) => {
-  if (!isRecord(options)) throw new UsageError(`the options of ${context.name} must be an object`);
-  for (const name of Object.keys(options).filter((key) => !KNOWN_OPTIONS.includes(key))) {
-    const problem = unknownName("option", name, KNOWN_OPTIONS);
-    if (!context.isMatcher) throw new UsageError(problem);
-    printSubjectWarning(model.name, `warning: ${problem}`);
-  }
-
+const runCheck = async (model: Model, options: AssertionOptions) => {
   const { verbose: _, ...checkOptions } = options;
   const checked = await check(model, {
     onPile: (channel) => warnOfUnboundedChannel(model.name, channel),
@@ -210,11 +248,14 @@ const resultOf = (
   context: AssertionContext,
   checked: CompletedCheck,
   expectation: string,
-  isSatisfied: boolean | null,
+  isMet: boolean | null,
 ): MatcherResult => {
-  const caveat =
-    isSatisfied === null && checked.report.verdict === "violated" ? MAY_BE_SHORTER : "";
-  const found = foundText(checked) + caveat;
+  const { verdict, refused = [] } = checked.report;
+  // A test that fails anyway keeps its own reason.
+  const isRefused = refused.length > 0 && isMet === !context.isNot;
+  const isSatisfied = isRefused ? null : isMet;
+  const caveat = isMet === null && verdict === "violated" ? MAY_BE_SHORTER : "";
+  const found = isRefused ? refused.map(refusalText).join("; ") : foundText(checked) + caveat;
   const assertion = { subject: checked.model.name, expectation, isSatisfied, found };
   return matcherResult(context, assertion, () => [
     rowLines(detailRowsOf(checked), { labelWidth: 10 }),
@@ -318,7 +359,12 @@ const detailRowsOf = ({ model, options, report }: CompletedCheck): readonly Row[
     // `violated`, which would confuse the reader of a failed test.
     ["verdict", options.seek === undefined && verdict],
     ["scenario", scenario + bugText(bug)],
-    ["bounds", [...parametersText(parameters), ...boundsOf(model, report)].join("; ")],
+    [
+      "bounds",
+      [...parametersText(parameters), ...boundsOf(withGivenFaults(model, report), report)].join(
+        "; ",
+      ),
+    ],
     [
       "explored",
       hasCounts && `${statesText(states, method)}, ${grouped(generated)} generated, depth ${depth}`,
@@ -356,13 +402,19 @@ const rerunCommand = ({ model, options, report }: CompletedCheck): string | null
   if (file === null || param.length < names.length) return null;
 
   const { scenario, bug, properties, seek } = options;
-  const chosen = { param, ...withoutUndefined({ scenario, bug }) };
+  const fault = faultTextsOf(report.faults);
+  // `witness` takes no `--fault`, and the flag can neither remove a role's budget nor give sides.
+  const budgets = Object.values(options.faults ?? {});
+  if (fault.length > 0 && (seek !== undefined || budgets.some((one) => typeof one !== "number")))
+    return null;
+  const chosen = { param, fault, ...withoutUndefined({ scenario, bug }) };
   // Without a counterexample, reproducing the result needs the same search limits, so print them.
   const limits = report.counterexample === null ? limitWords(options) : [];
   const path = report.counterexample?.path ?? null;
   if (seek !== undefined) return commandLine("witness", file, seek, ...choiceWords(chosen, limits));
   const selected = { ...chosen, ...(properties !== undefined && { property: properties }) };
   if (path !== null) return commandLine("replay", file, "--path", path, ...choiceWords(selected));
+  const strict = options.strict ? ["--strict"] : [];
   const method = options.method === undefined ? [] : ["--method", options.method];
-  return commandLine("check", file, ...choiceWords(selected, [...method, ...limits]));
+  return commandLine("check", file, ...choiceWords(selected, [...method, ...strict, ...limits]));
 };

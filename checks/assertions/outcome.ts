@@ -2,6 +2,7 @@
  * Turns the verdict of a check into a test's result and failure message. Both the Vitest matchers,
  * such as `toHold`, and the assertions for any runner, such as `assertHolds`, build on this file.
  */
+import { UsageError } from "../base/errors.ts";
 import { sanitize } from "../base/text.ts";
 import { paragraphs } from "../reports/render/terminal.ts";
 import { type AnyVerdict, conclusionOf } from "../results/conclusion.ts";
@@ -26,12 +27,27 @@ export type PropertyArguments<Options> =
 export const propertyAndOptions = <Options extends object>([
   first,
   second,
-]: PropertyArguments<Options>): [string | undefined, Options | undefined] =>
+]: PropertyArguments<Options>): [string | undefined, Options | undefined] => {
   // Only a plain object counts as the options. Any other value, such as a regular expression, is
   // taken as the property's name, so that it is rejected later and not silently ignored.
-  Object.prototype.toString.call(first) === "[object Object]"
-    ? [undefined, first as Options]
-    : [first as string | undefined, second];
+  if (Object.prototype.toString.call(first) !== "[object Object]")
+    return [first as string | undefined, second];
+  if (second !== undefined) throw new UsageError("give the property first, and then the options");
+  return [undefined, first as Options];
+};
+
+/**
+ * An assertion that names a property checks only that one.
+ * @throws UsageError if the option `properties` asks for any other.
+ */
+export const assertSelectsOnly = (
+  { name }: AssertionContext,
+  property: string | undefined,
+  { properties }: { readonly properties?: readonly string[] | undefined },
+): void => {
+  if (property === undefined || [properties ?? []].flat().every((one) => one === property)) return;
+  throw new UsageError(`properties: ${name} checks only "${property}", so leave this option out`);
+};
 
 export interface MatcherResult {
   readonly pass: boolean;

@@ -4,25 +4,26 @@
  */
 import { match } from "ts-pattern";
 import { UsageError } from "../base/errors.ts";
-import { counted, grouped, sanitize } from "../base/text.ts";
+import { counted, grouped, nonEmptyTexts, sanitize } from "../base/text.ts";
 import { printSubjectWarning } from "../reports/check/caveats.ts";
 import { replayOptions } from "../reports/render/command-lines.ts";
 import { secondsText } from "../reports/render/numbers.ts";
 import { paragraphs } from "../reports/render/terminal.ts";
 import { inline } from "../reports/trace/literal.ts";
-import { markCountsText } from "../reports/world/marks-text.ts";
+import { markCountsText, outageCountsText } from "../reports/world/marks-text.ts";
 import { raceSentence } from "../reports/world/race-text.ts";
-import { withSearchProgress } from "../reports/world/search-progress.ts";
+import { foundViolationText, withSearchProgress } from "../reports/world/search-progress.ts";
 import { warnOfWorld } from "../reports/world/world-caveats.ts";
 import { worldEnding, worldProblemText, worldStopText } from "../reports/world/world-ending.ts";
 import { worldBody } from "../reports/world/world-text.ts";
 import { conclusionOf } from "../results/conclusion.ts";
 import { NO_UNCAUGHT_ERROR } from "../results/constants.ts";
-import type { WorldOptions, WorldReport } from "../results/world-report.ts";
+import type { WorldViolation, WorldOptions, WorldReport } from "../results/world-report.ts";
 import { searchWorld } from "../sim/library.ts";
 import type { World } from "../sim/world/world.ts";
 import { failureEndingLines } from "./failure-ending.ts";
 import {
+  assertSelectsOnly,
   assertThat,
   isPass,
   type MatcherResult,
@@ -79,6 +80,8 @@ export const assertWorldViolates = (
 interface Invocation {
   readonly context: AssertionContext;
   readonly property?: string | undefined;
+  /** Whether the test passes if a run violates a property. */
+  readonly expectsViolation: boolean;
   readonly options: WorldOptions;
 }
 
@@ -87,7 +90,7 @@ export const checkWorldHolds = async (
   world: World,
   options: WorldOptions,
 ): Promise<MatcherResult> => {
-  const invocation = { context, options };
+  const invocation = { context, options, expectsViolation: context.isNot };
   const report = await searchInTest(invocation, world);
   const isViolated = hasExpectedViolation(report, undefined);
   return resultOf(invocation, report, "hold", isViolated === null ? null : !isViolated);
@@ -104,8 +107,9 @@ export const checkWorldViolates = async (
   { within, ...options }: WorldOptions & { readonly within?: number } = {},
 ): Promise<MatcherResult> => {
   if (within !== undefined) throw new UsageError(NO_WITHIN);
+  assertSelectsOnly(context, property, options);
 
-  const invocation = { context, property, options };
+  const invocation = { context, property, options, expectsViolation: !context.isNot };
   const report = await searchInTest(invocation, world);
   if (report.properties.some(({ name, kind }) => name === property && kind === "sometimes")) {
     const alternative = context.isMatcher ? "toHold" : "assertHolds";
@@ -160,7 +164,10 @@ const resultOf = (
   if (testPasses && report.coverage.consensus && report.verdict !== "violated")
     printSubjectWarning(
       report.world,
-      `${counted(report.search.runs, "run")} saw ${markCountsText(report)}`,
+      nonEmptyTexts([
+        `${counted(report.search.runs, "run")} saw ${markCountsText(report)}`,
+        outageCountsText(report),
+      ]).join("; it survived "),
     );
   if (testPasses) warnOfWorld(report);
   return result;
@@ -217,10 +224,16 @@ const searchInTest = async (invocation: Invocation, world: World): Promise<World
   const show = (text: string): void => {
     if (options.onRuns === undefined) printSubjectWarning(world.name, text);
   };
-  const search = withSearchProgress(PROGRESS_INTERVAL, show, (countRuns) =>
+  const announce = (violation: WorldViolation): void => {
+    const replay = replayCall(invocation, violation.token);
+    if (!invocation.expectsViolation)
+      printSubjectWarning(world.name, foundViolationText(violation, replay));
+  };
+  const search = withSearchProgress({ interval: PROGRESS_INTERVAL, show, announce }, (listeners) =>
     searchWorld(world, {
       ...options,
-      onRuns: options.onRuns ?? countRuns,
+      onRuns: options.onRuns ?? listeners.onRuns,
+      onViolation: options.onViolation ?? listeners.onViolation,
       ...(property !== undefined && { properties: [property] }),
       signal: signal instanceof AbortSignal ? AbortSignal.any([signal, stop.signal]) : signal,
     }),

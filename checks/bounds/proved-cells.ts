@@ -5,11 +5,13 @@
  * size.
  */
 import type { Model } from "../../models/language/protocol.ts";
+import type { Confirmation } from "../analyses/check/evidence/ledger.ts";
 import { decideVerdict, vacuityReasonsOf } from "../analyses/check/evidence/verdict.ts";
 import { isUsageError } from "../base/errors.ts";
 import { host } from "../base/host/host.ts";
 import { sizeParametersOf } from "../model/instance/thresholds.ts";
 import { sameJson, toJsonRecord } from "../model/schema/to-json.ts";
+import { blindPropertiesUnder } from "../proofs/prove/blind-properties.ts";
 import { type PremiseStatus, decidePremise } from "../proofs/prove/premises.ts";
 import { ledgerOfProof } from "../proofs/prove/verdict.ts";
 import { withAssumptions } from "../results/assumptions.ts";
@@ -61,7 +63,7 @@ export const createCellProver = async (model: Model, options: ProveOptions) => {
   const opened = await startSession(withoutDefaults, chosen);
   if (typeof opened === "string") return opened;
 
-  const { session, safe: provedSizes } = opened;
+  const { session, safe: provedSizes, crossCheck } = opened;
   return async ({ parameters }: Cell): Promise<ProvedCell | null> => {
     const faults = Number(parameters[t] ?? 0);
     const size = session.family.withCrashes(
@@ -79,24 +81,21 @@ export const createCellProver = async (model: Model, options: ProveOptions) => {
 
     session.restartClock();
     const found = await session.attempt(
-      (prover) => decideSize(prover, size, provedSizes),
+      (prover) => decideSize(prover, size, provedSizes, crossCheck),
       () => null,
     );
-    const { stopped, warnings = [] } = session.report;
+    const { stopped } = session.report;
     if (found === null && size.n <= MAX_SEARCHED_NODES && stopped === null) return null;
 
     const skipped = stopped === null ? "the solver found neither a proof nor a run" : STOPPED;
     const { report, fields } = found ?? {
       report: { ...reportAt(session.family, size), verdict: "budget-exceeded", stopped, skipped },
     };
+    const isPass = report.verdict === "holds-within-bounds";
+    const warnings = isPass ? await session.findWarningsAt(size) : report.warnings;
     const seconds = host.now() - startTime;
     startTime += seconds;
-    // The solver finds no warnings, so a pass repeats those of the search that has cross-checked it.
-    const isPass = report.verdict === "holds-within-bounds";
-    return {
-      report: { ...report, seconds, ...(isPass && { warnings }) },
-      ...(fields && { fields }),
-    };
+    return { report: { ...report, seconds, warnings }, ...(fields && { fields }) };
   };
 };
 
@@ -128,7 +127,8 @@ const startSession = async (model: Model, options: ProveOptions) => {
       return false;
     };
     const provedSizes = (await session.attempt(proveDeclared, () => false)) ? declared : FALSE;
-    return (await session.crossCheck(declared)) ? { session, safe: provedSizes } : STOPPED;
+    const crossCheck = await session.crossCheck(declared);
+    return crossCheck ? { session, safe: provedSizes, crossCheck } : STOPPED;
   } catch (error) {
     if (isUsageError(error)) return error.message;
     throw error;
@@ -144,6 +144,7 @@ const decideSize = async (
   prover: Prover,
   size: FaultSize,
   provedSizes: Formula,
+  crossCheck: Confirmation,
 ): Promise<ProvedCell | null> => {
   const { family, witnesses } = prover;
   const isPossible = async (goals: readonly PropertyGoal[]): Promise<boolean> =>
@@ -188,8 +189,9 @@ const decideSize = async (
   for (const goal of witnesses)
     results.push({ name: goal.name, status: await decideWitnessAt(prover, goal, size, false) });
 
-  // `startSession` gives a prover only after its cross-check.
-  const ledger = ledgerOfProof(family, results, { isCrossChecked: true, premises });
+  const names = results.map(({ name }) => name);
+  const blind = blindPropertiesUnder(family, names, isSize(size));
+  const ledger = ledgerOfProof(family, results, { crossCheck, premises, blind });
   const verdict = decideVerdict(ledger);
   if (verdict === "budget-exceeded") return null;
 

@@ -3,6 +3,7 @@
  * an overflow. The diagnosis is loaded only then, so that other checks start no slower.
  */
 import type { InternalCheckOptions } from "../analyses/check/options.ts";
+import { watchTurn } from "../base/host/host.ts";
 import type { Loaded } from "../io/loaders/load-model.ts";
 import { endlessNotice, warnOfUnboundedChannel } from "../reports/check/advice-text.ts";
 import type { CheckOptions, Progress } from "../results/check-options.ts";
@@ -43,7 +44,11 @@ export class CheckDiagnoses {
         this.#pile = pile;
       },
       onSlice: async () => {
-        if (this.#progress && this.#isDue(this.#progress)) await this.#announce(this.#progress);
+        const progress = this.#progress;
+        if (progress === undefined || !this.#isDue(progress)) return;
+        // A diagnosis goes deeper than the search, so it may meet a rule that never returns.
+        const secondsLeft = (this.#options.timeout ?? Infinity) - progress.seconds;
+        await watchTurn(this, secondsLeft, () => this.#announce(progress));
       },
     };
   }

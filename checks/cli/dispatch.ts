@@ -146,7 +146,7 @@ const dispatchProve = async (name: string, flags: Flags<"prove">): Promise<numbe
 
   refuseOptions(
     flags,
-    { stake: 0, bounded: 0 },
+    { stake: 0, bounded: 0, strict: 0 },
     (option) => `--quorums cannot be combined with ${option}`,
   );
   refuseOptions(

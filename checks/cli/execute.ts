@@ -66,6 +66,11 @@ interface OutcomeFields {
   readonly text?: (saved: string | null) => string | Promise<string>;
   /** The last lines of the text report, after the list of written files. `saved` is as for `text`. */
   readonly ending?: (saved: string | null) => Ending | Promise<Ending>;
+  /**
+   * The ending's headline, if the command has already printed the text up to there. If the ending has
+   * another headline, such as one with a further warning, it is printed whole.
+   */
+  readonly printedHeadline?: string;
   /** Renderers for the values of `--format` other than text and JSON, such as `junit`. */
   readonly formats?: Readonly<Record<string, () => string>>;
   /**
@@ -128,7 +133,7 @@ export const execute = async (
 
 /** Renders an outcome in the chosen format. Only text has an ending. */
 const outputOf = async (
-  { conclusion, document, text, ending, formats }: CommandOutcome,
+  { conclusion, document, text, ending, formats, printedHeadline }: CommandOutcome,
   format: string,
   saved: { readonly file: string | null; readonly text: string } | undefined,
 ): Promise<readonly [body: string, ending?: string]> => {
@@ -137,9 +142,12 @@ const outputOf = async (
   if (format !== "text" || text === undefined) return [formats?.[format]?.() ?? ""];
 
   const file = saved?.file ?? null;
-  const body = (await text(file)) + (saved?.text ?? "");
+  const body = printedHeadline === undefined ? (await text(file)) + (saved?.text ?? "") : "";
   if (ending === undefined) return [body];
-  return [beforeEnding(body), endingText(conclusion ?? "passed", await ending(file))];
+
+  const last = endingText(conclusion ?? "passed", await ending(file));
+  if (printedHeadline === undefined) return [beforeEnding(body), last];
+  return ["", last.startsWith(printedHeadline) ? last.slice(printedHeadline.length) : `\n${last}`];
 };
 
 /**

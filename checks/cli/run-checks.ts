@@ -30,7 +30,7 @@ export const checkWithProgress = async (
     const scenario = options.scenario ?? Object.keys(model.scenarios)[0]!;
     // The state count recorded in the model predicts the size of a full check, but not of a search
     // for a witness (`seek`), which stops early.
-    const isFullCheck = options.seek === undefined;
+    const isFullCheck = options.seek === undefined && options.faults === undefined;
     const shown = isFullCheck
       ? withPinnedSize(progress, expectationOf(model, options, scenario))
       : progress;

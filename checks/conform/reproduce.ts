@@ -11,6 +11,7 @@ import { inheritFile } from "../base/host/host.ts";
 import { isListOf, isText, type Rule, enforceOptionRules } from "../base/options.ts";
 import { isRecord, picked } from "../base/values.ts";
 import { withAtomicRules } from "../model/faults/file-crashes.ts";
+import { withGivenFaults } from "../model/faults/given-faults.ts";
 import { type Instance, instanceOf, instanceWithout } from "../model/instance.ts";
 import { parametersFromJson } from "../model/instance/parameters.ts";
 import { type CheckedProperty, propertiesOf } from "../model/properties/checked-property.ts";
@@ -89,6 +90,13 @@ export const reproduce = async (
   }
 
   const trace = { ...found, counterexample };
+  // The rest reads the budgets from the scenario.
+  if (trace.faults !== undefined)
+    return reproduce(withGivenFaults(model, trace), implementation, {
+      ...options,
+      trace: { ...trace, faults: undefined },
+    });
+
   const stored = withSingleVotes(model, trace) ?? withStates(model, trace);
   const parameters = { ...parametersFromJson(model, found.parameters), ...options.parameters };
   // Use the model without its injected bug: the question is whether the implementation has that

@@ -102,7 +102,7 @@ interface TurnPosition extends Pick<TestCase, "node" | "initial" | "at"> {
 
 /**
  * Generates conformance test cases for one node's step in a synchronous round: the messages of
- * loyal nodes, any subset of each traitor's possible messages, and then the `Round` event. Each
+ * loyal nodes, any sequence of each traitor's possible messages, and then the `Round` event. Each
  * event is tested in every local state that the node can have at that point. The implementation
  * must ignore events that are disabled in the model.
  */
@@ -112,18 +112,14 @@ export class TurnTestCases {
   readonly #isComplete: boolean;
   /** For each node, the (local state, event) pairs already covered. */
   readonly #covered: readonly PairMap[];
-  /**
-   * Avoids testing a forged message twice in one state. For each node, it maps (local state, list
-   * of forgeable messages) to an index i: the messages `list.slice(i)` already have a test in that
-   * state.
-   */
-  readonly #coveredFrom: readonly PairMap[];
+  /** For each node, the (local state, menu) pairs whose messages all have a test. */
+  readonly #coveredMenus: readonly PairMap[];
 
   constructor(tables: Tables, isComplete: boolean) {
     this.#tables = tables;
     this.#isComplete = isComplete;
     this.#covered = tables.instance.nodes.map(() => new PairMap());
-    this.#coveredFrom = tables.instance.nodes.map(() => new PairMap());
+    this.#coveredMenus = tables.instance.nodes.map(() => new PairMap());
   }
 
   /**
@@ -184,7 +180,7 @@ export class TurnTestCases {
   }
 
   /**
-   * Yields the conformance test cases for all subsets of the messages that a traitor may send to a
+   * Yields the conformance test cases for all sequences of the messages that a traitor may send to a
    * node. Returns the node's possible local states afterwards.
    */
   *#coverTraitor(
@@ -196,55 +192,41 @@ export class TurnTestCases {
     const menu = adversary.menu(position.node, { sender, ...position });
     if (menu.offers.length === 0) return frontier;
 
+    // The loop also visits the states that it adds, so it covers every sequence of messages.
     const histories = new Map(frontier);
-    const locals = [...frontier.keys()];
-    const effects: Int32Array[] = [];
-    for (const local of locals)
-      effects.push(yield* this.#coverOffers(position, menu, 0, local, histories));
-
-    // The traitor may send or omit each message. To cover all subsets, deliver each message in
-    // every state of `locals`, and append the new states to `locals` for the following messages.
-    for (const [index, { envelope }] of menu.offers.entries())
-      for (let at = 0, count = locals.length; at < count; at++) {
-        const step = effects[at]![index]!;
-        const after = step === NONE ? locals[at]! : steps.after(step);
-        if (histories.has(after)) continue;
-        histories.set(
-          after,
-          withEvents(histories.get(locals[at]!)!, [messageEvent(envelope)], position.at),
-        );
-        locals.push(after);
-        effects.push(yield* this.#coverOffers(position, menu, index + 1, after, histories));
+    for (const [local, past] of histories) {
+      const effects = yield* this.#coverOffers(position, menu, local, past);
+      for (const [index, { envelope }] of menu.offers.entries()) {
+        const after = effects[index] === NONE ? local : steps.after(effects[index]!);
+        if (!histories.has(after))
+          histories.set(after, withEvents(past, [messageEvent(envelope)], position.at));
       }
+    }
     return histories;
   }
 
   /**
    * Yields one conformance test that tries a traitor's forged messages on a node in the state
-   * `local`. It covers the messages of `menu` from the index `first` on, except those already
-   * tested in that state. Returns the model's transition for every message of `menu`.
+   * `local`, except those already tested in that state. Returns the model's transition for every
+   * message of `menu`.
    */
   *#coverOffers(
     position: TurnPosition,
     menu: Menu,
-    first: number,
     local: number,
-    histories: Frontier,
+    past: EventHistory,
   ): Generator<TestCase, Int32Array> {
-    const coveredFrom = this.#coveredFrom[position.node.index]!;
-    const firstCovered = coveredFrom.get(local, menu.key);
-    const end = firstCovered < 0 ? menu.offers.length : firstCovered;
+    const { node } = position;
+    const isNew = addPair(this.#coveredMenus[node.index]!, local, menu.key);
     const expectations: ExpectedStep[] = [];
-    for (const { envelope } of menu.offers.slice(first, end)) {
+    for (const { envelope } of isNew ? menu.offers : []) {
       const event = messageEvent(envelope);
-      if (addPair(this.#covered[position.node.index]!, local, event))
-        expectations.push({ event, step: this.#step(position.node, local, event) });
+      if (addPair(this.#covered[node.index]!, local, event))
+        expectations.push({ event, step: this.#step(node, local, event) });
     }
 
-    if (firstCovered < 0 || first < firstCovered) coveredFrom.set(local, menu.key, first);
-    if (expectations.length > 0)
-      yield { ...position, local, past: histories.get(local)!, expectations };
-    return this.#tables.effects.of(position.node, local, menu);
+    if (expectations.length > 0) yield { ...position, local, past, expectations };
+    return this.#tables.effects.of(node, local, menu);
   }
 
   #step({ index }: Node, local: number, event: number): number {

@@ -6,6 +6,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { constants, setPriority } from "node:os";
 import type { Writable } from "node:stream";
+import { onAllCores } from "../base/host/single-core.ts";
 import { cacheFolder, moduleFile } from "../base/host/paths.ts";
 import { orNull } from "../base/values.ts";
 import { environmentOfWorker, type Reads } from "../io/modules/reads.ts";
@@ -47,15 +48,17 @@ export type FromWorker =
   | WorkerReply;
 
 export class WorkerProcess {
-  readonly #child: ChildProcess = fork(moduleFile("checks/jobs/worker"), {
-    execArgv: process.execArgv.filter((word) => !word.startsWith("--inspect")),
-    env: { NODE_COMPILE_CACHE: cacheFolder, ...environmentOfWorker() },
-    // Structured cloning preserves sets, maps and Infinity, unlike JSON.
-    serialization: "advanced",
-    // The worker's stdout goes to stderr, to keep the report clean. The extra pipe closes when this
-    // process exits, which lets the worker notice.
-    stdio: ["ignore", 2, 2, "ipc", "pipe"],
-  });
+  readonly #child: ChildProcess = onAllCores(() =>
+    fork(moduleFile("checks/jobs/worker"), {
+      execArgv: process.execArgv.filter((word) => !word.startsWith("--inspect")),
+      env: { NODE_COMPILE_CACHE: cacheFolder, ...environmentOfWorker() },
+      // Structured cloning preserves sets, maps and Infinity, unlike JSON.
+      serialization: "advanced",
+      // The worker's stdout goes to stderr, to keep the report clean. The extra pipe closes when this
+      // process exits, which lets the worker notice.
+      stdio: ["ignore", 2, 2, "ipc", "pipe"],
+    }),
+  );
   #listener: JobListener = {};
   #resolveReply: (reply: WorkerReply) => void = () => {};
   /**

@@ -164,6 +164,23 @@ const ASSUMPTIONS = {
     remedy: "give disconnect, crash and restart small budgets, so that fewer connections break",
   }),
 
+  "inbox-order": () => ({
+    text: "nodes read their messages in the fixed order",
+    remedy: 'inboxOrder: "any" in the scenario tries every order, and "fixed" states this one',
+  }),
+  "turn-order": () => ({
+    text: "nodes take their turns in the order in which their roles are declared",
+    remedy: "let each property that observes several roles wait until all have taken their turn",
+  }),
+  "few-copies": () => ({
+    text: "a few copies of a message have the effect of many",
+    remedy: "let each node count or forward a message only once, however often a traitor sends it",
+  }),
+
+  "sampled-runs": (property: string) => ({
+    text: `${property} holds in all runs as in those that were simulated`,
+    remedy: SEARCH_INSTEAD,
+  }),
   "sampled-sizes": (part: string) => ({
     text: `${part} acts at every size as at those that were sampled`,
     remedy: "write that function in the form that prove suggests, so that it needs no samples",
@@ -206,13 +223,21 @@ const VERIFICATIONS = {
     remedy: "widen the schema that the verdict names, so that the assumption can be verified",
   }),
   "witness-met": (witnesses: string) => ({ text: `otherwise a run meets ${witnesses}` }),
+  "other-inbox-order": (failure: string) => ({
+    text: `in another order, ${failure}`,
+    remedy:
+      'set inboxOrder: "any" in the scenario to see the run, or "fixed" if your nodes read in this order',
+  }),
+  "other-roles": (roles: string, failure: string) => ({
+    text: `with the roles in the order ${roles}, ${failure}`,
+  }),
   violated: (property: string, setting: string) => ({
     text: `without it ${property} is violated: see ${setting}`,
     remedy: `${property} needs it: make sure that your nodes behave so, and state it in ${setting}`,
   }),
 } satisfies Record<string, (...about: string[]) => Partial<Wording>>;
 
-type AssumptionKind = keyof typeof ASSUMPTIONS;
+export type AssumptionKind = keyof typeof ASSUMPTIONS;
 type VerificationKind = keyof typeof VERIFICATIONS;
 
 export const ASSUMPTION_KINDS = Object.keys(ASSUMPTIONS) as AssumptionKind[];
@@ -283,3 +308,7 @@ export const withAssumptions = <Report extends object>(
     assumed: distinctBy([...(report.assumed ?? []), ...more], assumptionText),
   };
 };
+
+/** Whether a pass by composition rests on random tests, of the rules or of a property. */
+export const isSampledComposition = ({ assumed = [] }: AssumptionFields): boolean =>
+  assumed.some(({ kind }) => kind === "recursion" || kind === "sampled-runs");

@@ -21,7 +21,7 @@ export const PredictionSchema = S.Literal("holds-within-bounds", "violated", "n/
 
 const module = optional(
   S.String,
-  "Path of the model file, relative to the working directory; absent for catalogue models.",
+  "Path of the model file, relative to the working directory, with #NAME for a named export; absent for catalogue models.",
 );
 
 const shardFields = {
@@ -56,6 +56,15 @@ export interface NightlyCheck
     Pick<CheckReport, "model" | "module" | "scenario" | "bug">,
     Decoded<typeof nightlyCheckFields> {}
 
+const notRunFields = {
+  /** The file, or the export as `FILE#NAME`; for a catalogue model, its name. */
+  module: described(S.String, "The file or folder, or an export as FILE#NAME."),
+  /** Why it was not run, and what to do; the text follows the value of `module`. */
+  reason: described(S.String, "Why it was not run, and what to do."),
+};
+/** A model or check that was found but not run. It keeps the whole run from passing. */
+export interface NotRun extends Decoded<typeof notRunFields> {}
+
 const checkResultFields = {
   ...reportFields,
   /**
@@ -80,7 +89,7 @@ const checkResultFields = {
   expected: VerdictSchema,
   /** Peak resident memory of the process during the check, in bytes. */
   memory: optional(count, "Peak memory of the process during the check, in bytes."),
-  /** Whether the result matches the model's expectation. */
+  /** Whether the result matches the model's expectation, and `strict` has not refused it. */
   ok: S.Boolean,
   /** Differences between the actual and the expected result, one line each. */
   differences: Texts,
@@ -144,6 +153,13 @@ export const checkAllReportFields = {
   ),
   /** Whether a signal interrupted the run, in which case results may be missing. */
   interrupted: optional(S.Boolean, "Whether the run was interrupted; checks may then be missing."),
+  /** Set if the checks were run with the option `strict`. */
+  strict: optional(S.Literal(true), "Set if the checks were run with --strict."),
+  /** The models that were found but not run; absent if there are none. */
+  notRun: optional(
+    S.Array(struct<NotRun>(notRunFields)),
+    "Models that were found but not run. With any of them, the run does not pass.",
+  ),
   /** The nightly-only checks that were skipped, across all shards; absent if there are none. */
   nightly: optional(
     S.Array(struct<NightlyCheck>(nightlyCheckFields)),

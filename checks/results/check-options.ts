@@ -1,4 +1,5 @@
 /** The public options of `check` and `witness`, and the progress that a running search reports. */
+import type { Scenario } from "../../models/language/protocol.ts";
 import type { Checkpoints } from "./checkpoints.ts";
 import type { Method, UnboundedChannel } from "./report.ts";
 import type { StateGraph } from "./state-graph.ts";
@@ -30,6 +31,16 @@ export interface CheckOptions extends LimitOptions {
   readonly properties?: readonly string[];
   /** Values that override the scenario's parameters. */
   readonly parameters?: Readonly<Record<string, unknown>>;
+  /**
+   * Fault budgets that override the scenario's, such as `{ crash: 1 }`. Its other budgets stay. The
+   * scenario's `expect` then does not apply.
+   */
+  readonly faults?: NonNullable<Scenario["faults"]>;
+  /**
+   * Refuses a pass that rests on a sample, or on an assumption that the scenario neither states nor
+   * lists in `accepts`. An assertion then fails, and a report has the field `refused`.
+   */
+  readonly strict?: boolean;
   /** Skips the search if the Byzantine adversary has more strategies than this. */
   readonly maxStrategies?: number;
   /**

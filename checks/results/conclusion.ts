@@ -99,20 +99,30 @@ export const worstConclusion = (conclusions: readonly Conclusion[]): Conclusion 
  * @param differences between the actual and the expected result.
  */
 export const conclusionOfCheck = (
-  { verdict, stopped }: Pick<CheckReport, "verdict" | "stopped">,
+  { verdict, stopped, refused }: Pick<CheckReport, "verdict" | "stopped" | "refused">,
   differences: readonly string[],
 ): Conclusion => {
   const conclusion = conclusionOf(verdict);
   if (conclusion === "incomplete" && stopped === "interrupt") return "incomplete";
-  if (differences.length === 0) return "passed";
+  if (differences.length === 0) return conclusionWithRefusals("passed", refused);
   return conclusion === "passed" ? "failed" : conclusion;
 };
 
-/** The most severe conclusion of all checks. An interrupted run is incomplete. */
-export const conclusionOfAll = ({ results, interrupted }: CheckAllReport): Conclusion =>
+/** Makes a pass incomplete if the option `strict` has refused anything that it rests on. */
+export const conclusionWithRefusals = (
+  conclusion: Conclusion,
+  refused: CheckReport["refused"] = [],
+): Conclusion => (conclusion === "passed" && refused.length > 0 ? "incomplete" : conclusion);
+
+/** The most severe conclusion of all checks. A run that has left out a model is incomplete. */
+export const conclusionOfAll = ({
+  results,
+  interrupted,
+  notRun = [],
+}: CheckAllReport): Conclusion =>
   worstConclusion([
     ...results.map((result) => conclusionOfCheck(result, result.differences)),
-    interrupted === true ? "incomplete" : "passed",
+    interrupted === true || notRun.length > 0 ? "incomplete" : "passed",
   ]);
 
 /**

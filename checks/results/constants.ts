@@ -112,6 +112,10 @@ export const MAX_COUNTED_STATES = 200_000;
 export const WORLD_FAULTS = faultKeys("simulator");
 export type WorldFault = FaultKey<"simulator">;
 
+/** The ways in which a run of a consensus test can lose a minority of its nodes for good. */
+export const LASTING_FAULTS = ["crash", "partition", "oneWay", "partial"] as const;
+export type LastingFault = (typeof LASTING_FAULTS)[number];
+
 /** The default virtual time, in ms, during which the simulator may inject faults and delays. */
 export const DEFAULT_WORLD_DURATION = 10_000;
 /**
@@ -216,3 +220,9 @@ export const QUICK_RESTART = 5;
 /** The entry in a report's field `sampled` if only some fractions of a time unit were tested. */
 export const SAMPLED_DENSE_TIME =
   "dense time: the model's functions were called at some instants between two units";
+
+/** The fields with which a report, and pinned counts, name the version of a corrected semantics. */
+export const SEMANTICS_VERSIONS = ["storeVersion", "roundsVersion"] as const;
+
+export const isSemanticsVersion = (figure: string): boolean =>
+  SEMANTICS_VERSIONS.some((name) => name === figure);

@@ -65,7 +65,14 @@ const Size = struct<FaultSize>(sizeFields, "Size");
 const Check = struct<CheckReport>(reportFields, "Check");
 
 const AllRounds = S.Union(
-  S.Struct({ status: S.Literal("proved"), lemmas: Texts }),
+  S.Struct({
+    status: S.Literal("proved"),
+    lemmas: Texts,
+    fixed: optional(
+      S.Record({ key: S.String, value: S.Number }),
+      "The other parameters that limit rounds or integer fields. The proof covers only these values.",
+    ),
+  }),
   S.Struct({
     status: S.Literal("unsupported", "failed", "stopped", "internal-error"),
     reason: S.String,

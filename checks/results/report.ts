@@ -63,6 +63,31 @@ export const AssumedSchema = optional(
   "Each assumption of the report as data: its kind, and the names that its text mentions.",
 );
 
+const refusalFields = {
+  /**
+   * The name under which a scenario's `accepts` lists it. A sample (`recursion`, `sampled-sizes`)
+   * and an `unchecked-property` cannot be accepted.
+   */
+  kind: S.String,
+  /** What the pass rests on; it completes "the pass rests on". */
+  text: S.String,
+  /** How to remove it, or to accept it. */
+  remedy: S.String,
+};
+/** Something on which a pass rests, and for which the option `strict` refuses the pass. */
+export interface StrictRefusal extends Decoded<typeof refusalFields> {}
+
+export const RefusedSchema = optional(
+  S.Array(struct<StrictRefusal>(refusalFields, "StrictRefusal")),
+  "With --strict: the samples and unaccepted assumptions that keep the verdict from passing.",
+);
+
+/** The fault budgets that the option `faults` has changed, by which a replay rebuilds the scenario. */
+export const GivenFaultsSchema = optional(
+  recordOf(JsonValue),
+  'The budgets that --fault has changed in the scenario; Infinity is written "unlimited".',
+);
+
 /** Fields that qualify a verdict: assumptions, disabled reductions, and checks of a sample only. */
 export const caveatFields = {
   /** Unverified assumptions of the verdict; each completes "assuming that". Absent if none. */
@@ -447,6 +472,10 @@ export const reportFields = {
   uncappedEvents: optional(S.Literal(true), "The default cap on watch events was lifted."),
   /** The version of the store's semantics, if other versions give this check other counts. */
   storeVersion: optional(count, "Version of the store's semantics, if the counts depend on it."),
+  /** The version of the semantics of rounds, if other versions may give this check other counts. */
+  roundsVersion: optional(count, "Version of the semantics of rounds, if the counts depend on it."),
+  /** Set if the check has tried both meanings of a certificate's size. The counts are for signers. */
+  ambiguousSize: optional(S.Literal(true), "Both meanings of a certificate's size were checked."),
   /** The number of BFS levels, including that of the initial states. */
   depth: count,
   /** Elapsed wall-clock time, in seconds. */
@@ -495,16 +524,23 @@ export const reportFields = {
   /** The entries of `assumptions` and `holdingAssumptions` as data. Absent if there are none. */
   assumed: AssumedSchema,
   /**
+   * With the option `strict`: the samples and unaccepted assumptions on which the verdict rests. A
+   * report with this field is no pass, whatever its verdict.
+   */
+  refused: RefusedSchema,
+  /** The budgets of the option `faults`, with `"unlimited"` for `Infinity`. Absent without it. */
+  faults: GivenFaultsSchema,
+  /**
    * Present if the option `fastest` was given: the techniques that it used to speed up the check.
    */
   fastest: optional(
     S.Array(S.Literal("symmetric", "reduce", "abstraction", "lemmas", "simulation")),
     "With the option fastest: which of its means were used. Pinned counts do not apply.",
   ),
-  /** The limit that stopped the search of the command `check`, if `method` has answered instead. */
+  /** What stopped the search of the command `check`, if `method` has answered instead. */
   answeredAfter: optional(
-    S.Literal("time", "memory", "heap"),
-    "The limit that stopped the search; the report is that of another method.",
+    S.Literal("time", "memory", "heap", "interrupt"),
+    "The limit or interrupt that stopped the search; the report is that of another method.",
   ),
   /** What another method had found when Ctrl-C stopped the search of the command `check`. */
   earlyAnswer: optional(

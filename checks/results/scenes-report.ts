@@ -131,7 +131,7 @@ export const scenesReportFields = {
   verdict: described(VerdictSchema, "Verdict on the model's own decision rule."),
   /** The properties that the model as written violates, and the witnesses that it misses. */
   failing: described(Texts, "Properties that fail under the model's own decision rule."),
-  /** Properties skipped because synchronous rounds do not support them. Absent if none. */
+  /** The liveness properties, which `scenes` does not check. Absent if none. */
   notChecked: optional(Texts, "Properties that could not be checked."),
   /** Why `verdict` is `vacuous`. Absent for other verdicts. */
   vacuity: optional(Texts, "Why the verdict on the model is vacuous."),

@@ -16,6 +16,7 @@ import {
 import type { CheckOptions } from "./check-options.ts";
 import {
   caveatFields,
+  GivenFaultsSchema,
   ProblemSchema,
   type ReportSubject,
   subjectFields,
@@ -177,6 +178,8 @@ export interface SimulateReport extends ReportSubject, Decoded<typeof simulateRe
 
 export const followedFields = {
   ...subjectFields,
+  /** The budgets of the option `faults`, with `"unlimited"` for `Infinity`. Absent without it. */
+  faults: GivenFaultsSchema,
   /**
    * Whether the replayed path violates a property, meets a reachability goal (`sometimes`), or does
    * neither (`holds`).

@@ -50,9 +50,9 @@ const WARNINGS = {
     text: "a rule's result depends on the size of a mixed certificate, in which equal votes count once",
     remedy: "; to count votes, keep the signed votes themselves",
   }),
-  "inferred-counts": (keepsCounts: boolean) => ({
-    text: `the rules count in a mixed certificate, and may also read its size, which is taken as the number of ${keepsCounts ? "signers" : "distinct votes"}`,
-    remedy: "; if you mean signers, set countsInCertificates: true",
+  "inferred-counts": () => ({
+    text: "the size of a mixed certificate may count signers or distinct votes; runs are shown for signers, and pinned counts are not enforced",
+    remedy: "; set countsInCertificates to true or false",
   }),
 
   "extra-argument": (property: string, hint: string) => ({
@@ -119,6 +119,10 @@ const WARNINGS = {
   "outdated-pin": (differences: string) => ({
     text: `the pinned counts differ (${differences}), but are not enforced, since they may be from before a correction of the store`,
     remedy: "; check --all --update records them with the store's version",
+  }),
+  "outdated-pin-of-rounds": (differences: string) => ({
+    text: `the pinned counts differ (${differences}), but are not enforced, since they may be from before traitors could repeat and reorder their messages`,
+    remedy: "; check --all --update records them with the version of rounds",
   }),
   // A checkpoint stores only the texts of its warnings.
   restored: (text: string) => ({ text }),

@@ -5,3 +5,8 @@ export const OBSERVER = "the world";
 
 /** The labels of the messages that hold only a protocol's framing, and no data of the user's. */
 export const FRAMING_LABELS = { lastChunk: "end of body", tlsHello: "TLS hello" } as const;
+
+/** Says how to make `w.races` accept a difference in these outside calls or Redis keys. */
+export const ignoreAdvice = (names: readonly string[]): string =>
+  "if this is harmless, like a read or a cache, give w.races the option " +
+  `ignore: [${names.map((name) => JSON.stringify(name)).join(", ")}]`;

@@ -5,7 +5,13 @@
  * these fields.
  */
 import { Schema as S } from "@effect/schema";
-import { CHOICE_GROUPS, STATUSES, WORLD_EVENTS, WORLD_FAULTS } from "./constants.ts";
+import {
+  CHOICE_GROUPS,
+  LASTING_FAULTS,
+  STATUSES,
+  WORLD_EVENTS,
+  WORLD_FAULTS,
+} from "./constants.ts";
 import {
   recordOf,
   count,
@@ -155,6 +161,25 @@ export interface WorldOptions extends WorldBounds {
   readonly signal?: AbortSignal;
   /** Progress callback, called with the number of runs so far. */
   readonly onRuns?: (done: number, seconds: number) => void;
+  /** Is called as soon as the search has found a violation, and after each run that shrinks it. */
+  readonly onViolation?: (violation: WorldViolation) => void;
+}
+
+/**
+ * A violation that a search has found, and is now shrinking.
+ * @category Running a world
+ */
+export interface WorldViolation {
+  /** The name of the violated property. */
+  readonly property: string;
+  /** In a consensus test, what has violated the property; otherwise null. */
+  readonly reason: string | null;
+  /** The replay token of the run as it was found. */
+  readonly token: string;
+  /** The number of runs that shrinking has tried; 0 in the first call. */
+  readonly attempts: number;
+  /** The number of delays, reorderings and faults in the simplest failing run so far. */
+  readonly deviations: number;
 }
 
 const SessionSchema = S.Struct({
@@ -498,6 +523,10 @@ export const worldReportFields = {
         restores: count,
         reads: count,
         membershipChanges: count,
+        outages: optional(
+          S.Array(S.Struct({ fault: S.Literal(...LASTING_FAULTS), runs: count, ofLeader: count })),
+          "The runs that lost a minority for good and still served, and those that lost the leader.",
+        ),
       }),
       "In a consensus test, what happened in all runs together.",
     ),
@@ -562,6 +591,10 @@ export const worldReportFields = {
       renamed: described(Texts, "The columns whose generated ids were renamed."),
       nearest: described(Text, "For a race, the serial order that differs least."),
       differences: Texts,
+      ignorable: optional(
+        Texts,
+        "If a race differs only in outside calls or Redis keys, their names for the option `ignore`.",
+      ),
     }),
     "What `w.races` has tried and compared, and how a race differs from a serial order.",
   ),

@@ -41,8 +41,8 @@ const counters = (name: string, variant: Variant = {}): string => {
 };
 
 const adviceOf = async (...args: readonly string[]): Promise<readonly string[]> => {
-  const { out } = await strategosHere(["check", ...args]);
-  expect(out).toContain("INCOMPLETE");
+  const { status, out } = await strategosHere(["check", ...args]);
+  expect(status).toBe(3);
   return itemsIn(out);
 };
 

@@ -158,8 +158,8 @@ describe("the axes of bounds", () => {
   });
 
   it("appear in the command that reproduces a grid cell", async () => {
-    const { out } = await strategosHere(["bounds", "ten-generals", "--traitors", "4"]);
-    expect(out).toContain("strategos check ten-generals --traitors 4 --param exchange=oral\n");
+    const { out } = await strategosHere(["bounds", "ten-generals", "--traitors", "1"]);
+    expect(out).toContain("check ten-generals --traitors 1 --param exchange=show-of-hands\n");
     expect(out).not.toContain("exchange=signed");
   });
 });

@@ -3,8 +3,16 @@ import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import type { Step } from "../../checks/index.ts";
-import { unwrapped } from "../support/unwrapped.ts";
-import { root, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
+import { TOO_FEW_LOYAL } from "../../checks/semantics/adversary/coalitions.ts";
+import {
+  document,
+  reported,
+  root,
+  strategos,
+  strategosHere,
+  temporaryFolder,
+  write,
+} from "./strategos.ts";
 
 const twoPhase = "test/reference/two-phase.ts";
 const bug = ["--bug", "commits-when-one-is-prepared"];
@@ -14,7 +22,12 @@ describe("the report of a check", () => {
     const { status, out, err } = await strategos(["check", "two-phase-commit", "--verbose"]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toContain("two-phase-commit, scenario nobody-crashes");
-    expect(out).toContain("\nPASS  two-phase-commit > nobody-crashes: no violation in any");
+    expect(out).toMatch(/^PASS /m);
+    expect(await document(["check", "two-phase-commit"])).toMatchObject({
+      model: "two-phase-commit",
+      scenario: "nobody-crashes",
+      verdict: "holds-within-bounds",
+    });
     expect(out).toMatch(/[\d,]+ states, [\d,]+ transitions, depth \d+, [\d.]+ s/);
     expect(out).toMatch(/atomicity +always +holds/);
     expect(out).toMatch(/commits +sometimes +met after \d+ steps/);
@@ -24,7 +37,11 @@ describe("the report of a check", () => {
   it("shows the counterexample step by step, and the command that reproduces it", async () => {
     const { status, out } = await strategos(["check", twoPhase, ...bug, "--verbose"]);
     expect(status).toBe(0);
-    expect(unwrapped(out)).toContain("consistent is violated after 5 steps");
+    expect(await document(["check", twoPhase, ...bug])).toMatchObject({
+      verdict: "violated",
+      property: "consistent",
+      counterexample: { length: 5 },
+    });
     expect(out).toMatch(
       / 1 .*● .* rm\d on request RMPrepare, sends Prepared .*\n.* working -> prepared/,
     );
@@ -95,9 +112,10 @@ describe("the report of a check with traitors", () => {
 
   it("reports a check with too few loyal nodes as vacuous", async () => {
     const args = ["check", generals, "--nodes", "3", "--traitors", "2"];
-    const { status, out } = await strategosHere(args);
-    expect(status).toBe(1);
-    expect(unwrapped(out)).toContain("fewer than two loyal nodes remain, so agreement is trivial");
+    expect(await reported(args)).toMatchObject({
+      status: 1,
+      report: { verdict: "vacuous", vacuity: expect.arrayContaining([TOO_FEW_LOYAL]) },
+    });
   });
 
   it("is an error for --method composition if the model declares no recursion", async () => {
@@ -201,9 +219,11 @@ describe("a user's model", () => {
     const text = await strategosHere(["check", "./stray.ts"], { cwd: folder });
     const json = await strategosHere(["check", "./stray.ts", "--json"], { cwd: folder });
     expect([text.status, json.status]).toEqual([2, 2]);
-    expect(text.out).toContain("invalid model");
     expect(text.err).toMatch(/^strategos: [^\n]*stray\.ts:10: one\.Add: [^\n]*count[^\n]*\n$/);
-    expect(JSON.parse(json.out)).toMatchObject({ verdict: "invalid-model" });
+    expect(JSON.parse(json.out)).toMatchObject({
+      verdict: "invalid-model",
+      problem: { rule: "one.Add", field: "state.count" },
+    });
   });
 
   it("has its error printed once if both streams go to one terminal", async () => {
@@ -215,7 +235,7 @@ describe("a user's model", () => {
       const { status, out, err } = await strategosHere(["check", "./stray.ts"], { cwd: folder });
       // Standard error holds only the escape codes that cleared the progress line.
       expect({ status, err: stripVTControlCharacters(err).trim() }).toEqual({ status: 2, err: "" });
-      expect(out).toMatch(/^ERROR .*\n +\S*stray\.ts:10: one\.Add: .*count/m);
+      expect(out.match(/stray\.ts:10: one\.Add: .*count/g)).toHaveLength(1);
     } finally {
       for (const [at, stream] of streams.entries()) stream.isTTY = before[at]!;
     }
@@ -227,13 +247,15 @@ describe("a user's model", () => {
       cwd: folder,
     });
     expect(status).toBe(1);
-    expect(out).toContain("vacuous");
+    expect(await reported(["check", "./idle.ts"], { cwd: folder })).toMatchObject({
+      report: { verdict: "vacuous" },
+    });
     expect(out).toContain("1 state, 1 transition, depth 1");
     expect(out).toContain("0 of 1 fired; never fired: one.Add");
   });
 });
 
-it("check --all skips bugs of properties that cannot be checked yet", async () => {
+it("check --all checks a property of steps in rounds, and so fails a bug that does not break it", async () => {
   const folder = temporaryFolder();
   write(
     folder,
@@ -255,8 +277,6 @@ it("check --all skips bugs of properties that cannot be checked yet", async () =
     "});",
   );
   const { status, out } = await strategos(["check", "--all", "late.mjs"], { cwd: folder });
-  expect(status).toBe(0);
-  expect(out).toContain(
-    "skip  late --bug stops  expected to violate arrives, which cannot be checked yet\n",
-  );
+  expect(status).toBe(1);
+  expect(out).toContain("verdict: expected violated, actual holds-within-bounds");
 });

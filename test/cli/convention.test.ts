@@ -75,7 +75,7 @@ describe("an option of several commands", () => {
     ["--output-file", ["check", "explore", "merge"]],
     ["--seed", ["simulate", "conform", "test", "cluster"]],
     ["--runs", ["simulate", "conform", "test", "cluster"]],
-    ["--fault", ["simulate", "test", "cluster"]],
+    ["--fault", ["check", "simulate", "replay", "test", "cluster"]],
     ["--consistency", ["test", "linearize", "transactions"]],
     ["--jobs", ["check", "simulate", "bounds", "worker"]],
     ["--threads", ["check", "bounds"]],
@@ -121,7 +121,7 @@ describe("values", () => {
     expect(parse("cluster --chaos --seed 3")).toEqual({ chaos: true, seed: 3 });
   });
 
-  it.each(["compare raft", "split-brain raft", "gallery figure-8"])(
+  it.each(["compare raft", "split-brain le-lann", "gallery figure-8"])(
     "end %s at --timeout",
     async (line) => {
       const { status } = await strategosHere([...line.split(" "), "--timeout", "0.001ms"]);

@@ -32,7 +32,11 @@ it.each([
   ["check counter.ts --property low", 0, /not covered .*that --property leaves out/],
   ["check lax.ts", 0, /^PASS, 1 warning .* warning low may be unable to fail.* next correct low/],
   ["check counter.ts --scenario many --out out", 1, /^FAIL .*: low is violated(?!.*expected)/],
-  ["check counter.ts --bug leaps", 0, /^EXPECTED FAILURE .*low is violated.* exit status is 0/],
+  [
+    "check counter.ts --bug leaps",
+    0,
+    /^EXPECTED FAILURE .*low is violated.* as expected of the bug leaps, .*exit status is 0/,
+  ],
   ["check lax.ts --bug leaps", 1, /^FAIL.*: not as expected of the bug leaps no violation/],
   ["check counter.ts --scenario three", 1, /^FAIL.* states: expected 5, actual 4 .*--update $/],
   [
@@ -40,11 +44,16 @@ it.each([
     3,
     /^INCOMPLETE .*--max-states 2.* low \(not decided\).* --fastest $/,
   ],
-  ["check idle.ts", 1, /^INCOMPLETE.* moves is never met .*next /],
-  ["check narrow.ts", 2, /^ERROR .* one\.Add: .*count.* next /],
+  ["check idle.ts", 1, /^INCOMPLETE.*\(vacuous\) .*moves is never met .*next /],
+  ["check narrow.ts", 2, /^ERROR .*invalid model.* narrow\.ts:8: one\.Add: .*count.* next /],
   ["simulate unborn.ts", 2, /^ERROR .*invalid model.* next correct /],
   ["witness unborn.ts moves", 2, /^ERROR .*invalid model.* next correct /],
   ["bounds unborn.ts --param most=1..2", 2, /^ERROR .*invalid model.* next correct /],
+  [
+    "simulate counter.ts --bug leaps",
+    0,
+    /^EXPECTED FAILURE .*: low is violated.* as expected of the bug leaps/,
+  ],
   ["simulate idle.ts --runs 3", 0, /^PASS \(a sample\) .*no schedule has met the property moves/],
   [
     "witness idle.ts moves",
@@ -55,7 +64,7 @@ it.each([
   [
     "replay counter.ts --path 0 --param most=7",
     1,
-    /^NOT REPRODUCED .* check counter.ts .*most=7 $/,
+    /^NOT REPRODUCED .*violates nothing.* check counter.ts .*most=7 $/,
   ],
   ["cover counter.ts", 0, /^PASS .*not covered one\.Clear never fires.* --out runs $/],
 ])("%s exits with %i, and ends with %s", async (line, status, ending) => {

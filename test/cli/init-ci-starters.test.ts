@@ -4,7 +4,7 @@ import { Project } from "../docs/project.ts";
 import { strategosHere } from "./strategos.ts";
 
 const VITEST = "npx vitest run";
-const CHECK = "npx strategos check --all models/lock.js --cache .strategos-cache --format github";
+const CHECK = "npx strategos check --all . --strict --cache .strategos-cache --format github";
 const installing = (packages: string): string =>
   `sudo apt-get update && sudo apt-get install -y ${packages}`;
 

@@ -26,10 +26,9 @@ describe("init --ci", () => {
     expect(findOldActions([{ path: FILE, text }])).toEqual([]);
     const [install, ...checks] = commandsOf(text);
     expect([install, checks.pop()]).toEqual(["npm ci", "npx vitest run"]);
-    const [broken, first, , second] = await project.run([...checks, ...checks]);
-    expect(broken).toMatchObject({ status: 1, text: expect.stringContaining("::error file=") });
-    expect([first?.status, second?.status]).toEqual([0, 0]);
-    expect(second?.text).toContain("2 from the cache");
+    const [first, second] = await project.run([...checks, ...checks]);
+    expect(first).toMatchObject({ status: 1, text: expect.stringContaining("::error file=") });
+    expect(second).toMatchObject({ status: 1, text: expect.stringContaining("4 from the cache") });
   });
 
   it("writes at the root of the repository, and runs in the folder of the package", async () => {
@@ -46,7 +45,7 @@ describe("init --ci", () => {
       "lib/.strategos-cache",
     ]);
     expect(commandsOf(text).slice(1)).toEqual([
-      "npx strategos check --all models/lock.js --cache .strategos-cache --format github",
+      "npx strategos check --all . --strict --cache .strategos-cache --format github",
       "npx vitest run",
     ]);
   });
@@ -54,7 +53,7 @@ describe("init --ci", () => {
   it.each([
     [
       [],
-      "there is no model in the folder models, and no world or test that imports strategos; npx strategos init writes one",
+      "there is no model, and no world or test that imports strategos; npx strategos init writes one",
     ],
     [["--sim"], "--ci and --sim are mutually exclusive; run init for each"],
   ])("writes nothing that would check nothing: %j", async (more, message) => {

@@ -1,7 +1,7 @@
 /** Tests bugs that break a witness (a `sometimes` property) by making it unreachable. */
 import { describe, expect, it } from "vitest";
 import { counter } from "./counter.ts";
-import { strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
+import { reported, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
 
 const folder = temporaryFolder();
 const bugOf = (rule: string): string =>
@@ -18,12 +18,16 @@ write(folder, "limited.ts", ...counter({ bugs: bugOf("leap") }).map(limited));
 
 describe("a bug that breaks a witness", () => {
   it("is as expected if the witness is never met", async () => {
-    const { status, out } = await strategos(["check", "stands.ts", "--bug", "odd"], {
-      cwd: folder,
+    expect(await reported(["check", "stands.ts", "--bug", "odd"], { cwd: folder })).toMatchObject({
+      status: 0,
+      report: {
+        verdict: "vacuous",
+        conclusion: "passed",
+        properties: expect.arrayContaining([
+          expect.objectContaining({ name: "moves", status: "not-met" }),
+        ]),
+      },
     });
-    expect(out).toContain("moves is never met");
-    expect(out).toContain("as expected of the bug odd");
-    expect(status).toBe(0);
     const all = await strategos(["check", "--all", "stands.ts"], { cwd: folder });
     expect(all.out).toMatch(/^ok +counter --bug odd +vacuous/m);
     const simulated = ["simulate", "stands.ts", "--bug", "odd", "--runs", "9"];

@@ -4,8 +4,10 @@ import { describe, expect, it } from "vitest";
 import { AllDocument, ConformDocument } from "../../checks/reports/documents/documents.ts";
 import { ListDocument } from "../../checks/reports/documents/catalogue-documents.ts";
 import { checkAll } from "../../checks/index.ts";
+import type { CheckAllReport } from "../../checks/results/check-all-report.ts";
 import { counter as counting, graph } from "../support/toys.ts";
 import { counter } from "./counter.ts";
+import { deadRulesIn } from "./dead-rules.ts";
 import { fileOf, merge, saved, shardsOf } from "./merge-fixtures.ts";
 import { strategosHere as strategos, write } from "./strategos.ts";
 import { folder, run, timeless } from "./reporter-fixtures.ts";
@@ -158,9 +160,11 @@ describe("check --all", () => {
 
   it("reports rules that fire in no scenario only if no scenario was skipped", async () => {
     expect((await run("silent-night")).status).toBe(0);
-    const { status, out } = await run("silent-night", "--nightly");
+    const { status, out } = await run("silent-night", "--nightly", "--json");
+    const report: CheckAllReport = JSON.parse(out);
     expect(status).toBe(1);
-    expect(out).toContain("FAIL  silent-night  vacuous: no scenario fires one.Clear\n");
+    expect(report).toMatchObject({ conclusion: "vacuous" });
+    expect(deadRulesIn(report)).toEqual(["one.Clear"]);
   });
 });
 
@@ -215,9 +219,7 @@ describe("a nightly scenario or bug", () => {
 
   it("is marked by list", async () => {
     const { out } = await here("list", "night.ts");
-    expect(out).toContain(
-      "most = 3; messages in any order; no faults: holds (4 states); nightly\n",
-    );
+    expect(out).toMatch(/most = 3; .*: holds \(4 states\); nightly\n/);
     expect(out).toContain("violates low of few in 2 steps; nightly\n");
     const { out: json } = await here("list", "night.ts", "--json");
     const [model] = S.decodeUnknownSync(ListDocument)(JSON.parse(json)).models;

@@ -183,7 +183,8 @@ describe("scenes --out", () => {
     const stopped = await strategosHere([...scenes, "--max-states", "5", "--out", limited]);
     expect(stopped.status).toBe(3);
     expect(pageIn(join(none, "scenes.html"))).toMatchObject({
-      headline: "no chain: some decision rule works",
+      conclusion: "passed",
+      chain: [],
       command: `npx strategos scenes ${generals} --param nodes=7`,
     });
     expect(pageIn(join(limited, "scenes.html"))).toMatchObject({

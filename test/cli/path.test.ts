@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { unwrapped } from "../support/unwrapped.ts";
-import { strategosHere as strategos, temporaryFolder } from "./strategos.ts";
+import { document, strategosHere as strategos, temporaryFolder } from "./strategos.ts";
 
 describe("replay --path", () => {
   const generals = ["replay", "oral-messages", "--path"];
@@ -30,8 +30,11 @@ describe("replay --path", () => {
     const result = await strategos([...generals, "4.0.0.0.0.0.0.0.1", "--out", out]);
     expect(result).toMatchObject({ status: 0, err: "" });
     expect(readdirSync(out)).toHaveLength(6);
-    const again = await strategos(["replay", join(out, "trace.json")]);
-    expect(unwrapped(again.out)).toContain("still violates ic2 after 2 messages");
+    expect(await document(["replay", join(out, "trace.json")])).toMatchObject({
+      outcome: "violates",
+      property: "ic2",
+      length: 2,
+    });
   });
 
   it("writes no test if nothing is violated, and replay rejects that file", async () => {
@@ -54,9 +57,11 @@ describe("replay --path", () => {
     const { status, out } = await strategos(["replay", "two-phase-commit", "--path", "0"]);
     expect(status).toBe(1);
     expect(out).toContain("trace: 0 steps\n");
-    expect(unwrapped(out)).toMatch(
-      /with the nodes in these states: .*NOT REPRODUCED .*violates nothing/,
-    );
+    expect(unwrapped(out)).toContain("with the nodes in these states: ");
+    expect(await document(["replay", "two-phase-commit", "--path", "0"])).toMatchObject({
+      outcome: "holds",
+      property: null,
+    });
   });
 
   it.each([

@@ -3,12 +3,14 @@ import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { describe, expect, it } from "vitest";
 import { findModels } from "../../checks/io/loaders/find-models.ts";
+import type { CheckAllReport } from "../../checks/results/check-all-report.ts";
 import { counter } from "./counter.ts";
-import { strategosHere, temporaryFolder, write } from "./strategos.ts";
+import { reported, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const VIOLATED = counter().join("\n").replace("states: 5", "states: 4");
 const HOLDING = VIOLATED.replace("most: 5", "most: 1");
 const NAMED = HOLDING.replace("export default", "export const counter =");
+const FACTORY = HOLDING.replace("export default", "export const make = () =>");
 const THROWS = 'throw new Error("this module was run");';
 
 const projectOf = (files: Readonly<Record<string, string>>): string => {
@@ -38,7 +40,8 @@ describe("the search for models", () => {
     ["files", 'import { make } from "../index.js"; export default make(3);'],
     ["files", 'const { make } = require("../factory"); module.exports = make(3);'],
     ["files", 'import raft from "strategos/models/raft"; export default { ...raft };'],
-    ["doubtful", NAMED],
+    ["files", NAMED],
+    ["doubtful", FACTORY],
     ["doubtful", `${BASE} const vary = (rules) => ({ ...base, rules }); export default vary({});`],
     ["doubtful", `${BASE} import { serve } from "server"; export default serve(base);`],
     ["doubtful", `${BASE} export default process.env.A ? base : null;`],
@@ -55,7 +58,7 @@ describe("the search for models", () => {
   ])("lists under %s the module of case %#", (list, text) => {
     const folder = projectOf({
       "base.ts": HOLDING,
-      "factory.ts": HOLDING.replace("export default", "export const make = () =>"),
+      "factory.ts": FACTORY,
       "index.ts": 'export * from "./factory.js";',
       "wrapper.ts": `import * as all from "./index.js";
         export function wrap() { return all.make(3); }
@@ -78,13 +81,10 @@ describe("the search for models", () => {
     symlinkSync("..", join(folder, "up"));
     symlinkSync(projectOf({ "c.ts": HOLDING }), join(folder, "shared"));
 
-    const { files, unsearched } = findModels(folder);
-    expect([files, unsearched].map((paths) => paths.map((path) => relative(folder, path)))).toEqual(
-      [
-        ["models/build/a.ts", "shared/c.ts"],
-        ["dist", ".design"],
-      ],
-    );
+    const { files, unsearched, hidden } = findModels(folder);
+    expect(
+      [files, unsearched, hidden].map((paths) => paths.map((path) => relative(folder, path))),
+    ).toEqual([["models/build/a.ts", "shared/c.ts"], ["dist"], [".design"]]);
   });
 
   it("reads the top of a folder first, and names what a limit leaves out", () => {
@@ -106,14 +106,21 @@ describe("check of a project", () => {
     "other.ts": "export default 1;",
   });
 
+  const expectOneFailureInEight = ({ results }: CheckAllReport): void => {
+    expect(results).toHaveLength(8);
+    expect(results.filter(({ ok }) => !ok)).toMatchObject([
+      { module: "models/b.ts", scenario: "many", verdict: "violated", property: "low" },
+    ]);
+  };
+
   it.each([[[]], [["models", "--all"]], [["models/a.ts", "models/part.ts", "models/b.ts"]]])(
     "covers every scenario of two models of one name, and runs no other module: %j",
     async (args) => {
-      const { status, err, ending } = await checkIn(both, ...args);
+      const file = join(temporaryFolder(), "all.json");
+      const { status, err, ending } = await checkIn(both, ...args, "--output-file", file);
       expect({ status, err }).toEqual({ status: 1, err: "" });
-      expect(ending).toContain(
-        "FAIL 2 models: 8 checks, 1 not as expected counter (models/b.ts) many violates low",
-      );
+      expectOneFailureInEight(JSON.parse(readFileSync(file, "utf8")));
+      expect(ending).toMatch(/ 2 models: .* counter \(models\/b\.ts\) many violates low/);
       expect(ending).toContain("npx strategos check models/b.ts --scenario many");
     },
   );
@@ -121,8 +128,11 @@ describe("check of a project", () => {
   it("gives shards that merge, even if two models have one name", async () => {
     for (const shard of [1, 2])
       await checkIn(both, "--shard", `${shard}/2`, "--output-file", `${shard}.json`);
-    const { out } = await strategosHere(["merge", "1.json", "2.json"], { cwd: both });
-    expect(out).toContain("FAIL  2 models: 8 checks, 1 not as expected\n");
+    const merge = ["merge", "1.json", "2.json"];
+    const { status, report } = await reported<CheckAllReport>(merge, { cwd: both });
+    expect(status).toBe(1);
+    expectOneFailureInEight(report);
+    expect((await strategosHere(merge, { cwd: both })).out).toContain(" 2 models: ");
   });
 
   it.each([
@@ -147,7 +157,7 @@ describe("check of a project", () => {
   });
 
   it("is no pass without a model", async () => {
-    expect(await checkIn(projectOf({ "a.ts": NAMED }))).toMatchObject({
+    expect(await checkIn(projectOf({ "a.ts": FACTORY }))).toMatchObject({
       status: 2,
       err: expect.stringContaining("a.ts may hold a model"),
     });
@@ -159,19 +169,18 @@ describe("check of a project", () => {
       .replace("states: 5", "states: 4")
       .replace("count < 4", "count >= 0");
     const extra = `${trivial.replace("export default", "const a =")} export default a; export const b = { ...a };`;
-    const cwd = projectOf({ "a.ts": extra, "named.ts": THROWS + NAMED });
+    const cwd = projectOf({ "a.ts": extra, "named.ts": THROWS + FACTORY });
     const { status, ending } = await checkIn(cwd);
-    expect(status).toBe(0);
+    expect(status).toBe(3);
     expect(ending).toMatch(
-      /^PASS, 2 warnings .*the model b of a.ts.*low may be unable to fail.*named.ts may hold/,
+      /^INCOMPLETE, 2 warnings 2 models: .*named.ts may hold.*low may be unable to fail/,
     );
-    expect((await checkIn(cwd, "--json")).err).toContain("named.ts may hold");
   });
 
   it("does not take a model for a mere part of another that imports its file", async () => {
     const cwd = projectOf({ "a.ts": `import "./named.ts"; ${HOLDING}`, "named.ts": NAMED });
-    expect((await checkIn(cwd)).ending).toContain("named.ts may hold a model");
-    expect((await checkIn(cwd, "a.ts", "named.ts")).status).toBe(2);
+    expect((await checkIn(cwd)).ending).toMatch(/^PASS 2 models: /);
+    expect((await checkIn(cwd, "a.ts", "named.ts")).ending).toMatch(/^PASS 2 models: /);
 
     const reexport = 'export { counter as default } from "./named.ts";';
     expect(findModels(projectOf({ "a.ts": reexport, "named.ts": NAMED })).doubtful).toEqual([]);

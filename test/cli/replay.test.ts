@@ -57,8 +57,11 @@ describe("replay", () => {
     expect(readdirSync(out).toSorted()).toEqual(readdirSync(folder).filter(isOfTrace).toSorted());
     const { counterexample } = JSON.parse(readFileSync(join(out, "trace.json"), "utf8"));
     expect(counterexample).toEqual(trace().counterexample);
-    const again = await strategos(["replay", join(out, "trace.json")]);
-    expect(unwrapped(again.out)).toContain("still violates consistent after 5 steps");
+    expect(await document(["replay", join(out, "trace.json")])).toMatchObject({
+      outcome: "violates",
+      property: "consistent",
+      length: 5,
+    });
   });
 
   it("exits with 1 if the property holds now", async () => {

@@ -1,6 +1,6 @@
 /** Tests the output and exit status of `simulate` for liveness properties. */
 import { describe, expect, it } from "vitest";
-import { strategosHere, temporaryFolder, write } from "./strategos.ts";
+import { reported, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const folder = temporaryFolder();
 write(
@@ -42,10 +42,16 @@ const strategos = async (line: string) => {
 
 describe("simulate with a liveness property", () => {
   it.each([
-    ["--scenario stuck", 1, "done is violated"],
-    ["--bug stuck", 0, "as expected of the bug stuck"],
-    ["--bug loops", 1, "property: expected done, actual none"],
-    ["--scenario ends", 0, "done, except in quiescent states"],
+    ["--scenario stuck", 1, { verdict: "violated", property: "done" }],
+    ["--bug stuck", 0, { verdict: "violated", property: "done", conclusion: "passed" }],
+    ["--scenario ends", 0, { verdict: "nothing-found", partlyChecked: [{ name: "done" }] }],
+  ])("%s exits with %i, and reports %j", async (options, status, report) => {
+    const words = `simulate job.ts --runs 3 ${options}`.split(" ");
+    expect(await reported(words, { cwd: folder })).toMatchObject({ status, report });
+  });
+
+  it.each([
+    ["--bug loops", 1, "expected done"],
     ["--scenario loops", 0, "no violation of a checked property"],
     ["--scenario loops", 0, "done, since no schedule became quiescent, except at a limit"],
     ["--scenario loops --property done", 1, "these schedules could check no property"],
@@ -70,9 +76,9 @@ describe("simulate with a liveness property", () => {
     ];
     expect(commands).toHaveLength(2);
     for (const command of commands)
-      expect(await strategos(command)).toEqual({
+      expect(await reported(command.split(" "), { cwd: folder })).toMatchObject({
         status: 0,
-        out: expect.stringContaining("violates done"),
+        report: { outcome: "violates", property: "done" },
       });
   });
 });

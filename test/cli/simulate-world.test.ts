@@ -26,7 +26,10 @@ describe("simulate with a world", () => {
     const { run, simulate, report } = project(ATOMIC);
     const flags = ["--fault", "crash.a=1", "--property", "at most two", "--duration", "500"];
     const { status, out, err } = await simulate(...flags, "--seed", "3");
-    expect({ status, err }).toEqual({ status: 1, err: "" });
+    expect({ status, err }).toEqual({
+      status: 1,
+      err: expect.stringMatching(/^[^\n]*found a violation[^\n]*\n$/),
+    });
     expect(out).toMatch(/^FAIL  counter: run \d+ violates "at most two"/m);
     const found = await report(...flags, "--seed", "3");
     const again = lastCommandIn(out);

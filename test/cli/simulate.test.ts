@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { unwrapped } from "../support/unwrapped.ts";
 import {
+  document,
+  reported,
   strategos as strategosApart,
   strategosHere as strategos,
   temporaryFolder,
@@ -38,17 +40,20 @@ describe("simulate", () => {
     ["--param", "participants=4"],
     ["--property", "atomicity"],
   ])("expects a bug to show with %s %s too", async (...flags) => {
-    const result = await strategos(["simulate", ...hasty, ...flags]);
-    expect(result).toMatchObject({
+    expect(await reported(["simulate", ...hasty, ...flags])).toMatchObject({
       status: 0,
-      out: expect.stringContaining("as expected of the bug"),
+      report: { verdict: "violated", property: "atomicity", conclusion: "passed" },
     });
   });
 
   it("exits with 0 for a bug that is found, with a path to replay", async () => {
     const { status, out } = await strategos(["simulate", ...hasty]);
     expect(status).toBe(0);
-    expect(unwrapped(out)).toMatch(/EXPECTED FAILURE .*: atomicity is violated/);
+    expect(await document(["simulate", ...hasty])).toMatchObject({
+      verdict: "violated",
+      property: "atomicity",
+      conclusion: "passed",
+    });
     expect(out).toContain("counterexample: 5 steps\n");
     const [, path = ""] = /^ +npx strategos replay two-phase-commit --path (\S+) --bug/m.exec(out)!;
     const again = await strategos(["replay", hasty[0]!, "--path", path, ...hasty.slice(1)]);
@@ -67,9 +72,11 @@ describe("simulate", () => {
     expect(result.out).toContain(`\nwrote ${join(out, "trace.json")}\n`);
     const { out: json } = await strategos(["simulate", ...hasty, "--json"]);
     for (const file of [join(out, "trace.json"), write(folder, "said.json", json)]) {
-      const again = await strategos(["replay", file]);
-      expect(again).toMatchObject({ status: 0, err: "" });
-      expect(unwrapped(again.out)).toContain("still violates atomicity after 5 steps");
+      expect(await reported(["replay", file])).toMatchObject({
+        status: 0,
+        err: "",
+        report: { outcome: "violates", property: "atomicity", length: 5 },
+      });
     }
   });
 
@@ -128,9 +135,13 @@ describe("simulate", () => {
   });
 
   it("exits with 3 after Ctrl-C", async () => {
-    const args = ["simulate", "presumed-abort", "--runs", "1000000"];
+    const args = ["simulate", "presumed-abort", "--runs", "1000000", "--json"];
     const { status, out } = await strategosApart(args, { isInterrupted: true });
-    expect(unwrapped(out)).toContain("stopped by an interrupt no violation");
+    expect(JSON.parse(out)).toMatchObject({
+      verdict: "budget-exceeded",
+      stopped: "interrupt",
+      counterexample: null,
+    });
     expect(status).toBe(3);
   });
 

@@ -103,6 +103,19 @@ const modules = createRequire(import.meta.url).cache;
 export const document = async (args: readonly string[]): Promise<Record<string, unknown>> =>
   JSON.parse((await strategosHere([...args, "--json"])).out);
 
+/**
+ * Runs a command with `--json`. A test that needs a verdict asserts on this `report`, and leaves
+ * the sentence that states the verdict to the tests of the wording.
+ */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters
+export const reported = async <Report = unknown>(
+  args: readonly string[],
+  conditions?: Pick<Conditions, "cwd">,
+): Promise<Omit<Ended, "out"> & { readonly report: Report }> => {
+  const { out, ...rest } = await strategosHere([...args, "--json"], conditions);
+  return { ...rest, report: JSON.parse(out) };
+};
+
 export const temporaryFolder = (): string => mkdtempSync(join(inject("folders"), "test-"));
 
 const FIXTURES = "fixtures-";

@@ -84,11 +84,11 @@ describe("check --watch", () => {
     save("parts/limit.ts", "export const limit = ;");
     expect(await watch.nextOutput()).toContain("strategos: parts/limit.ts:1:");
     save("parts/limit.ts", "export const limit = 5;");
-    expect(await watch.nextOutput()).toContain("few is violated");
+    expect(await watch.nextOutput()).toMatch(/^FAIL .*\bfew\b/m);
     rmSync(join(folder, "counter.ts"));
     expect(await watch.nextOutput()).toContain("strategos: counter.ts: no such file");
     save("counter.ts", ...model);
-    expect(await watch.nextOutput()).toContain("few is violated");
+    expect(await watch.nextOutput()).toMatch(/^FAIL .*\bfew\b/m);
     expect(await watch.end()).toBe(1);
   });
 

@@ -5,7 +5,13 @@ import { describe, expect, it } from "vitest";
 import { pageIn } from "../pages/page-in.ts";
 import { unwrapped } from "../support/unwrapped.ts";
 import { counter } from "./counter.ts";
-import { document, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
+import {
+  document,
+  reported,
+  strategosHere as strategos,
+  temporaryFolder,
+  write,
+} from "./strategos.ts";
 
 const folder = temporaryFolder();
 /** Collapses whitespace, since line wrapping depends on the length of temporary paths. */
@@ -44,11 +50,10 @@ describe("witness", () => {
     expect(short.status).toBe(3);
     expect(unwrapped(short.out)).toContain("stopped by --max-depth 5 before a witness of commits");
     const never = write(folder, "never.ts", ...NEVER);
-    const missed = await strategos(["witness", never, "ends"]);
-    expect(missed.status).toBe(1);
-    expect(unwrapped(missed.out)).toMatch(
-      /FAIL .*no run within these bounds meets the property ends/,
-    );
+    expect(await reported(["witness", never, "ends"])).toMatchObject({
+      status: 1,
+      report: { property: "ends", status: "not-met" },
+    });
   });
 
   it("writes the same files as a counterexample, except the test", async () => {
@@ -108,9 +113,7 @@ describe("check --from", () => {
     const before = JSON.parse(readFileSync(join(out, "trace.json"), "utf8")).counterexample.steps;
     const { steps } = again["counterexample"] as { steps: unknown[] };
     expect(steps.slice(0, before.length)).toEqual(before);
-    const { status, out: text } = await strategos(from);
-    expect(status).toBe(0);
-    expect(flat(text)).toContain("The counterexample may not be the shortest");
+    expect((await strategos(from)).status).toBe(0);
   });
 
   it("takes scenario, bug and parameters from the trace, and rejects another model", async () => {

@@ -68,9 +68,7 @@ describe("strategos conform", () => {
     const { status, out, err } = await strategosHere(args);
     expect({ status, err }).toEqual({ status: 1, err: "" });
     expect(out).toMatch(/ few +differs\n/);
-    expect(out).toContain(
-      "bounds  most = 2; messages in any order; no faults\ncounterexample: a difference after 2 steps\n",
-    );
+    expect(out).toMatch(/^bounds {2}most = 2; .*\ncounterexample: a difference after 2 steps\n/m);
     expect(out).toMatch(/ 1 {2}● {4}counter on expiry of Tick\n +│ +count: 0 -> 1 {2}line 8\n/);
     expect(out).toMatch(/\nthen counter handles the expiry of Tick {2}\S+:8\n/);
     expect(out).toContain("  before           {count: 2}\n");

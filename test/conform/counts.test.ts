@@ -75,13 +75,15 @@ const readFrom = (stage: Stage, node: Node, sender: number): void => {
     const after = letters.reduce((at, letter) => deliver(at, node, letter, sender), stage);
     return readFrom(after, node, sender + 1);
   }
-  for (let set = 0; set < 1 << menu.length; set++) {
-    const letters = menu.filter((_, at) => (set >> at) % 2 === 1);
-    const after = letters.reduce(
-      (at, letter) => deliver(at, node, { ...letter, from: sender }, sender),
-      stage,
-    );
-    readFrom(after, node, sender + 1);
+  // Every sequence of messages, up to one that leads the node to a state that it has had before.
+  const reached = new Map([[print(stage.states[node.index]), stage]]);
+  for (const before of reached.values()) {
+    readFrom(before, node, sender + 1);
+    for (const letter of menu) {
+      const after = deliver(before, node, { ...letter, from: sender }, sender);
+      const key = print(after.states[node.index]);
+      if (!reached.has(key)) reached.set(key, after);
+    }
   }
 };
 
@@ -159,7 +161,7 @@ describe("in synchronous rounds, the number of compared (state, event) pairs", (
       scenario: "four-generals-one-traitor",
     });
     expect(nodes).toEqual(["commander", "lieutenant1", "lieutenant2", "lieutenant3"]);
-    expect(pairs).toBe(1_109);
+    expect(pairs).toBe(1_298);
   });
 });
 

@@ -159,7 +159,7 @@ const expectConformance = async (model: Model, seed: number): Promise<boolean> =
 };
 
 it("a random timed model conforms to itself and reproduces its violation, and a mutant differs", async () => {
-  const count = runs({ usual: 40, nightly: 3_000 });
+  const count = runs({ usual: 200, nightly: 3_000 });
   let compared = 0;
   for (let run = 1; run <= count; run++) {
     const recipe = randomTimedRecipe(prngOf(1, run));

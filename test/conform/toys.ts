@@ -2,6 +2,7 @@
  * A toy request-response protocol, its implementation, and helpers that inject bugs into
  * implementations.
  */
+import { isDeepStrictEqual } from "node:util";
 import { Schema as S } from "@effect/schema";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../impl/adapter.ts";
 import {
@@ -149,8 +150,9 @@ export const meeting = (
       return {
         take: (event) => {
           const { kind, from, round, fields } = event;
-          if (kind === "message" && takes(event, heard))
-            heard.push({ from, note: fields["note"], round });
+          const note = { from, note: fields["note"], round };
+          const isNew = !heard.some((old) => isDeepStrictEqual(old, note));
+          if (kind === "message" && isNew && takes(event, heard)) heard.push(note);
           return [];
         },
         state: () => ({ heard }),

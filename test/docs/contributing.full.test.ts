@@ -7,7 +7,7 @@ import { root, temporaryFolder } from "../cli/strategos.ts";
 import { blocksOf, applyDiff, pageAt } from "./page.ts";
 import { runNode } from "../support/processes.ts";
 
-const SOURCES = ["models", "checks", "impl", "tools/scripts", "test"];
+const SOURCES = ["models", "checks", "impl", "tools/queue", "tools/scripts", "test"];
 const FILES = [
   "package.json",
   "tsconfig.json",

@@ -90,6 +90,7 @@ const SEQUENCES = [
  * cluster, which runs until it is stopped.
  */
 const EXCERPTS: Readonly<Record<string, number>> = {
+  "docs/code/testing-consensus.md": 1,
   "docs/design/models.md": 3,
   "docs/design/recipe-history.md": 1,
   "docs/design/joint-steps.md": 2,

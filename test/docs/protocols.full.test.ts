@@ -15,7 +15,7 @@ const hasGrids = IS_NIGHTLY;
 const GRID = /## [^\n]+\n\n(?:Each verdict comes from|Verdicts over all sets)[^]*?\n(?=## |---\n)/;
 const NO_GRID = /The model predicts for which[^]*?\n```\n\n/;
 
-/** Strips the tables of verdicts by parameter from a page, except in the nightly run. */
+/** Strips the tables of verdicts by parameter from a page, except in the soak. */
 const compared = (page: string): string =>
   hasGrids ? page : page.replace(GRID, "").replace(NO_GRID, "");
 

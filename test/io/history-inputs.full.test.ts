@@ -7,15 +7,12 @@ it("linearize reads standard input and other pipes, also with gzip", async () =>
   const project = new Project();
   project.write("stale.jsonl", [...writes("ann", 1), ...reads("bob", 2)].join("\n"));
   const results = await project.run([
-    "strategos linearize - < stale.jsonl",
-    "gzip < stale.jsonl | strategos linearize -",
-    "cat stale.jsonl | strategos linearize /dev/stdin",
+    "strategos linearize --json - < stale.jsonl",
+    "gzip < stale.jsonl | strategos linearize --json -",
+    "cat stale.jsonl | strategos linearize --json /dev/stdin",
   ]);
-  for (const result of results)
-    expect(result).toMatchObject({
-      status: 1,
-      text: expect.stringContaining(": the history is not linearizable"),
-    });
+  for (const { status, text } of results)
+    expect([status, JSON.parse(text).histories]).toMatchObject([1, [{ verdict: "no" }]]);
 });
 
 it("linearize checks an object of the user's own, and writes a test that imports it", async () => {

@@ -59,9 +59,9 @@ describe("linearize", () => {
   it("finds the most exact history in the folder of a run", async () => {
     save("store/latest/jepsen.log", "INFO nothing");
     save("store/latest/history.edn.gz", gzipSync(edn(["write", "1"])));
-    expect((await run("store/latest")).out).toMatch(
-      /^PASS +store.latest.history.edn.gz: the history is linearizable/,
-    );
+    expect(JSON.parse((await run("store/latest", "--json")).out).histories).toMatchObject([
+      { file: join("store", "latest", "history.edn.gz"), verdict: "yes" },
+    ]);
     expect((await run("store")).err).toMatch(
       /store: a folder without history.jsonl, .* did you mean store.latest/,
     );

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { counter } from "../cli/counter.ts";
-import { strategosHere as strategos, fixtureFolder, write } from "../cli/strategos.ts";
+import { reported, strategosHere as strategos, fixtureFolder, write } from "../cli/strategos.ts";
 
 const folder = fixtureFolder();
 const MARK = "\u{feff}";
@@ -40,8 +40,8 @@ describe.each(saved)("a document in $how", ({ bytesOf }) => {
 
   it("can be replayed and continued", async () => {
     other("trace.json", bytesOf);
-    const replayed = await run("replay", "other.json");
-    expect(replayed.out).toContain("still violates low");
+    const { report } = await reported(["replay", "other.json"], { cwd: folder });
+    expect(report).toMatchObject({ outcome: "violates", property: "low" });
     const { err } = await run("check", "counter.ts", "--from", "other.json");
     expect(err).toBe("");
   });
@@ -70,7 +70,9 @@ it("adds scripts to a package.json with a byte-order mark", async () => {
   writeFileSync(join(folder, "package.json"), `${MARK}{ "type": "module" }\n`);
   const { status, err } = await run("init");
   expect({ status, err }).toEqual({ status: 0, err: "" });
-  expect(JSON.parse(readFileSync(join(folder, "package.json"), "utf8"))).toMatchObject({
+  const text = readFileSync(join(folder, "package.json"), "utf8");
+  expect(text[0]).toBe(MARK);
+  expect(JSON.parse(text.slice(1))).toMatchObject({
     type: "module",
     scripts: { check: expect.any(String) },
   });

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { UsageError } from "../../checks/index.ts";
 import { locatePin, formatLikeLiteral } from "../../checks/io/pins/pins.ts";
 import { readModelSource } from "../../checks/io/pins/rewrite.ts";
-import { type ChangedCount } from "../../checks/results/check-all-report.ts";
+import { type ChangedCount, type CheckAllReport } from "../../checks/results/check-all-report.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 import { root, strategosHere as strategos, temporaryFolder, write } from "../cli/strategos.ts";
 
@@ -35,6 +35,17 @@ const lineOf = (text: string): number => right.slice(0, right.indexOf(text)).spl
 
 const run = (...args: readonly string[]) => strategos(["check", "--all", ...args]);
 
+/** Also counts the checks in the JSON report, and those that are not as expected. */
+const runAndCount = async (...args: readonly string[]) => {
+  const file = join(temporaryFolder(), "all.json");
+  const ended = await run(...args, "--output-file", file);
+  const { results }: CheckAllReport = JSON.parse(readFileSync(file, "utf8"));
+  return {
+    ...ended,
+    tally: { checks: results.length, failed: results.filter(({ ok }) => !ok).length },
+  };
+};
+
 describe("check --all with a model", () => {
   it("checks its scenarios and bugs, and no others", async () => {
     const { status, out, err } = await run("two-phase-commit", "--json");
@@ -54,11 +65,11 @@ describe("check --all with a model", () => {
 
   it("accepts a path, and repeats it in the commands that reproduce failures", async () => {
     const file = copy("told.ts", wrong[1]);
-    const { status, out } = await run(file);
+    const { status, out, tally } = await runAndCount(file);
     expect(status).toBe(1);
     expect(out).toContain("length: expected 8, actual 7");
     expect(out).toContain(`try npx strategos check ${file} --bug decides-by-majority`);
-    expect(out).toContain("8 checks, 1 not as expected");
+    expect(tally).toEqual({ checks: 8, failed: 1 });
   });
 });
 
@@ -66,7 +77,7 @@ describe("--update", () => {
   it("replaces only the changed counts, and prints their lines", async () => {
     const file = copy("stale.ts", ...wrong);
     chmodSync(file, 0o640);
-    const { status, out, err } = await run(file, "--update");
+    const { status, out, err, tally } = await runAndCount(file, "--update");
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(readFileSync(file, "utf8")).toBe(right);
     expect(statSync(file).mode & 0o777).toBe(0o640);
@@ -77,7 +88,8 @@ describe("--update", () => {
       `${file}:${figures}: generated 9 -> 18,260`,
       `${file}:${lineOf(wrong[1][0]) + 1}: length 8 -> 7`,
     ]);
-    expect(out).toContain("8 checks, all as expected; 3 pinned counts updated\n");
+    expect(tally).toEqual({ checks: 8, failed: 0 });
+    expect(out).toContain("; 3 pinned counts updated\n");
     expect(readdirSync(folder).filter((name) => name.endsWith(".draft"))).toEqual([]);
   });
 
@@ -91,9 +103,10 @@ describe("--update", () => {
   it("writes nothing if all counts match", async () => {
     const file = copy("right.ts");
     const before = statSync(file).mtimeMs;
-    const { status, out } = await run(file, "--update");
+    const { status, out, tally } = await runAndCount(file, "--update");
     expect({ status, after: statSync(file).mtimeMs }).toEqual({ status: 0, after: before });
-    expect(out).toContain("8 checks, all as expected\n");
+    expect(tally).toEqual({ checks: 8, failed: 0 });
+    expect(out).not.toContain("updated");
   });
 
   it("never updates a verdict or property, and reports that", async () => {
@@ -148,13 +161,14 @@ describe("--update with several candidate objects", () => {
 export const published = { scenarios: { "messages-repeat": { expect: { states: 99 } } } };
 ${rest}`;
     write(folder, "published.ts", text.trimEnd());
-    const { status, out } = await run(file, "--update");
+    const { status, out, tally } = await runAndCount(file, "--update");
     expect(status).toBe(1);
     expect(out.replaceAll(/\s+/g, " ")).toContain(
       `${file}: states 99 -> 235 of scenario messages-repeat: no unambiguous number literal ` +
         "found; change it by hand",
     );
-    expect(out).toContain("8 checks, 1 not as expected\n");
+    expect(tally).toEqual({ checks: 8, failed: 1 });
+    expect(out).not.toContain("updated");
     expect(readFileSync(file, "utf8")).toBe(text);
   });
 });

@@ -13,10 +13,12 @@ import { FLOWS } from "./of-flows.ts";
 import { FORMULAS } from "./of-formulas.ts";
 import { COMPOSITION } from "./of-composition.ts";
 import { FUNCTIONS } from "./of-functions.ts";
+import { HISTORIES } from "./of-histories.ts";
 import { LEMMAS } from "./of-lemmas.ts";
 import { LIMITS } from "./of-limits.ts";
 import { LIVENESS } from "./of-liveness.ts";
 import { METHODS } from "./of-methods.ts";
+import { PORTFOLIO } from "./of-portfolio.ts";
 import { PROGRAMS } from "./of-programs.ts";
 import { PROOFS } from "./of-proofs.ts";
 import { LOGS } from "./of-logs.ts";
@@ -49,9 +51,11 @@ export const MUTANTS: readonly Mutant[] = [
   ...ANALYSES,
   ...APPLICATIONS,
   ...CONSENSUS,
+  ...PORTFOLIO,
   ...PROGRAMS,
   ...SAMPLING,
   ...LOGS,
+  ...HISTORIES,
   ...RACES,
   ...COUNTEREXAMPLES,
   ...LIVENESS,

@@ -33,7 +33,7 @@ const cleanUpWith = (copy: SourceCopy): void => {
     process.on(signal, () => process.exit(status));
 };
 
-const tryAll = async ({ mutants, isJson }: Request): Promise<readonly MutantResult[]> => {
+const tryAll = async ({ mutants, isJson, bails }: Request): Promise<readonly MutantResult[]> => {
   const copy = new SourceCopy();
   cleanUpWith(copy);
   copy.fill(root);
@@ -45,6 +45,7 @@ const tryAll = async ({ mutants, isJson }: Request): Promise<readonly MutantResu
     const trial = await runner.try(mutant);
     trials.push(trial);
     say(lineOf(trial));
+    if (bails && trial.outcome !== "killed") break;
   }
   return trials;
 };

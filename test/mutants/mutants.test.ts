@@ -42,6 +42,12 @@ describe("the mutants", () => {
     expect([...tests].filter((file) => !existsSync(pathOf(file)))).toEqual([]);
     expect(MUTANTS.filter(({ tests: own }) => own.length === 0)).toEqual([]);
   });
+
+  it("name no test of the built package, which the copy of the sources lacks", () => {
+    const usesBuild = /["/]dist\/|^import [^;]*[{,] strategos[, ][^;]*\/strategos\.ts"/m;
+    const tests = [...new Set(MUTANTS.flatMap((mutant) => mutant.tests))];
+    expect(tests.filter((file) => usesBuild.test(readFileSync(pathOf(file), "utf8")))).toEqual([]);
+  });
 });
 
 describe("a stale mutant", () => {

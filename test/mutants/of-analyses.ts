@@ -115,12 +115,12 @@ export const ANALYSES: readonly Mutant[] = [
     tests: ["test/engine/composition/compose.test.ts"],
   },
   {
-    name: "composition-is-not-checked-against-replay",
+    name: "composition-ignores-that-the-rules-differ",
     class: "cross-check dropped",
     file: "checks/analyses/check/composition.ts",
-    find: "if (found.lies === lies && found.length === length) return found;",
-    replace: "if (found !== null) return found;",
-    tests: ["test/semantics/adversary/relays.test.ts"],
+    find: "if (test.difference !== null)",
+    replace: "if (false)",
+    tests: ["test/engine/composition/slips.test.ts"],
   },
   {
     name: "rule-determinism-is-not-checked",

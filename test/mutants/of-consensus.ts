@@ -2,6 +2,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const tests = ["test/sim/consensus/contract.test.ts"];
+const ofAvailability = ["test/sim/consensus/availability.test.ts"];
 
 export const CONSENSUS: readonly Mutant[] = [
   {
@@ -40,8 +41,8 @@ export const CONSENSUS: readonly Mutant[] = [
     name: "old-command-shows-progress",
     class: "unsound verdict",
     file: "checks/sim/consensus/agreed-log.ts",
-    find: "if (proposal.isAfterFaults) this",
-    replace: "this",
+    find: "proposal.isAfterFaults && ",
+    replace: "",
     tests,
   },
   {
@@ -56,9 +57,33 @@ export const CONSENSUS: readonly Mutant[] = [
     name: "write-is-never-interrupted",
     class: "unsound verdict",
     file: "checks/sim/consensus/storage.ts",
-    find: "faultsOf(process.run).injectMidStep(process);",
+    find: "faultsOf(this.#process.run).injectMidStep(this.#process);",
     replace: "",
     tests,
+  },
+  {
+    name: "an-old-command-shows-availability",
+    class: "unsound verdict",
+    file: "checks/sim/consensus/progress.ts",
+    find: "this.#cluster.log.awaitNewCommand();",
+    replace: "",
+    tests: ofAvailability,
+  },
+  {
+    name: "an-old-read-shows-availability",
+    class: "unsound verdict",
+    file: "checks/sim/consensus/reads.ts",
+    find: "||= isAfterFaults && start >= this.#awaitedFrom",
+    replace: "= true",
+    tests: ofAvailability,
+  },
+  {
+    name: "an-unconfirmed-change-shows-progress",
+    class: "unsound verdict",
+    file: "checks/sim/consensus/final-changes.ts",
+    find: "if (!step.isRequired) return false;",
+    replace: "return false;",
+    tests: ofAvailability,
   },
   {
     name: "defect-is-a-refusal",

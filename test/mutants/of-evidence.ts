@@ -90,8 +90,8 @@ export const EVIDENCE: readonly Mutant[] = [
   {
     name: "composition-does-not-assume-its-recursion",
     ...inCheck("composition", "test/analyses/check/every-method"),
-    find: 'technique: "composition", answer: "run", covers: ({ name }) => name === property',
-    replace: 'technique: "composition", answer: "no-run"',
+    find: "(isKnown ? OF_CATALOGUE : [ORDER])",
+    replace: "OF_CATALOGUE",
   },
   {
     name: "connections-are-not-verified",
@@ -122,5 +122,17 @@ export const EVIDENCE: readonly Mutant[] = [
     ...inCheck("search", "test/analyses/check/every-method"),
     find: "defers && messages.deadMessages.size === 0",
     replace: "true",
+  },
+  {
+    name: "merged-evidence-loses-its-assumptions",
+    ...inCheck("evidence/ledger", "test/analyses/check/ledger"),
+    find: "{ ...found, obligation }",
+    replace: "{ ...found, obligation, assumes: [] }",
+  },
+  {
+    name: "any-technique-covers-all-rounds",
+    ...inCheck("evidence/techniques", "test/analyses/check/ledger"),
+    find: "coversAllRounds && ",
+    replace: "",
   },
 ];

@@ -17,11 +17,14 @@ const inReview = (file: string) =>
 const inCounting = (file: string) =>
   ({ class: "unsound verdict", file, tests: ["test/model/merged-counts.test.ts"] }) as const;
 
+const inSizes = (file: string) =>
+  ({ class: "unsound verdict", file, tests: ["test/model/certificate-size.test.ts"] }) as const;
+
 export const PROOFS: readonly Mutant[] = [
   {
     name: "a-proof-needs-no-cross-check",
     ...inReview("verdict"),
-    find: 'isCrossChecked || requires === "run"',
+    find: 'requires === "run"',
     replace: "true",
   },
   {
@@ -29,6 +32,24 @@ export const PROOFS: readonly Mutant[] = [
     ...inCounting("models/language/votes.ts"),
     find: "mayBeMore && count < threshold",
     replace: "false",
+  },
+  {
+    name: "a-full-certificate-has-no-surplus",
+    ...inCounting("models/language/votes.ts"),
+    find: " || isExact(votes)",
+    replace: "",
+  },
+  {
+    name: "an-ambiguous-size-counts-signers",
+    ...inSizes("checks/model/byzantine/certificate-size.ts"),
+    find: "!equal([result], callWithoutCopies(call))",
+    replace: "false",
+  },
+  {
+    name: "an-unfinished-second-meaning-confirms",
+    ...inSizes("checks/analyses/check/size-meanings.ts"),
+    find: "const result = isUnfinished",
+    replace: "const result = false",
   },
   {
     name: "too-few-voters-limit-the-votes",

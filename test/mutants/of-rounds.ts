@@ -6,6 +6,38 @@ import type { Mutant } from "./mutant.ts";
 
 export const ROUNDS: readonly Mutant[] = [
   {
+    name: "a-traitor-never-repeats-itself",
+    class: "outcome dropped",
+    file: "checks/engine/rounds/commutation.ts",
+    find: "if (second === first) return false;",
+    replace: "if (second === first) continue;",
+    tests: ["test/semantics/rounds/sequences.test.ts"],
+  },
+  {
+    name: "a-traitor-never-reorders-its-messages",
+    class: "outcome dropped",
+    file: "checks/engine/rounds/commutation.ts",
+    find: "if (second > first) break;",
+    replace: "if (second !== first) continue;",
+    tests: ["test/semantics/rounds/sequences.test.ts"],
+  },
+  {
+    name: "a-wrong-order-is-no-lie",
+    class: "lie not counted",
+    file: "checks/semantics/rounds/lies.ts",
+    find: "if (late < 0) return [];",
+    replace: "if (late < 0 || late > 0) return [];",
+    tests: ["test/semantics/rounds/sequences.test.ts"],
+  },
+  {
+    name: "the-order-of-an-inbox-never-matters",
+    class: "unsound verdict",
+    file: "checks/engine/rounds/order-independence.ts",
+    find: "envelopes.sender(first) !== envelopes.sender(second) ||",
+    replace: "",
+    tests: ["test/semantics/rounds/sequences.test.ts"],
+  },
+  {
     name: "messages-of-the-first-node-are-skipped",
     class: "sender skipped",
     file: "checks/engine/rounds/inbox-reader.ts",
@@ -48,7 +80,7 @@ export const ROUNDS: readonly Mutant[] = [
   {
     name: "draft-key-omits-open-slots",
     class: "distinct cases merged",
-    file: "checks/engine/rounds/inbox-reader.ts",
+    file: "checks/engine/rounds/drafts.ts",
     find: "${anyRuleFired ? 1 : 0}|${openKey(lieCount)}`",
     replace: "${anyRuleFired ? 1 : 0}`",
     tests: ["test/engine/search/costs.test.ts"],
@@ -56,7 +88,7 @@ export const ROUNDS: readonly Mutant[] = [
   {
     name: "draft-key-omits-whether-a-rule-fired",
     class: "distinct cases merged",
-    file: "checks/engine/rounds/inbox-reader.ts",
+    file: "checks/engine/rounds/drafts.ts",
     find: "|${anyRuleFired ? 1 : 0}|",
     replace: "|",
     tests: ["test/engine/search/costs.test.ts"],
@@ -64,8 +96,8 @@ export const ROUNDS: readonly Mutant[] = [
   {
     name: "draft-key-omits-sends",
     class: "distinct cases merged",
-    file: "checks/engine/rounds/inbox-reader.ts",
-    find: "`${local}|${sent}|",
+    file: "checks/engine/rounds/drafts.ts",
+    find: "`${local}|${sendsKey(sends)}|",
     replace: "`${local}|",
     tests: ["test/semantics/adversary/relays.test.ts"],
   },
@@ -89,8 +121,8 @@ export const ROUNDS: readonly Mutant[] = [
     name: "omission-is-not-a-lie",
     class: "omitted message ignored",
     file: "checks/semantics/adversary/lie-counter.ts",
-    find: "const differs = isSent !== isTrue;",
-    replace: "const differs = isSent && !isTrue;",
+    find: "const differs = Number(isSent) !== trueCopies;",
+    replace: "const differs = isSent && trueCopies !== 1;",
     tests: ["test/engine/search/costs.test.ts"],
   },
   {
@@ -161,7 +193,7 @@ export const ROUNDS: readonly Mutant[] = [
     name: "traces-count-no-lies",
     class: "lie not counted",
     file: "checks/semantics/rounds/run.ts",
-    find: "this.lies += truthsOfLyingSlots.size;",
+    find: "this.lies += lies;",
     replace: "this.lies += 0;",
     tests: ["test/semantics/adversary/traitors.test.ts"],
   },
@@ -194,8 +226,8 @@ export const ROUNDS: readonly Mutant[] = [
     name: "conformance-merges-distinct-menus",
     class: "distinct cases merged",
     file: "checks/conform/turns-walk.ts",
-    find: "const firstCovered = coveredFrom.get(local, menu.key);",
-    replace: "const firstCovered = coveredFrom.get(local, Math.min(1, menu.key));",
+    find: "local, menu.key);",
+    replace: "local, Math.min(1, menu.key));",
     tests: ["test/semantics/adversary/menus.test.ts"],
   },
   {

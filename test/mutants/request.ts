@@ -8,6 +8,8 @@ import { HELP, listing } from "./text.ts";
 export interface Request {
   readonly mutants: readonly Mutant[];
   readonly isJson: boolean;
+  /** Whether to stop at the first mutant that is not killed. */
+  readonly bails: boolean;
   /** Text to print instead of running mutants, for `--help` and `--list`. */
   readonly print: string | null;
 }
@@ -25,12 +27,13 @@ export const readArguments = (
         only: { type: "string", multiple: true },
         from: { type: "string" },
         shard: { type: "string", default: "1/1" },
+        bail: flag,
         json: flag,
         list: flag,
         help: { ...flag, short: "h" },
       },
     });
-    const { only, from, shard, json, list, help } = values;
+    const { only, from, shard, bail, json, list, help } = values;
     const names = all.map(({ name }) => name);
     const unknown = [...(only ?? []), from].find(
       (name) => name !== undefined && !names.includes(name),
@@ -45,7 +48,7 @@ export const readArguments = (
       (_, at) => Math.floor((at * count) / chosen.length) === index - 1,
     );
     const print = help ? HELP : list ? listing(mutants, json) : null;
-    return { mutants, isJson: json, print };
+    return { mutants, isJson: json, bails: bail, print };
   } catch (error) {
     return String(error instanceof Error ? error.message : error).split("\n")[0]!;
   }

@@ -46,8 +46,6 @@ export const runTests = async (
   const limit = seconds === Infinity ? [] : [`--testTimeout=${seconds * 1_000}`];
   const { status, err } = await runNode([vitest, "run", file, ...options, ...limit], {
     cwd: folder,
-    // Shared reports would hide the mutant from its tests, or pass its results on to other tests.
-    env: { ...process.env, STRATEGOS_MUTANTS: "1", STRATEGOS_CHECK_REPORTS: undefined },
     stdio: ["ignore", "ignore", "pipe"],
     timeout: 2 * seconds * 1_000,
   });

@@ -10,6 +10,7 @@ Usage: npm run mutants -- [options]
   --only NAME  only this mutant; repeatable
   --from NAME  this mutant and all after it, to resume a run
   --shard I/N  part I of N
+  --bail       stop at the first mutant that is not killed
   --list       list the mutants
   --json       one JSON document
   --help       this text

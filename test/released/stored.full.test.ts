@@ -1,7 +1,7 @@
 /**
  * `stored/COMMIT` is a user's project with the files that a release wrote for it. Never write them
- * again. Its modules end in `.txt`, so that this repository's tools leave them alone. The released
- * checkpoints are in `test/jobs/checkpoint/derived`.
+ * again. Its modules end in `.txt`, so that this repository's tools leave them alone. The checkpoints
+ * of formats 1 to 3 are in `test/jobs/checkpoint/derived`.
  */
 import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

@@ -249,7 +249,7 @@ it.each([
   "explains a log %s exactly if some interleaving does",
   async (_, restarts) => {
     const counts = { explained: 0, rejected: 0, open: 0 };
-    const seeds = runs({ usual: 80, nightly: 20_000 });
+    const seeds = runs({ usual: 200, nightly: 20_000 });
     for (let seed = 1; seed <= seeds; seed++) {
       const random = new Random(seed);
       const draw: Draw = (count) => random.below(count);

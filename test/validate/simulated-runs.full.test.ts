@@ -87,7 +87,7 @@ const drawn = (prng: Prng) => {
 
 it("explains every run, however much its lines omit, and rejects many that are changed", async () => {
   const rejected = { early: 0, reordered: 0, repeated: 0 };
-  for (let number = 1; number <= runs({ usual: 75, nightly: 5_000 }); number++) {
+  for (let number = 1; number <= runs({ usual: 400, nightly: 5_000 }); number++) {
     const prng = prngOf(71, number);
     const run = drawn(prng);
     if (run === null) continue;
@@ -161,6 +161,6 @@ it("explains every run, however much its lines omit, and rejects many that are c
       if ((await verdictOf(changed[name])).startsWith("{")) rejected[name]++;
   }
   expect(Math.min(...Object.values(rejected))).toBeGreaterThanOrEqual(
-    runs({ usual: 3, nightly: 150 }),
+    runs({ usual: 10, nightly: 150 }),
   );
 });

@@ -79,7 +79,9 @@ export const prepareScript = (model: Model, options: ScriptOptions) => {
     () => assertOptionNames(options.timing ?? {}, TIMING_OPTIONS),
     (message) => `timing: ${message}`,
   );
-  const instance = withoutDefaultEventCap(instanceOf(model, options));
+  const instance = withoutDefaultEventCap(
+    instanceOf(model, { ...options, impliedSize: "signers" }),
+  );
   if (instance.inRounds)
     throw new UsageError(
       `${model.name} runs in synchronous rounds, which cannot be written as steps; ` +

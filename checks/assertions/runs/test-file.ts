@@ -7,7 +7,7 @@ import { instanceOf } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
 import { propertiesOf, readsHistory } from "../../model/properties/checked-property.ts";
-import { comment, inline, literal } from "../../reports/trace/literal.ts";
+import { comment, inline, literal, modelImport } from "../../reports/trace/literal.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { followPath } from "../../semantics/traces/counterexample.ts";
 import type { Trace } from "../../semantics/traces/recorded.ts";
@@ -32,6 +32,8 @@ interface ScriptTestInput {
 /** Returns null if the trace cannot be written as steps, as that of a synchronous model. */
 export const scriptTestFileText = (input: ScriptTestInput): string | null => {
   if (input.model.vocabulary.synchronous === true) return null;
+  // A scripted run has only the faults of its scenario.
+  if (input.trace.faults !== undefined) return null;
   const script = unlessThrows(UsageError, () => scriptOf(input));
   if (script === null) return null;
 
@@ -59,7 +61,7 @@ export const scriptTestFileText = (input: ScriptTestInput): string | null => {
     ...(bug === null ? [] : comment("Without the line `bug`, it tests the unmodified model.")),
     'import { assertFixed } from "strategos";',
     'import { it } from "vitest";',
-    `import model from ${inline(module)};`,
+    modelImport(module),
     "",
     `it(${inline(title)}, () => {`,
     `  assertFixed(model, ${literal(options, 2, Infinity)}, (${lines.length === 0 ? "" : "run"}) => {`,

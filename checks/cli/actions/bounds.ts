@@ -1,5 +1,6 @@
 /** `strategos bounds MODEL`: prints a grid of verdicts by node count and traitor count. */
 import type { Model } from "../../../models/language/protocol.ts";
+import { distinctBy } from "../../base/collections.ts";
 import { Deadline } from "../../base/deadline.ts";
 import {
   type BoundsOptions,
@@ -29,14 +30,20 @@ import { cellCommand } from "../../reports/bounds/cell-command.ts";
 import { gridOf } from "../../reports/bounds/grid.ts";
 import { problemEnding, problemText } from "../../reports/check/failure-text.ts";
 import { problemLine } from "../../reports/check/stop-text.ts";
+import { refusalText, withRefusals } from "../../reports/check/strict-ending.ts";
 import { subjectOfCheck } from "../../reports/check/titles.ts";
 import { type Assignment, choiceWords } from "../../reports/render/command-lines.ts";
 import { withEnding } from "../../reports/render/ending.ts";
 import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import type { Cell } from "../../results/bounds-report.ts";
-import { conclusionOfCell, worstConclusion } from "../../results/conclusion.ts";
+import {
+  conclusionOfCell,
+  conclusionWithRefusals,
+  worstConclusion,
+} from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
+import { refusedField } from "../../results/strict.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { chosenParameters, inModelNames } from "../options/assignments.ts";
@@ -55,7 +62,12 @@ export const runBounds = async (name: string, typedFlags: Flags<"bounds">): Prom
     const checked = await checkGrid(session, runner, model, options, { name, axes });
     if (checked === null) return { conclusion: "invalid" };
 
-    const { report, failures, warnings } = checked;
+    const { report, checks, failures, warnings } = checked;
+    const conclusion = worstConclusion(report.cells.map(conclusionOfCell));
+    const refused = distinctBy(
+      checks.flatMap((check) => refusedField(model, check, flags.strict).refused ?? []),
+      ({ text }) => text,
+    );
     const { limits, signal } = session;
     const cases =
       flags.out === undefined
@@ -78,10 +90,12 @@ export const runBounds = async (name: string, typedFlags: Flags<"bounds">): Prom
     );
 
     return {
-      conclusion: worstConclusion(report.cells.map(conclusionOfCell)),
-      document: report,
+      conclusion: conclusionWithRefusals(conclusion, refused),
+      document: { ...report, ...(refused.length > 0 && { refused }) },
       text: () => gridText(grid, flags.verbose),
-      ending: () => gridEnding(grid, warnings),
+      ending: () =>
+        withRefusals(gridEnding(grid, warnings), conclusion === "passed" ? refused : []),
+      errors: session.isText ? [] : refused.map(refusalText),
       formats: { markdown: () => gridMarkdown(grid) },
       page: () => ({
         ...pageOfGrid(grid, failures, pages),
@@ -210,7 +224,8 @@ const checkGrid = async (
       const parameters = parametersFromJson(model, cell.parameters);
       return { trace, instance: instanceOf(model, { parameters, ...bug }, trace) };
     });
-    return { report, failures, warnings: [...warned].map(([text, label]) => `${label}: ${text}`) };
+    const warnings = [...warned].map(([text, label]) => `${label}: ${text}`);
+    return { report, checks: [...reports.values()], failures, warnings };
   } catch (error) {
     // The ending of the grid would have shown the warnings of the cells that were checked so far.
     if (session.isText) for (const [text, label] of warned) warn(label, text);

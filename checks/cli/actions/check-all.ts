@@ -20,7 +20,6 @@ import { checkRunnerFor } from "../../jobs/kinds/checks.ts";
 import { checkCommand } from "../../reports/render/command-lines.ts";
 import { catalogueOnly, selectionGaps, unpinnedWarnings } from "../../reports/suite/left-out.ts";
 import type { RerunCommand, SuiteContext } from "../../reports/suite/reporter.ts";
-import { uncheckableText } from "../../reports/suite/text.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 import type { Flags } from "../commands/all.ts";
 import type { ExitStatus } from "../execute.ts";
@@ -46,7 +45,7 @@ export const runCheckAll = (
   return executeSuite(flags, rerunCommand, async (session, { reporter, hasLines }) => {
     const { cache, queue } = flags;
     const isProject = operands.length === 0 && !flags.all;
-    const { names, doubtful, unsearched } = await selectModels(isProject ? ["."] : operands);
+    const { names, unsearched, ...found } = await selectModels(isProject ? ["."] : operands);
     if (queue !== undefined && names.length > 1)
       throw new UsageError("--queue takes one MODEL, or the whole catalogue");
     const outside = isProject && pathToProjectRoot() !== "" ? ["the project's other folders"] : [];
@@ -57,10 +56,11 @@ export const runCheckAll = (
         ? null
         : (await import("../../jobs/cache/check-cache.ts")).openCache(cache, names, !!queue);
     const errors: string[] = [];
-    subjects =
+    const loaded =
       names.length === 0
-        ? await loadWholeCatalogue()
+        ? { subjects: await loadWholeCatalogue(), collections: [] }
         : await loadModels(names, (error) => errors.push(error));
+    subjects = loaded.subjects;
     // A JSON or JUnit report cannot list a model that failed to load, so it would look like a pass.
     const canGoOn = subjects.length > 0 && hasLines && flags.outputFile === undefined;
     if (errors.length > 0 && !canGoOn) throw new UsageError(errors[0]);
@@ -68,7 +68,7 @@ export const runCheckAll = (
 
     const options = {
       ...limitsFromFlags(flags),
-      ...picked(flags, "shard", "nightly", "fastest"),
+      ...picked(flags, "shard", "nightly", "fastest", "strict"),
       ...progressOfChecks(session, titleOf),
       onResult: (result: CheckResult) =>
         session.print(reporter.onResult(result, updates?.statusOf(result) ?? null)),
@@ -78,7 +78,7 @@ export const runCheckAll = (
       onModelEnd: (subject, deadRules) => {
         const { model } = subject;
         session.print(reporter.silentRules(distinctNameOf(subject, subjects), deadRules));
-        if (hasLines) session.print(uncheckableText(model) + (updates?.textOf(model) ?? ""));
+        if (hasLines) session.print(updates?.textOf(model) ?? "");
       },
     };
 
@@ -88,7 +88,7 @@ export const runCheckAll = (
       runner = withSubfolders(runner, subjects, flags);
     }
 
-    runner = withCache?.(runner) ?? runner;
+    runner = withCache?.(runner, subjects) ?? runner;
     const quick = isQuick(flags) ? await import("../../analyses/suite/second-attempts.ts") : null;
     const report = await checkSubjects(
       subjects,
@@ -106,17 +106,25 @@ export const runCheckAll = (
       rerunCommand,
       session.signal,
     );
-    const gaps = selectionGaps({ subjects, doubtful, unsearched: [...unsearched, ...outside] });
+    const gaps = selectionGaps(
+      { ...found, ...loaded, unsearched: [...unsearched, ...outside] },
+      flags.strict === true,
+    );
+    const notRun = [...(report.notRun ?? []), ...gaps.notRun];
     const unpinned = (updates === null ? [] : report.results).flatMap((result) =>
       unpinnedWarnings(modelOf(result), result),
     );
     return {
-      run: updates === null ? report : { ...report, updated: updates.all() },
+      run: {
+        ...report,
+        ...(notRun.length > 0 && { notRun }),
+        ...(updates !== null && { updated: updates.all() }),
+      },
       context: {
         errors,
         next: project.next ?? further?.next,
         notCovered: [...(project.notCovered ?? []), ...gaps.notCovered],
-        warnings: [...(further?.warnings ?? []), ...gaps.warnings, ...unpinned],
+        warnings: [...(further?.warnings ?? []), ...unpinned],
       },
     };
   });
@@ -168,5 +176,4 @@ const loadWholeCatalogue = async (): Promise<readonly SelectedModel[]> =>
     model,
     module: null,
     operand: model.name,
-    otherExports: [],
   }));

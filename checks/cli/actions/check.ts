@@ -19,6 +19,7 @@ import { picked, withoutUndefined } from "../../base/values.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { canForkWorkers, withThreads } from "../../jobs/cores.ts";
+import { withGivenFaults } from "../../model/faults/given-faults.ts";
 import { beyondBounds } from "../../reports/check/beyond-bounds.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { checkEnding } from "../../reports/check/check-ending.ts";
@@ -29,23 +30,30 @@ import type { LemmaCommand } from "../../reports/check/lemma-advice.ts";
 import { furtherParts } from "../../reports/check/further-text.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
 import { passRemedies } from "../../reports/check/pass-remedies.ts";
+import { refusalText, withRefusals } from "../../reports/check/strict-ending.ts";
 import {
   type Assignment,
   assignmentsOf,
   choiceWords,
   replayCommands,
 } from "../../reports/render/command-lines.ts";
-import type { Ending, NextStep } from "../../reports/render/ending.ts";
+import {
+  beforeEnding,
+  type Ending,
+  headlineText,
+  type NextStep,
+} from "../../reports/render/ending.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOfCheck } from "../../results/conclusion.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
-import type { CheckReport, Counterexample } from "../../results/report.ts";
+import type { CheckReport, Counterexample, StrictRefusal } from "../../results/report.ts";
 import { CheckDiagnoses } from "../check-diagnoses.ts";
 import type { Flags } from "../commands/all.ts";
 import { instanceOf } from "../../model/instance.ts";
-import { execute, type ExitStatus } from "../execute.ts";
+import { type CommandSession, execute, type ExitStatus } from "../execute.ts";
 import { inModelNames } from "../options/assignments.ts";
 import { wordsOfFlags } from "../options/declaration.ts";
+import { faultsFromFlags } from "../options/fault-flags.ts";
 import { configurationFromFlags, limitsFromFlags } from "../options/given.ts";
 import { prepareGraphFile } from "../output/graph-file.ts";
 import { violationFiles, withModule } from "../output/trace-files.ts";
@@ -62,8 +70,10 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     throw new UsageError("--diagram needs --out, the folder to write the diagrams to");
 
   const loaded = await loadModel(name);
-  const { model } = loaded;
-  const given = await optionsOf(model, name, flags);
+  const { faults, ...given } = await optionsOf(loaded.model, name, flags);
+  // Texts, trials and diagnoses read the budgets from the scenario of this copy.
+  const model = withGivenFaults(loaded.model, { ...given, faults });
+  const faultOption = withoutUndefined({ faults });
   const drawDiagrams =
     flags.out === undefined
       ? null
@@ -76,20 +86,25 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     let options: CheckOptions = { ...given, ...graphFile?.options };
     if (flags.checkpoint !== undefined) {
       const { withFolder } = await import("../../jobs/checkpoint/checkpoints.ts");
-      options = withFolder(loaded, options, flags);
+      const { checkpoints } = withFolder(loaded, { ...options, ...faultOption }, flags);
+      options = { ...options, checkpoints: checkpoints! };
     }
 
     const threaded = withThreads({ ...options, ...(flags.workers && { workers: flags.workers }) });
     const { signal } = session;
-    const diagnoses = new CheckDiagnoses(loaded, { ...options, signal }, () => session.print(""));
+    const diagnoses = new CheckDiagnoses({ ...loaded, model }, { ...options, signal }, () =>
+      session.print(""),
+    );
     const checked = await checkWithProgress(
       session,
-      model,
+      loaded.model,
       {
         ...threaded,
+        ...faultOption,
         ...diagnoses.observers,
-        ...portfolioOptionsOf(loaded, name, flags),
+        ...portfolioOptionsOf(loaded, name, flags, faults === undefined),
         probeProperties: true,
+        strict: flags.strict === true,
       },
       model.name,
       () => {
@@ -108,7 +123,10 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     const command = commandOf(name, again);
     const replayOf = (trace: Counterexample) => replayCommands(name, [trace], choiceWords(flags));
     const drawn = await drawDiagrams?.(report, signal);
-    const trials = session.isText && loaded.module !== null ? await trialsOf(result, signal) : [];
+    const hasTrials = session.isText && loaded.module !== null && mayHaveTrials(result);
+    // With `--out`, the list of written files comes before the verdict.
+    const printed = hasTrials && flags.out === undefined && (await printPass(session, result));
+    const trials = hasTrials ? await trialsOf(result, signal) : [];
     const further = furtherParts(trials, report.scenario, (changed) =>
       commandWithParameters(result, changed),
     );
@@ -120,7 +138,7 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
       replayOf,
       drawn?.view,
     );
-    // Computed once for the body and the ending, since the advice in them runs further searches.
+    // Shared by the body and the ending, since the advice after a stopped search runs further searches.
     let textOptions: Promise<CheckTextOptions> | undefined;
     const optionsFor = (saved: string | null) =>
       (textOptions ??= textOptionsOf(result, trials, saved));
@@ -128,7 +146,9 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
       conclusion: conclusionOfCheck(report, differences),
       document: withModule(report, loaded),
       text: async (saved) => checkText(report, await optionsFor(saved)),
-      ending: async (saved) => checkEnding(report, await optionsFor(saved), further),
+      ending: async (saved) =>
+        withRefusals(checkEnding(report, await optionsFor(saved), further), refusalsOf(result)),
+      ...(printed && { printedHeadline: printed }),
       files: (folder) => drawn?.ownFiles ?? traceFiles(folder),
       errors: errorsOf(result, session.isText),
       finish: () => graphFile?.write(report),
@@ -136,11 +156,19 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
   });
 };
 
-/** Lets simulation and lemmas join a long search, and prints their answer while it goes on. */
+/** The refusals of `--strict` that decide the result. An unexpected result fails with or without them. */
+const refusalsOf = ({ report, differences }: CheckRun): readonly StrictRefusal[] =>
+  differences.length === 0 ? (report.refused ?? []) : [];
+
+/**
+ * Lets simulation and lemmas join a long search, and prints their answer while it goes on.
+ * @param isAsWritten false if `--fault` has changed the model, which a second process cannot load.
+ */
 const portfolioOptionsOf = (
   loaded: Loaded,
   name: string,
   flags: Flags<"check">,
+  isAsWritten: boolean,
 ): InternalCheckOptions => ({
   shortTurn: flags.expect === undefined,
   loadServices: async () => {
@@ -150,7 +178,7 @@ const portfolioOptionsOf = (
       replayCommands(name, [counterexample!], choiceWords(flags))[0] ??
       commandOf(name, { ...flags, fastest: true });
     return {
-      ...(canForkWorkers() && secondProcessFor(referenceTo(loaded))),
+      ...(isAsWritten && canForkWorkers() && secondProcessFor(referenceTo(loaded))),
       onAnswer: (report) => announceAnswer(report, { replay, lemmas: lemmaCommandOf(name, flags) }),
     };
   },
@@ -163,14 +191,26 @@ const lemmaCommandOf = (name: string, given: Flags<"check">): LemmaCommand => {
 };
 
 /**
- * Runs short checks with wider bounds after a pass. There are none with `--bug`, `--expect`, `--from`
- * or `--checkpoint`, with which the user asks about exactly the given bounds.
+ * Whether short checks with wider bounds may follow. They follow only a pass, and not with `--bug`,
+ * `--expect`, `--from` or `--checkpoint`, with which the user asks about exactly the given bounds.
  */
-const trialsOf = async (run: CheckRun, signal: AbortSignal): Promise<readonly FurtherTrial[]> => {
-  const { flags, model, options, report, differences } = run;
-  if (report.verdict !== "holds-within-bounds" || differences.length > 0) return [];
-  if ((flags.bug ?? flags.expect ?? flags.from ?? flags.checkpoint) !== undefined) return [];
+const mayHaveTrials = ({ flags, report, differences }: CheckRun): boolean =>
+  report.verdict === "holds-within-bounds" &&
+  differences.length === 0 &&
+  (report.refused ?? flags.bug ?? flags.expect ?? flags.from ?? flags.checkpoint) === undefined;
 
+/** Prints the report of a pass up to its headline, so that it does not wait for the trials. Returns that headline. */
+const printPass = async (session: CommandSession, run: CheckRun): Promise<string> => {
+  const options = await textOptionsOf(run, [], null);
+  const headline = headlineText("passed", checkEnding(run.report, options));
+  session.print(beforeEnding(checkText(run.report, options)) + headline);
+  return headline;
+};
+
+const trialsOf = async (
+  { model, options, report }: CheckRun,
+  signal: AbortSignal,
+): Promise<readonly FurtherTrial[]> => {
   const { tryFurther } = await import("../../analyses/check/diagnosis/further.ts");
   return tryFurther(model, { ...options, signal }, report);
 };
@@ -183,6 +223,7 @@ const optionsOf = async (
   const { from, samples } = flags;
   return withoutUndefined({
     ...(await configurationFromFlags(model, flags)),
+    ...faultsFromFlags(model, flags),
     ...picked(flags, "method", "verifyReductions", "reduce", "fastest", "counterexamples"),
     goOn: flags.continue,
     samples: samples === true ? DEFAULT_SAMPLES : samples,
@@ -207,9 +248,11 @@ interface CheckRun {
  * text report already shows the defect on the terminal. For a valid model they say how the result
  * differs from the expected result, unless a text report lists the differences.
  */
-const errorsOf = ({ report, differences }: CheckRun, isText: boolean): readonly string[] => {
+const errorsOf = (run: CheckRun, isText: boolean): readonly string[] => {
+  const { report, differences } = run;
+  const reasons = [...differences, ...refusalsOf(run).map(refusalText)];
   if (report.problem === null)
-    return isText ? [] : differences.map((difference) => errorOfCheck(report, difference));
+    return isText ? [] : reasons.map((reason) => errorOfCheck(report, reason));
   return isText && process.stdout.isTTY && process.stderr.isTTY ? [] : problemErrors(report);
 };
 
@@ -239,7 +282,8 @@ const textOptionsOf = async (
     inRounds: model.vocabulary.synchronous === true,
     hasOtherParameters: assignmentsOf(flags).length > 0,
     verbose: flags.verbose === true,
-    ...(isPinned(result) && { expected: statedExpectationOf(result) }),
+    ...(isPinned(result) &&
+      refusalsOf(result).length === 0 && { expected: statedExpectationOf(result) }),
     decidesAll: flags.continue === true,
     hints: famousBugHints(result),
     limits: limitsFromFlags(flags),
@@ -257,9 +301,11 @@ const textOptionsOf = async (
       ...(!hasChosenSearch && { fastestCommand: commandOf(name, { ...flags, fastest: true }) }),
       lemmaCommand: lemmaCommandOf(name, flags),
       // Do not suggest `simulate` for a check that continues a saved trace (`--from`), since a
-      // simulation can start only from an initial state.
+      // simulation can start only from an initial state. Nor does it take `--fault` for a model.
       simulateCommand:
-        flags.from === undefined ? commandLine("simulate", name, ...choiceWords(flags)) : null,
+        (flags.from ?? flags.fault) === undefined
+          ? commandLine("simulate", name, ...choiceWords(flags))
+          : null,
     },
     again: [commandOf(name, flags), ...replayCommands(name, traces, choiceWords(flags)), ...replay],
     ...(counterexample !== null && {

@@ -8,6 +8,7 @@ import { execute, type ExitStatus, type CommandOutcome } from "../execute.ts";
 import { adapterFor } from "../init/adapter.ts";
 import { appTestOf } from "../init/app.ts";
 import { consensusStarterOf } from "../init/consensus.ts";
+import { goStarterOf } from "../init/go.ts";
 import { withManager } from "../init/package-manager.ts";
 import {
   type ProjectAddition,
@@ -37,7 +38,10 @@ const assertCompatible = (flags: Flags<"init">): void => {
   if (flags.ts && flags.js) throw new UsageError("--ts and --js are mutually exclusive");
   if (flags.recipe !== undefined && flags.js)
     throw new UsageError("recipes are in TypeScript, which check runs as it is; omit --js");
-  if (flags.python && !flags.consensus) throw new UsageError("--python needs --consensus");
+  if (flags.python && flags.go) throw new UsageError("--python and --go are mutually exclusive");
+  if ((flags.python || flags.go) && !flags.consensus)
+    throw new UsageError(`--${flags.go ? "go" : "python"} needs --consensus`);
+  if (flags.library !== undefined && !flags.go) throw new UsageError("--library needs --go");
 
   const [first, second] = (
     ["adapter", "app", "ci", "consensus", "recipe", "postgres", "sim"] as const
@@ -55,6 +59,7 @@ const additionOf = async (name: string | undefined, flags: Flags<"init">, projec
   if (flags.recipe !== undefined) return copyOfRecipe(flags.recipe, name, project);
   if (flags.app) return appTestOf(name ?? "races", extension, project);
   if (flags.ci) return workflowOf(name ?? "strategos", project);
+  if (flags.go) return goStarterOf(flags.library, name, extension, project);
   if (flags.consensus)
     return consensusStarterOf(flags.python ? "python" : "consensus", name, extension, project);
   const kind = flags.postgres ? "postgres" : flags.sim ? "sim" : "model";

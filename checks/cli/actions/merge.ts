@@ -12,7 +12,8 @@ import type { ExitStatus } from "../execute.ts";
 import { executeSuite } from "../output/suite-output.ts";
 
 export const runMerge = (files: readonly string[], flags: Flags<"merge">): Promise<ExitStatus> => {
-  const { models, isSharded, interrupted, nightly } = mergeReports(files.map(readReportFile));
+  const merged = mergeReports(files.map(readReportFile));
+  const { models, isSharded, isStrict, interrupted, notRun, nightly } = merged;
   const rerunCommand: RerunCommand = (check) => checkCommand(check.module ?? check.model, check);
 
   return executeSuite(flags, rerunCommand, ({ print }, { reporter }) => {
@@ -38,6 +39,8 @@ export const runMerge = (files: readonly string[], flags: Flags<"merge">): Promi
 
     const run: CheckAllReport = {
       version: 1,
+      ...(isStrict && { strict: true }),
+      ...(notRun.length > 0 && { notRun }),
       ...(interrupted && { interrupted }),
       ...(nightly.length > 0 && { nightly }),
       results,

@@ -18,6 +18,7 @@ import { withDefaults } from "../../model/instance/parameters.ts";
 import { sizeParametersOf } from "../../model/instance/thresholds.ts";
 import { print } from "../../model/schema/print.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
+import { withRefusals } from "../../reports/check/strict-ending.ts";
 import { automatonJson } from "../../reports/prove/automaton-json.ts";
 import { proveEnding, resilienceEnding } from "../../reports/prove/prove-ending.ts";
 import { proveText, resilienceText } from "../../reports/prove/prove-text.ts";
@@ -27,9 +28,10 @@ import {
   type Choices,
   replayCommands,
 } from "../../reports/render/command-lines.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { conclusionOf, conclusionWithRefusals } from "../../results/conclusion.ts";
 import type { FaultSize, ProveReport, ResilienceReport } from "../../results/prove-report.ts";
 import type { CheckReport } from "../../results/report.ts";
+import { refusedFieldOfProof } from "../../results/strict.ts";
 import type { Flags } from "../commands/all.ts";
 import { type CommandSession, execute, type ExitStatus } from "../execute.ts";
 import { configurationFromFlags } from "../options/given.ts";
@@ -52,6 +54,8 @@ export const runProve = async (name: string, flags: Flags<"prove">): Promise<Exi
       }),
     );
     const { violation } = report;
+    const strictness = refusedFieldOfProof(model, report, flags.strict);
+    const document = { ...report, ...strictness };
 
     // The solver may find a violation at a size that the model's parameter schema does not allow.
     // Such a violation is printed, but gets no trace files, since `replay` could not load them.
@@ -73,22 +77,25 @@ export const runProve = async (name: string, flags: Flags<"prove">): Promise<Exi
     };
 
     return {
-      conclusion: conclusionOf(report.verdict),
-      document: withModule(report, loaded),
+      conclusion: conclusionWithRefusals(conclusionOf(report.verdict), strictness.refused),
+      document: withModule(document, loaded),
       text: () => proveText(report, flags.verbose === true),
       ending: (saved) =>
-        proveEnding(
-          report,
-          name,
-          isReplayable
-            ? nextAfterViolation([rerunCommand], saved)
-            : (nextAfterLateViolation(name, model, flags, report) ??
-                nextAfterSuspicion(name, model, flags, report)),
-          isSizeAllowed,
+        withRefusals(
+          proveEnding(
+            report,
+            name,
+            isReplayable
+              ? nextAfterViolation([rerunCommand], saved)
+              : (nextAfterLateViolation(name, model, flags, report) ??
+                  nextAfterSuspicion(name, model, flags, report)),
+            isSizeAllowed,
+          ),
+          strictness.refused,
         ),
       files: (folder) => ({
         schema: "prove",
-        document: withModule(report, loaded, folder),
+        document: withModule(document, loaded, folder),
         texts: { ...texts, ...NO_TRACE_FILES, ...traceTextsIn(folder) },
       }),
     };
@@ -109,14 +116,16 @@ export const runForAll = async (name: string, flags: Flags<"bounds">): Promise<E
   const { model } = await loadModel(name);
   return execute(flags, "resilience", async (session) => {
     const { report, texts } = await runProver(session, { name, model, flags }, resilienceWith);
+    const strictness = refusedFieldOfProof(model, report, flags.strict);
     return {
-      conclusion: conclusionOf(report.verdict),
-      document: report,
+      conclusion: conclusionWithRefusals(conclusionOf(report.verdict), strictness.refused),
+      document: { ...report, ...strictness },
       text: () => resilienceText(report, flags.verbose === true),
       ending: () => {
         const lines = failureCommandsOf(name, model, flags, report);
         const text = "correct the resilience or the thresholds; this shows the violation:";
-        return resilienceEnding(report, name, lines.length === 0 ? undefined : { text, lines });
+        const next = lines.length === 0 ? undefined : { text, lines };
+        return withRefusals(resilienceEnding(report, name, next), strictness.refused);
       },
       files: () => ({ schema: "resilience", texts }),
     };

@@ -4,11 +4,11 @@ import type { Loaded } from "../../io/loaders/load-model.ts";
 import { withDefaults } from "../../model/instance/parameters.ts";
 import { print } from "../../model/schema/print.ts";
 import type { CheckSubject } from "../../reports/check/titles.ts";
-import { type Assignment, choiceWords } from "../../reports/render/command-lines.ts";
+import { type Assignment, choiceWords, faultTextsOf } from "../../reports/render/command-lines.ts";
 
 export const replayContextOf = (
   { model, module }: Loaded,
-  { scenario, bug, parameters }: CheckSubject,
+  { scenario, bug, parameters, faults }: CheckSubject,
 ) => {
   const declared = withDefaults(model, {
     ...model.scenarios[scenario]?.parameters,
@@ -21,7 +21,8 @@ export const replayContextOf = (
   const isDeclared = recorded.every(([name, value]) => print(value) === print(declared[name]));
   const param = isDeclared ? [] : recorded.map(([name, value]): Assignment => [name, print(value)]);
 
-  const choices = choiceWords({ scenario, ...(bug !== null && { bug }), param });
+  const fault = faultTextsOf(faults);
+  const choices = choiceWords({ scenario, ...(bug !== null && { bug }), param, fault });
   return {
     inRounds: model.vocabulary.synchronous === true,
     checkCommand: commandLine("check", module ?? model.name, ...choices),

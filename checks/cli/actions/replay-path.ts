@@ -10,6 +10,7 @@ import { misusedOptionOf, optionError, UsageError } from "../../base/errors.ts";
 import { commandLine, optionWords } from "../../base/text.ts";
 import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
+import { withGivenFaults } from "../../model/faults/given-faults.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
 import { followedPathEnding } from "../../reports/check/replay-ending.ts";
@@ -18,6 +19,7 @@ import { choiceWords } from "../../reports/render/command-lines.ts";
 import type { Followed } from "../../results/simulate-report.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
+import { faultsFromFlags } from "../options/fault-flags.ts";
 import { configurationFromFlags } from "../options/given.ts";
 import type { OutFiles } from "../output/out-folder.ts";
 import { violationFiles, withModule, witnessFiles } from "../output/trace-files.ts";
@@ -31,7 +33,10 @@ export const runReplayPath = async (
 ): Promise<ExitStatus> => {
   const loaded = await loadModel(name);
   const { model } = loaded;
-  const options = await configurationFromFlags(model, flags);
+  const options = {
+    ...(await configurationFromFlags(model, flags)),
+    ...faultsFromFlags(model, flags),
+  };
   const command = commandLine("replay", name, "--path", path, ...choiceWords(flags));
 
   return executeMoves(loaded, command, flags, () => {
@@ -94,7 +99,7 @@ const executeMoves = (
       text: () =>
         followedPathText(followed, {
           inRounds,
-          bounds: boundsOf(model, followed),
+          bounds: boundsOf(withGivenFaults(model, followed), followed),
           verbose: flags.verbose === true,
         }),
       ending: (saved) =>

@@ -6,6 +6,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { UsageError } from "../../base/errors.ts";
+import { splitReference } from "../../base/export-reference.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
 import { selectModels } from "../../io/loaders/select-models.ts";
@@ -47,7 +48,7 @@ export const runWatch = async (
 
 const filesOf = async (operands: readonly string[]): Promise<readonly string[]> => {
   const { names, doubtful } = await selectModels(operands);
-  return [...names.filter(isPath), ...doubtful];
+  return [...names.filter(isPath).map((name) => splitReference(name).file), ...doubtful];
 };
 
 /**

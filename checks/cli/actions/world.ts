@@ -8,11 +8,12 @@ import { commandLine, sanitize } from "../../base/text.ts";
 import { picked, withoutUndefined } from "../../base/values.ts";
 import { recordedModule } from "../../io/loaders/load-model.ts";
 import { type LoadedWorld, loadWorld } from "../../io/loaders/load-world.ts";
+import { printWarning } from "../../io/process/print-error.ts";
 import type { ExecutorOptions } from "../../jobs/executors.ts";
 import { simulateWorldOn } from "../../jobs/kinds/worlds.ts";
 import type { WorldDocument } from "../../reports/documents/documents.ts";
 import { htmlOf } from "../../reports/html.ts";
-import { withSearchProgress } from "../../reports/world/search-progress.ts";
+import { foundViolationText, withSearchProgress } from "../../reports/world/search-progress.ts";
 import { hostOutputText } from "../../reports/world/output-text.ts";
 import {
   reportedToken,
@@ -25,7 +26,7 @@ import { worldFiles } from "../../reports/world/world-files.ts";
 import { pageOfWorld } from "../../reports/world/world-page.ts";
 import { worldBody } from "../../reports/world/world-text.ts";
 import { type Conclusion, conclusionOf } from "../../results/conclusion.ts";
-import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
+import type { WorldViolation, WorldOptions, WorldReport } from "../../results/world-report.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandOutcome, type CommandSession } from "../execute.ts";
 import { flagOf, wordsOfFlags } from "../options/declaration.ts";
@@ -49,17 +50,17 @@ export const runSimulateWorld = (
 ): Promise<ExitStatus> => {
   const options = optionsOf(loaded, flags);
   return execute(flags, "trace", async (session) => {
-    const report = await search(session, loaded, options, flags).catch((error: unknown) => {
+    const command = (...extraWords: readonly string[]): string =>
+      commandLine("simulate", name, ...wordsOfFlags(flags, RUN_FLAGS), ...extraWords);
+    const caller = { isCommand: true, replayOf: (token: string) => command("--replay", token) };
+    const report = await search(session, loaded, options, caller, flags).catch((error: unknown) => {
       throw inTermsOfFlags(error, flags);
     });
 
-    const command = (...extraWords: readonly string[]): string =>
-      commandLine("simulate", name, ...wordsOfFlags(flags, RUN_FLAGS), ...extraWords);
     const token = reportedToken(report);
     const replayLines = token === null ? [] : [command("--replay", token)];
     const searchLines =
       flags.replay === undefined ? [command(...wordsOfFlags(flags, SEARCH_FLAGS))] : [];
-    const caller = { isCommand: true, replayOf: (other: string) => command("--replay", other) };
 
     return {
       ...outcomeOf(loaded, options, report, [...searchLines, ...replayLines]),
@@ -96,12 +97,12 @@ export const runReplayWorld = async (
   };
 
   return execute(flags, "trace", async (session) => {
-    const report = await search(session, loaded, options).catch((error: unknown) => {
+    const command = commandLine("replay", file, ...wordsOfFlags(flags, ["model"]));
+    const caller = { isCommand: true, replayOf: () => command };
+    const report = await search(session, loaded, options, caller).catch((error: unknown) => {
       throw error instanceof UsageError ? new UsageError(`${file}: ${error.message}`) : error;
     });
 
-    const command = commandLine("replay", file, ...wordsOfFlags(flags, ["model"]));
-    const caller = { isCommand: true, replayOf: () => command };
     return {
       ...outcomeOf(loaded, options, report, [command]),
       conclusion: conclusionOfReplay(report, property),
@@ -126,14 +127,20 @@ const bodyOf = (report: WorldReport, caller: WorldCaller, verbose = false): stri
 
 /** Simulates a world with a progress line: on all cores, unless `--jobs` or `--queue` is given. */
 const search = async (
-  { signal, progress }: CommandSession,
+  { signal, progress, isText }: CommandSession,
   loaded: LoadedWorld,
   options: WorldOptions,
+  { replayOf }: WorldCaller,
   executorOptions: ExecutorOptions = {},
 ): Promise<WorldReport> => {
-  const { showText = () => {} } = progress(loaded.world.name);
-  return withSearchProgress(PROGRESS_INTERVAL, showText, (onRuns) =>
-    simulateWorldOn(executorOptions, loaded, { ...options, signal, onRuns }),
+  const { showText } = progress(loaded.world.name);
+  const announce = (violation: WorldViolation): void => {
+    // A script that reads JSON may have joined the two output streams.
+    if (isText || showText) printWarning(foundViolationText(violation, replayOf(violation.token)));
+  };
+  const display = { interval: PROGRESS_INTERVAL, show: showText ?? (() => {}), announce };
+  return withSearchProgress(display, (listeners) =>
+    simulateWorldOn(executorOptions, loaded, { ...options, signal, ...listeners }),
   );
 };
 

@@ -51,6 +51,7 @@ const fastest = flag(
 const CHOICE_OPTIONS = underHeading("Options for one check:", {
   ...shared.configuration,
   bug: withHelpNote(shared.bug, ", and expect it to violate its property"),
+  fault: shared.modelFault,
   property: shared.property,
   from: textOption("--from <FILE>", "start from the last state of a saved trace"),
   continue: flag("--continue", "continue after the first violation, to check every property"),
@@ -98,7 +99,7 @@ const METHOD_OPTIONS = underHeading(TUNING, {
   ),
   verifyReductions: flag(
     "--verify-reductions",
-    "verify exhaustively that symmetry reduction and vote counting preserve the verdict",
+    "verify exhaustively what a pass would otherwise assume, such as symmetry, counted votes or the order of inboxes",
   ),
 });
 
@@ -133,6 +134,7 @@ const check = {
       "--watch",
       "check again whenever a model's file, or a file that it imports by path, changes",
     ),
+    strict: shared.strict,
     fastest,
     ...shared.limits,
     checkpoint: textOption(
@@ -296,6 +298,7 @@ const prove = {
       "--stake",
       "read n, t and the thresholds as stake, and cover any distribution of it",
     ),
+    strict: shared.strict,
     bounded: flag("--bounded", "prove only the given number of rounds, which is faster"),
     quorums: flag("--quorums", "prove only a lemma: that the model's quorums intersect"),
     bug: shared.bug,
@@ -325,7 +328,7 @@ quorum sizes, and --out writes quorums.json and .smt2.
 
 Exit status: 0 if every property is proved, or reads "sampled" since a function could only be tried
 at sample sizes; 1 if one is violated, or the proof is vacuous; 2 if the model is refused; 3 if a
-property is unknown.
+property is unknown, or --strict refuses a sample.
 `,
   examples: [
     "prove reliable-broadcast",
@@ -347,6 +350,7 @@ const bounds = {
         "traitors, and a single axis gives one row",
     ),
     bug: shared.bug,
+    strict: shared.strict,
     timeout: shared.searchTimeout,
     verbose: shared.verbose,
     ...shared.pageOutputOptions("bounds"),

@@ -1,6 +1,13 @@
 /** Declares `init`, `merge` and `worker`, the commands for setting up projects and running CI. */
-import { type DeclaredCommand, flag, withHelpNote, textOption } from "../options/declaration.ts";
+import {
+  type DeclaredCommand,
+  flag,
+  option,
+  withHelpNote,
+  textOption,
+} from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
+import { choice } from "../options/values.ts";
 
 const init = {
   description: "add a starter model or world, an adapter or a CI workflow to the current project",
@@ -26,6 +33,12 @@ const init = {
       "write a test for your Raft, Paxos or PBFT, around a stand-in to replace",
     ),
     python: flag("--python", "with --consensus: write the stand-in and its adapter in Python"),
+    go: flag("--go", "with --consensus: write the stand-in and its adapter in Go"),
+    library: option(
+      "--library <NAME>",
+      "with --go: connect the Raft of etcd or hashicorp, or none (default: the one in go.mod)",
+      choice(["etcd", "hashicorp", "none"] as const),
+    ),
     app: flag("--app", "write a test that looks for races in this project's own HTTP service"),
     adapter: textOption(
       "--adapter <MODEL>",
@@ -42,6 +55,7 @@ const init = {
     "init --sim",
     "init --postgres",
     "init --consensus",
+    "init --consensus --go",
     "init --app",
     "init --adapter models/lock.ts",
     "init --ci",

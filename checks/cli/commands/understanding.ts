@@ -42,7 +42,11 @@ page shows the same run under the changed rules. The server listens on 127.0.0.1
  * The options that `replay` accepts only together with `--path`. A trace file or a playground link
  * already records their values.
  */
-export const PATH_REPLAY_OPTIONS = { ...shared.configuration, property: shared.property };
+export const PATH_REPLAY_OPTIONS = {
+  ...shared.configuration,
+  fault: shared.modelFault,
+  property: shared.property,
+};
 
 const replay = {
   description: "replay a counterexample, and report whether the violation still occurs",

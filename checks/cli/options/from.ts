@@ -4,6 +4,7 @@ import { UsageError } from "../../base/errors.ts";
 import { optionWords } from "../../base/text.ts";
 import { decodeJsonFile, type JsonFile, readJson } from "../../io/files/json-file.ts";
 import { traceIn } from "../../io/files/trace-file.ts";
+import { faultsFromJson } from "../../model/faults/given-faults.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
 import { WitnessDocument } from "../../reports/documents/documents.ts";
 import { assignmentsOf, type Choices } from "../../reports/render/command-lines.ts";
@@ -19,7 +20,7 @@ export const readStartingTrace = (
   name: string,
   file: string,
   flags: Choices,
-): Pick<CheckOptions, "scenario" | "bug" | "parameters" | "from"> => {
+): Pick<CheckOptions, "scenario" | "bug" | "parameters" | "faults" | "from"> => {
   const recorded = traceToContinue(readJson(file));
   if (recorded.model !== model.name)
     throw new UsageError(`${file}: a trace of ${recorded.model}, not of ${name}`);
@@ -27,6 +28,7 @@ export const readStartingTrace = (
   const conflicting = optionWords({
     scenario: flags.scenario !== undefined,
     bug: flags.bug !== undefined,
+    fault: flags.fault !== undefined,
     param: assignmentsOf(flags).length > 0,
   });
   if (conflicting.length > 0)
@@ -37,7 +39,8 @@ export const readStartingTrace = (
   const { scenario, bug, counterexample, property } = recorded;
   const from = { counterexample, ...(property !== null && { property }) };
   const parameters = parametersFromJson(model, recorded.parameters);
-  return { scenario, parameters, from, ...(bug !== null && { bug }) };
+  const faults = "faults" in recorded && recorded.faults && faultsFromJson(recorded.faults);
+  return { scenario, parameters, from, ...(bug !== null && { bug }), ...(faults && { faults }) };
 };
 
 /**

@@ -3,6 +3,7 @@
  * append a note to the help text, or accept only some of the option's values.
  */
 import { faultNames, type Injector } from "../../results/faults.ts";
+import { STORE_FAULTS } from "../../results/store-faults.ts";
 import {
   countOption,
   type DeclaredOption,
@@ -18,6 +19,7 @@ import {
   assignment,
   atLeastZero,
   choice,
+  modelFaults,
   commaList,
   encodingName,
   fraction,
@@ -49,6 +51,11 @@ export const parameters = { param, nodes: nodes(size), traitors };
 
 /** The options that choose one configuration of a model. */
 export const configuration = { scenario, bug, ...parameters };
+
+export const strict = flag(
+  "--strict",
+  "refuse a pass that rests on a sample, or on an assumption that the scenario does not accept",
+);
 
 export const searchTimeout = option(
   "--timeout <TIME>",
@@ -182,6 +189,12 @@ export const faults = <Fault>(injector: Injector, parse: Parser<readonly Fault[]
     repeatableOption("--fault <NAME>", "inject these faults, separated by commas", parse),
     `: ${faultNames(injector).join(", ")}${note}`,
   );
+
+export const modelFault = faults(
+  "checker",
+  modelFaults,
+  `, ${STORE_FAULTS.map(({ kind }) => kind).join(", ")}; NAME=N or NAME.ROLE=N replaces the scenario's budget (default: 1)`,
+);
 
 const rate = option("--rate <N>", "calls a second, of all clients together", atLeastZero);
 const concurrency = textOption(

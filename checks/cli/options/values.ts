@@ -5,7 +5,14 @@ import { orNull } from "../../base/values.ts";
 import type { QueueAddress } from "../../jobs/queue/connection.ts";
 import { quote } from "../../model/schema/print.ts";
 import type { Assignment } from "../../reports/render/command-lines.ts";
-import { faultNames, type FaultOf, findFault, type Injector } from "../../results/faults.ts";
+import {
+  faultNames,
+  FAULTS,
+  type FaultOf,
+  findFault,
+  type Injector,
+} from "../../results/faults.ts";
+import { STORE_FAULTS } from "../../results/store-faults.ts";
 import type { Json } from "../../results/trace.ts";
 
 /**
@@ -142,6 +149,23 @@ const splitFaults = <I extends Injector>(text: string, option: string, injector:
 /** Parses `--fault` for the simulator. Names are normalised; suffixes such as `=2` are kept. */
 export const worldFaults: Parser<readonly string[]> = (text, option) =>
   splitFaults(text, option, "simulator").map(({ name, budget }) => name + budget);
+
+/** The faults of a model's scenario by name, as in `lost-reply`, each with its key in `faults`. */
+export const MODEL_FAULT_KEYS: ReadonlyMap<string, string> = new Map([
+  ...faultNames("checker").map((name) => [name, FAULTS[name].key] as const),
+  ...STORE_FAULTS.map(({ kind, key }) => [kind, key] as const),
+]);
+
+/** Parses `--fault` for a model, as `worldFaults` does for a world. */
+export const modelFaults: Parser<readonly string[]> = (text, option) =>
+  commaList(text, option).map((item) => {
+    const [typed = ""] = item.split(/[.=]/);
+    const name =
+      findFault(typed, "checker") ??
+      STORE_FAULTS.find(({ kind, key }) => typed === kind || typed === key)?.kind;
+    if (name !== undefined) return name + item.slice(typed.length);
+    throw new UsageError(`${option}: ${unknownName("fault", typed, [...MODEL_FAULT_KEYS.keys()])}`);
+  });
 
 /** Parses `--fault` for tests of real processes, which reject a budget as in `crash=2`. */
 export const processFaults =

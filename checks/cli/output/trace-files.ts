@@ -1,6 +1,7 @@
 /** Renders the files of `--out` for a model's trace: a page, export formats, and a test. */
 import { relative } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
+import { exportReference, splitReference } from "../../base/export-reference.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import type { Instance } from "../../model/instance.ts";
 import { pageOfFailure } from "../../reports/check/failure-page.ts";
@@ -128,9 +129,12 @@ const pageTextsOf = (page: TracePage, diagrams: DiagramsView | undefined): OutFi
   html: htmlOf({ ...page, diagrams }),
 });
 
-/** Returns the specifier by which a test in `folder` imports the model. */
-const importSpecifierOf = ({ model, module }: Loaded, folder: string): string =>
-  module === null ? `strategos/models/${model.name}` : specifierOf(folder, module);
+/** Returns the specifier by which a test in `folder` imports the model, with `#NAME` if it has one. */
+const importSpecifierOf = ({ model, module }: Loaded, folder: string): string => {
+  if (module === null) return `strategos/models/${model.name}`;
+  const { file, exported } = splitReference(module);
+  return exportReference(specifierOf(folder, file), exported);
+};
 
 /**
  * Renders the `--out` files of a trace that violates nothing, such as a trace that reaches a goal.

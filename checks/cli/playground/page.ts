@@ -5,7 +5,7 @@ import { quickScenario } from "../../analyses/play/quick-scenario.ts";
 import { sanitize } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
 import { allEntries, describe, modelSourceText } from "../../io/loaders/catalogue.ts";
-import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
+import { assertDefaultExport, type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { withPackageImports } from "../../io/loaders/package-imports.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
 import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
@@ -26,6 +26,7 @@ export const explorePage = async (
   flags: Flags<"explore">,
 ): Promise<ExplorePage> => {
   const loaded = name === undefined ? null : await loadModel(name);
+  if (loaded !== null) assertDefaultExport(loaded, "explore");
   const module = loaded?.module ?? null;
   const checker = readBuiltPage("explore/checker.js");
   const entries = module === null ? await allEntries() : [await describe(loaded!.model, module)];

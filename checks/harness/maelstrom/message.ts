@@ -38,7 +38,7 @@ export const errorBody = (name: keyof typeof ERROR_CODES, text: string = name): 
 export const parseMessage = (line: string): WireMessage | string => {
   let value: Json;
   try {
-    value = JSON.parse(line);
+    value = JSON.parse(line.replace(/^\uFEFF/, ""));
   } catch {
     return line.startsWith("{")
       ? "a line that is not JSON (each message takes exactly one line)"

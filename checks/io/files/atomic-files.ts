@@ -30,7 +30,7 @@ export const createFile = (file: string, text: string | Uint8Array): void => {
 };
 
 /** Replaces a file atomically: readers see the old text or the new one. @throws Error */
-export const replaceFile = (file: string, text: string): void => {
+export const replaceFile = (file: string, text: string | Uint8Array): void => {
   accessSync(file, constants.W_OK);
   const target = realpathSync(file);
   const draft = draftOf(target);

@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Model } from "../../../models/language/protocol.ts";
+import { splitReference } from "../../base/export-reference.ts";
 import { builtFile, fileNamed, moduleFile, packageRoot } from "../../base/host/paths.ts";
 import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
 import { UNLIMITED } from "../../reports/render/json-text.ts";
@@ -47,4 +48,8 @@ export const describe = async (model: Model, module: string | null = null): Prom
 
 /** The source text of a user's module, or else of the catalogue's model of that name. */
 export const modelSourceText = (name: string, module: string | null): string =>
-  readText(module ?? fileNamed(`${name}.ts`, join(packageRoot, "models")));
+  readText(
+    module === null
+      ? fileNamed(`${name}.ts`, join(packageRoot, "models"))
+      : splitReference(module).file,
+  );

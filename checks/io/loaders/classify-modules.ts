@@ -8,7 +8,7 @@ import {
   type ModuleText,
   withDependents,
 } from "../modules/dependents.ts";
-import { factoryNamesIn, modelDeclarationsIn } from "./model-factories.ts";
+import { exportsNamedModel, factoryNamesIn, modelDeclarationsIn } from "./model-factories.ts";
 import { buildsModel, exportsModel, mayVaryModel } from "./model-syntax.ts";
 
 const IS_TEST = /^(?:await )?(?:describe|suite|it|test)(?:\.\w+)*\(|["'](?:vitest|node:test)["']/m;
@@ -18,24 +18,27 @@ const MAY_BUILD_MODEL = /\bscenarios\b|\bmodel\(/;
 const MAY_VARY_MODEL = /\b(?:rules|properties)\b/;
 
 /**
- * Selects the modules whose default export is a model, and those that only may hold one.
+ * Selects the modules that export a model, and those that only may hold one.
  * @param all the `modules`, and whatever they import.
  */
 export const classifyModules = (modules: readonly ModuleText[], all: readonly ModuleText[]) => {
   const related = withDependents(all.filter(usesLanguage), all);
-  const { answerFor, mayHoldModel, hasUnusedModel, importsOf } = analyse(related);
+  const { answerFor, hasNamedModel, mayHoldModel, hasUnusedModel, importsOf } = analyse(related);
 
   const candidates = modules.filter((module) => related.includes(module));
-  const models = candidates.filter((module) => answerFor(module) === "yes");
+  const models = candidates.filter(
+    (module) => answerFor(module) === "yes" || hasNamedModel(module),
+  );
   // The loop also visits the modules that it adds to the set.
   const parts = new Set(models);
   for (const module of parts) for (const imported of importsOf(module)) parts.add(imported);
   const doubtful = candidates.filter(
     (module) =>
-      answerFor(module) === "maybe" ||
-      (parts.has(module)
-        ? !models.includes(module) && hasUnusedModel(module, [...parts])
-        : !IS_TEST.test(module.text) && mayHoldModel(module)),
+      !models.includes(module) &&
+      (answerFor(module) === "maybe" ||
+        (parts.has(module)
+          ? hasUnusedModel(module, [...parts])
+          : !IS_TEST.test(module.text) && mayHoldModel(module))),
   );
   return { models, doubtful };
 };
@@ -79,6 +82,16 @@ const analyse = (modules: readonly ModuleText[]) => {
     return tree === null ? [] : modelDeclarationsIn(tree, factories);
   };
 
+  // An ORM's `model(schema)` has the same syntax, so the module must use the language, or import a
+  // model of which it may export a variant.
+  const hasNamedModel = (module: ModuleText): boolean => {
+    const buildsWithLanguage = (some: ModuleText) => builders.includes(some) && usesLanguage(some);
+    const isBuilder =
+      builders.includes(module) && [module, ...importsOf(module)].some(buildsWithLanguage);
+    const tree = isBuilder ? treeOf(module) : null;
+    return tree !== null && exportsNamedModel(tree);
+  };
+
   const mayHoldModel = (module: ModuleText): boolean =>
     hasModelCode(module) ||
     declaredModelsOf(module).length > 0 ||
@@ -116,5 +129,5 @@ const analyse = (modules: readonly ModuleText[]) => {
 
   const importsOf = (module: ModuleText) =>
     importedPaths(module.text).flatMap((specifier) => modulesNamed(specifier, module));
-  return { answerFor, mayHoldModel, hasUnusedModel, importsOf };
+  return { answerFor, hasNamedModel, mayHoldModel, hasUnusedModel, importsOf };
 };

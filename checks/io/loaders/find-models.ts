@@ -11,11 +11,15 @@ import { classifyModules, seemsToDefineModel } from "./classify-modules.ts";
 /** All paths are relative to the current folder. */
 export interface FoundModels {
   readonly files: readonly string[];
-  /** The modules that may hold a model, but not clearly as their default export. */
+  /** The modules that may hold a model, but do not clearly export one. */
   readonly doubtful: readonly string[];
-  /** The folders of build output, hidden paths that seem to hold a model, and whatever was not read. */
+  /** The hidden paths that seem to hold a model. */
+  readonly hidden: readonly string[];
+  /** The folders of build output, the modules that ask to be ignored, and whatever was not read. */
   readonly unsearched: readonly string[];
 }
+
+const IS_IGNORED = /^\ufeff?[\t ]*\/\/ *strategos-ignore\b/m;
 
 /** A hidden folder may be a huge cache, so only this many of its folders and modules are read. */
 const MAX_HIDDEN_PATHS = 100;
@@ -26,10 +30,15 @@ export const findModels = (folder: string, maxPaths = Infinity): FoundModels => 
   // A model may be a variant of one in another folder.
   const { models, doubtful } = classifyModules(modules, withImportedModules(modules));
 
+  const ignored = [...models, ...doubtful].filter(({ text }) => IS_IGNORED.test(text));
+  const pathsOf = (some: typeof models) =>
+    some.filter((module) => !ignored.includes(module)).map(({ file }) => relative("", file));
+
   return {
-    files: models.map(({ file }) => relative("", file)),
-    doubtful: doubtful.map(({ file }) => relative("", file)),
-    unsearched: [...unsearched, ...hidden.filter(seemsToHideModel)].map((path) =>
+    files: pathsOf(models),
+    doubtful: pathsOf(doubtful),
+    hidden: hidden.filter(seemsToHideModel).map((path) => relative("", path)),
+    unsearched: [...unsearched, ...ignored.map(({ file }) => file)].map((path) =>
       relative("", path),
     ),
   };

@@ -1,11 +1,12 @@
 /**
- * Loads the MODEL argument: the name of a catalogue model, or the path of a module whose default
- * export is a model.
+ * Loads the MODEL argument: the name of a catalogue model, the path of a module that exports a model,
+ * or one export of a module, as in `lock.ts#large`.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
+import { exportReference, splitReference } from "../../base/export-reference.ts";
 import { encodingOf } from "../../base/host/encoding.ts";
 import { loadedFrom } from "../../base/host/locate-model.ts";
 import {
@@ -19,14 +20,17 @@ import {
 import { throwLocation } from "../../base/host/stack.ts";
 import { watchLoading } from "../../base/host/watchdog/stuck-calls.ts";
 import { unknownName } from "../../base/names.ts";
-import { commandLine } from "../../base/text.ts";
+import { commandLine, listed } from "../../base/text.ts";
 import { noteLoaded } from "../modules/reads.ts";
 import { keepListening } from "../process/interrupt.ts";
 import { catalogueNames, modelNamed, prebuiltEntries } from "./catalogue.ts";
 
 export interface Loaded {
   readonly model: Model;
-  /** The model's path relative to the current folder; null for a catalogue model. */
+  /**
+   * The model's path relative to the current folder, with `#NAME` unless it is the default export;
+   * null for a catalogue model.
+   */
   readonly module: string | null;
 }
 
@@ -52,17 +56,28 @@ export const withModuleExtension = (name: string): string | null =>
   [".ts", ".js"].map((extension) => name + extension).find((path) => existsSync(path)) ?? null;
 
 export const isModule = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
-export const isPath = (name: string): boolean => /[\\/]/.test(name) || isModule(name);
+export const isPath = (name: string): boolean =>
+  /[\\/]/.test(name) || isModule(splitReference(name).file);
 
 /** Whether an argument names a folder. `raft` means the catalogue's model, and `./raft` the folder. */
 export const isFolderOperand = async (name: string): Promise<boolean> =>
   isFolder(name) && (isPath(name) || !(await catalogueNames()).includes(name));
 
-const loadModelFile = async (path: string): Promise<Loaded> => {
+const loadModelFile = async (reference: string): Promise<Loaded> => {
+  const { file: path, exported } = splitReference(reference);
   // The validators are imported concurrently with the user's module, to save time.
   const [exports] = await Promise.all([importUserModule(path), importValidators()]);
-  const loaded = await modelIn(exports, path);
+  const names = await modelExportsOf(exports);
+  const chosen = path === reference && names.length === 1 ? names[0]! : exported;
+  const loaded = await modelIn(exports, path, chosen);
   if (loaded !== null) return loaded;
+
+  if (path !== reference)
+    throw new UsageError(unknownName("exported model", exported, names, { of: path }));
+  if (names.length > 0) {
+    const choices = names.map((name) => exportReference(path, name));
+    throw new UsageError(`${path} exports several models; name ${listed(choices, "or")}`);
+  }
 
   const { worldsIn } = await import("./exported-worlds.ts");
   throw new UsageError(
@@ -72,20 +87,40 @@ const loadModelFile = async (path: string): Promise<Loaded> => {
   );
 };
 
+/** @throws UsageError for a named export, which generated code and pages do not import. */
+export const assertDefaultExport = ({ module }: Loaded, command: string): void => {
+  if (module !== null && splitReference(module).exported !== "default")
+    throw new UsageError(`${module}: ${command} needs the model as the default export of a file`);
+};
+
 const importValidators = () =>
   Promise.all([
     import("../../model/validation/validate.ts"),
     import("../../model/validation/parts.ts"),
   ]);
 
-/** Validates and returns the model that a module exports by default; null if it is not a model. */
-export const modelIn = async (exports: unknown, path: string): Promise<Loaded | null> => {
-  const model = defaultExportOf(exports);
+/** Returns the names under which a module exports models, beginning with `default`. */
+export const modelExportsOf = async (exports: unknown): Promise<readonly string[]> => {
+  const [{ isModel }] = await importValidators();
+  const names = new Set(["default", ...Object.keys(Object(exports))]);
+  return [...names].filter((name) => isModel(exportOf(exports, name)));
+};
+
+export const exportOf = (exports: unknown, name: string): unknown =>
+  name === "default" ? defaultExportOf(exports) : Object(exports)[name];
+
+/** Validates and returns the model that a module exports under a name; null if it is not a model. */
+export const modelIn = async (
+  exports: unknown,
+  path: string,
+  exported = "default",
+): Promise<Loaded | null> => {
+  const model = exportOf(exports, exported);
   const [{ isModel }, { validateParts }] = await importValidators();
   if (!isModel(model)) return null;
   validateParts(model);
   loadedFrom.set(model, resolve(path));
-  return { model, module: relative("", resolve(path)) };
+  return { model, module: exportReference(relative("", resolve(path)), exported) };
 };
 
 export const defaultExportOf = (exports: unknown): unknown => Object(exports).default ?? exports;
@@ -179,7 +214,9 @@ const packageModules = (): readonly string[] => {
  * @throws UsageError if the module is in neither place.
  */
 export const recordedModule = (file: string, module: string, what: "model" | "world"): string => {
-  const found = [resolve(dirname(file), module), resolve(module)].find((path) => existsSync(path));
+  const found = [resolve(dirname(file), module), resolve(module)].find((path) =>
+    existsSync(splitReference(path).file),
+  );
   if (found !== undefined) return found;
   throw new UsageError(`${file}: cannot find its ${what} ${module}; name it with --model`);
 };

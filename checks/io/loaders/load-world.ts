@@ -1,6 +1,7 @@
 /** Loads the argument of `simulate`: a module that exports a world, or else a model. */
 import { relative, resolve } from "node:path";
 import { UsageError } from "../../base/errors.ts";
+import { splitReference } from "../../base/export-reference.ts";
 import { unknownName } from "../../base/names.ts";
 import type { World } from "../../sim/world/world.ts";
 import { textAt } from "../files/text.ts";
@@ -30,7 +31,7 @@ export const loadModelOrWorld = async (
   name: string,
   exported: string | undefined,
 ): Promise<Loaded | LoadedWorld> => {
-  if (!isPath(name)) return loadModel(name);
+  if (!isPath(name) || splitReference(name).file !== name) return loadModel(name);
   const exports = await importUserModule(name).catch((error: unknown) => {
     throw testFileError(name) ?? error;
   });

@@ -1,7 +1,7 @@
 /**
  * Finds the models that a project builds by calling a function, as in `const large = lockOf(5)`.
- * Functions are matched by name across all modules. That is only a guess, so it may lead to a warning
- * about a module, but never to running one.
+ * Functions are matched by name across all modules. That is only a guess, so it may make a module
+ * doubtful, but never leads to running one.
  */
 import { type BabelNode, flattenTree, type ParsedModule } from "../../base/host/syntax.ts";
 import { buildsModel } from "./model-syntax.ts";
@@ -37,6 +37,28 @@ export const modelDeclarationsIn = (
     ({ value }) => !isFunction(value) && flattenTree(value).some(createsModel),
   );
 };
+
+/**
+ * Whether a module exports a model by name: the exported value is itself a model's definition, or a
+ * call of one of the module's own factories. No guess about another module is involved.
+ */
+export const exportsNamedModel = (module: ParsedModule): boolean => {
+  const createsModel = creationTest(module, factoryNamesIn([module]));
+  const listed = new Set(
+    module.program.body.flatMap(({ type, source, specifiers }: BabelNode) =>
+      type === "ExportNamedDeclaration" && !source
+        ? specifiers.map(({ local }: BabelNode) => local.name)
+        : [],
+    ),
+  );
+  return declarationsOf(module).some(
+    ({ name, value, isExported }) =>
+      (isExported || listed.has(name)) && createsModel(withoutTypeAssertions(value)),
+  );
+};
+
+const withoutTypeAssertions = (node: BabelNode): BabelNode =>
+  node.type.startsWith("TS") && node.expression ? withoutTypeAssertions(node.expression) : node;
 
 /** Returns a test of whether a node of the module builds a model, or calls one of the factories. */
 const creationTest = ({ program }: ParsedModule, factories: ReadonlySet<string>) => {

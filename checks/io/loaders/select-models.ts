@@ -20,7 +20,7 @@ export const selectModels = async (operands: readonly string[]): Promise<ModelSe
   for (const operand of operands) {
     const found = (await isFolderOperand(operand))
       ? (await import("./find-models.ts")).findModels(operand)
-      : { files: [operand], doubtful: [], unsearched: [] };
+      : { files: [operand], doubtful: [], hidden: [], unsearched: [] };
     if (found.files.length === 0) throw new UsageError(noModelText(operand, found));
     parts.push(found);
   }
@@ -30,6 +30,7 @@ export const selectModels = async (operands: readonly string[]): Promise<ModelSe
   return {
     names: parts.flatMap(({ files }) => files),
     doubtful: parts.flatMap(({ doubtful }) => doubtful).filter(isUnnamed),
+    hidden: parts.flatMap(({ hidden }) => hidden).filter(isUnnamed),
     unsearched: parts.flatMap(({ unsearched }) => unsearched).filter(isUnnamed),
   };
 };
@@ -38,7 +39,9 @@ export const selectModels = async (operands: readonly string[]): Promise<ModelSe
 export const pathToProjectRoot = (): string =>
   relative("", folderWith("package.json", resolve("")) ?? "");
 
-const noModelText = (folder: string, { doubtful, unsearched }: FoundModels): string => {
+const noModelText = (folder: string, found: FoundModels): string => {
+  const { doubtful } = found;
+  const unsearched = [...found.unsearched, ...found.hidden];
   const root = pathToProjectRoot();
   return nonEmptyTexts([
     `no file in ${folder === "." ? "this folder" : folder} or below has \`export default model({ ... })\``,

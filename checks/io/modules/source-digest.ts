@@ -7,6 +7,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
+import { splitReference } from "../../base/export-reference.ts";
 import { sourceOutlineOf } from "../../base/host/outline.ts";
 import {
   builtFile,
@@ -48,7 +49,7 @@ export interface ModuleSources {
  * @param name the path of a module, or the name of a catalogue model.
  */
 export const readSources = (name: string): ModuleSources => {
-  const path = isPath(name) ? resolve(name) : catalogueFile(name);
+  const path = isPath(name) ? resolve(splitReference(name).file) : catalogueFile(name);
   const roots = loadedAs(path);
   const plain = readTransitively(roots, null);
 

@@ -12,6 +12,7 @@ import {
 } from "../../base/host/syntax.ts";
 import { grouped } from "../../base/text.ts";
 import type { ChangedCount } from "../../results/check-all-report.ts";
+import { isSemanticsVersion } from "../../results/constants.ts";
 
 interface LiteralPosition {
   readonly start: number;
@@ -36,7 +37,7 @@ export const writePin = (
   source: string,
   pin: ChangedCount,
 ): { text: string; line: number } | null => {
-  if (pin.figure === "storeVersion" && pin.from === 0) return insertPin(source, pin);
+  if (isSemanticsVersion(pin.figure) && pin.from === 0) return insertPin(source, pin);
 
   const place = locatePin(source, pin);
   if (place === null) return null;

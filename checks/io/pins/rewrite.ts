@@ -7,7 +7,7 @@
  * If the verdict or the violated property differs too, the update is *refused*: the check's pins
  * stay unchanged, and the check still fails.
  */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import {
@@ -17,12 +17,14 @@ import {
 } from "../../analyses/suite/expectation.ts";
 import { distinctNameOf } from "../../analyses/suite/model-checks.ts";
 import { UsageError } from "../../base/errors.ts";
+import { splitReference } from "../../base/export-reference.ts";
 import { fileNamed, packageRoot, shownPath } from "../../base/host/paths.ts";
 import { grouped, sanitize } from "../../base/text.ts";
 import { wrapText } from "../../reports/render/terminal.ts";
 import type { UpdateStatus } from "../../reports/suite/reporter.ts";
 import type { ChangedCount, CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import { replaceFile } from "../files/atomic-files.ts";
+import { isSemanticsVersion } from "../../results/constants.ts";
+import { EditableText } from "../files/editable-text.ts";
 import { forOption } from "../files/errors.ts";
 import type { Loaded } from "../loaders/load-model.ts";
 import { writePin } from "./pins.ts";
@@ -37,7 +39,11 @@ export const prepareCountUpdates = (subjects: readonly Loaded[]) => {
   const models = new Map(
     subjects.map((loaded) => [distinctNameOf(loaded, subjects), loaded.model]),
   );
-  const sources = new Map(subjects.map((loaded) => [loaded.model, readModelSource(loaded)]));
+  // The models of one file share its text, so that the second update does not undo the first.
+  const files = subjects.map((loaded) => readModelSource(loaded));
+  const sources = new Map(
+    subjects.map(({ model }, at) => [model, files.find(({ file }) => file === files[at]!.file)]),
+  );
   const written = new Map<Model, readonly Update[]>();
   const changesOf = (result: CheckResult) => changedCounts(models.get(result.model)!, result);
 
@@ -46,8 +52,10 @@ export const prepareCountUpdates = (subjects: readonly Loaded[]) => {
      * Classifies a result that differs from the model's expectation: `new` if it has changed counts
      * to write, and `refused` if it has none, as when the verdict itself differs.
      */
-    statusOf: (result: CheckResult): UpdateStatus =>
-      changesOf(result).length > 0 ? "new" : "refused",
+    statusOf: (result: CheckResult): UpdateStatus => {
+      if (changesOf(result).length > 0) return "new";
+      return result.differences.length > 0 ? "refused" : null;
+    },
     /**
      * Writes a model's changed expected counts into its source file. Returns the results, each
      * marked `ok` if all its changed counts could be written.
@@ -82,12 +90,12 @@ const acceptIfUpdated = (
 
   const outdated = outdatedPinWarnings(expectationOfResult(model, result), result);
   const warnings = result.warnings.filter((warning) => !outdated.includes(warning));
-  return { ...result, ok: true, differences: [], warnings };
+  return { ...result, ok: result.refused === undefined, differences: [], warnings };
 };
 
 const updateText = ({ file, line, of, name, figure, from, to }: Update): string => {
   const where = sanitize(line === null ? file : `${file}:${line}`);
-  const old = figure === "storeVersion" && from === 0 ? "none" : grouped(from);
+  const old = isSemanticsVersion(figure) && from === 0 ? "none" : grouped(from);
   const change = `${where}: ${figure} ${old} -> ${grouped(to)}`;
   if (line !== null) return `${change}\n`;
 
@@ -95,9 +103,6 @@ const updateText = ({ file, line, of, name, figure, from, to }: Update): string 
   const why = "no unambiguous number literal found; change it by hand";
   return `${wrapText("", `${change} of ${whose}: ${why}`)}\n`;
 };
-
-/** A model's source file, with its text at the time of loading. */
-type ModelSource = ReturnType<typeof readModelSource>;
 
 /** A changed expected count with its place in the source. `line` is null if it was not found. */
 type Update = NonNullable<CheckAllReport["updated"]>[number];
@@ -110,43 +115,36 @@ export const readModelSource = (
   { model, module }: Loaded,
   /** The root folder of Strategos itself, whose `models` folder has the built-in models. */
   installation: string = packageRoot,
-) => {
+): EditableText => {
   if (module === null && installation.split(sep).includes("node_modules"))
     throw new UsageError("--update: cannot change the catalogue of an installed package");
   const file =
-    module === null ? fileNamed(`${model.name}.ts`, join(installation, "models")) : resolve(module);
+    module === null
+      ? fileNamed(`${model.name}.ts`, join(installation, "models"))
+      : resolve(splitReference(module).file);
   if (!existsSync(file)) throw new UsageError(`--update: ${shownPath(file)}: no such file`);
-  return { file, text: readFileSync(file, "utf8") };
+  return new EditableText(file);
 };
 
 /**
  * Replaces the outdated expected counts (`pins`) in a model's source by the measured counts, in one
  * atomic write. A count whose number literal cannot be located is returned with `line: null`.
  */
-const rewriteCounts = (
-  { file, text }: ModelSource,
-  pins: readonly ChangedCount[],
-): readonly Update[] => {
+const rewriteCounts = (source: EditableText, pins: readonly ChangedCount[]): readonly Update[] => {
+  const { file, text } = source;
   let next = text;
   const updates: Update[] = [];
   for (const pin of pins) {
-    // With a current `storeVersion`, an outdated count fails the check. So write the version only
+    // With a current version of the semantics, an outdated count fails the check. So write the version only
     // if all counts of the scenario or bug could be rewritten.
     const mustWait =
-      pin.figure === "storeVersion" &&
+      isSemanticsVersion(pin.figure) &&
       updates.some(({ of, name, line }) => of === pin.of && name === pin.name && line === null);
     const written = mustWait ? null : writePin(next, pin);
     next = written?.text ?? next;
     updates.push({ ...pin, file: shownPath(file), line: written?.line ?? null });
   }
 
-  if (next !== text) forOption("--update", () => replaceUnchanged(file, text, next));
+  if (next !== text) forOption("--update", () => source.write(next));
   return updates;
-};
-
-/** Replaces a file's text. @throws Error if someone has edited the file while the checks ran */
-const replaceUnchanged = (file: string, before: string, after: string): void => {
-  if (readFileSync(file, "utf8") !== before)
-    throw new Error(`${shownPath(file)} changed during the run, so it was not updated`);
-  replaceFile(file, after);
 };

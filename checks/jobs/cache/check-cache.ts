@@ -9,9 +9,10 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { modelDigest } from "../../analyses/check/identity.ts";
 import type { CheckOutcome, CheckRunner, SuiteCheck } from "../../analyses/suite/runner.ts";
 import { cached } from "../../base/collections.ts";
+import { splitReference } from "../../base/export-reference.ts";
 import { loadedFrom } from "../../base/host/locate-model.ts";
 import { packageRoot, shownPath } from "../../base/host/paths.ts";
-import { isPath } from "../../io/loaders/load-model.ts";
+import { isPath, type Loaded } from "../../io/loaders/load-model.ts";
 import { changeTimeOf, wasSavedSinceStart, trackUnchanged } from "../../io/modules/watch-files.ts";
 import { describeRead, readsSoFar } from "../../io/modules/reads.ts";
 import { type ModuleSources, readEngine, readSources } from "../../io/modules/source-digest.ts";
@@ -38,16 +39,24 @@ interface Inputs extends SourceSnapshot {
  */
 export const openCache = (path: string, names: readonly string[], isDeferred: boolean) => {
   const entries = new EntryFolder<CheckOutcome>(path);
-  const snapshots = new Map(names.filter(isPath).map((name) => [resolve(name), snapshotOf(name)]));
+  const snapshots = new Map(
+    names.filter(isPath).map((name) => [resolve(splitReference(name).file), snapshotOf(name)]),
+  );
   const inputsOf = cached((model: Model): Inputs => {
     const snapshot = snapshots.get(loadedFrom.get(model) ?? "") ?? snapshotOf(model.name);
     return { ...snapshot, key: snapshot.isCurrent() ? keyOf(model, snapshot.sources) : null };
   });
-  const keyOfCheck = ({ model, options }: SuiteCheck): string | null => {
+  const keyOfCheck = (
+    { model, options }: SuiteCheck,
+    subjects: readonly Loaded[],
+  ): string | null => {
     const { key } = inputsOf(model);
+    // Two exports of one file may differ only in the values that their rules close over.
+    const { module } = subjects.find((subject) => subject.model === model)!;
+    const { exported } = splitReference(module ?? "");
     // `JSON.stringify` is enough for the cache key, since the options that affect the result are
     // numbers and names. It omits only callbacks.
-    return key && key + JSON.stringify(options);
+    return key && key + JSON.stringify([exported, options]);
   };
 
   let hasWarned = false;
@@ -68,9 +77,9 @@ export const openCache = (path: string, names: readonly string[], isDeferred: bo
     }
   };
 
-  return (runner: CheckRunner): CheckRunner =>
+  return (runner: CheckRunner, subjects: readonly Loaded[]): CheckRunner =>
     async function* (checks, signal) {
-      const keys = checks.map(keyOfCheck);
+      const keys = checks.map((check) => keyOfCheck(check, subjects));
       const hits = keys.map((key) => (key === null ? null : entries.read(key)));
       const misses = checks.filter((_, index) => hits[index] === null);
 

@@ -22,6 +22,7 @@ import {
   type ModuleSources,
 } from "../../io/modules/source-digest.ts";
 import { print } from "../../model/schema/print.ts";
+import { faultTextsOf } from "../../reports/render/command-lines.ts";
 import type { Checkpoints } from "../../results/checkpoints.ts";
 import { chosenScenario } from "../../model/validation/named.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
@@ -154,13 +155,23 @@ const decisiveOptionsOf = (
   { model }: Loaded,
   options: CheckOptions,
 ): Readonly<Record<string, string>> => {
-  const { bug, properties, parameters = {}, goOn, verifyReductions, fastest, from } = options;
+  const {
+    bug,
+    properties,
+    parameters = {},
+    faults,
+    goOn,
+    verifyReductions,
+    fastest,
+    from,
+  } = options;
   const assignments = Object.entries(parameters).map(([name, value]) => `${name}=${print(value)}`);
   return {
     "the model": model.name,
     ...(bug !== undefined && { "--bug": bug }),
     "--scenario": reportIdentityOf(model, options).scenario,
     ...(assignments.length > 0 && { "--param": assignments.toSorted().join(" --param ") }),
+    ...(faults && { "--fault": faultTextsOf(faults).toSorted().join(" --fault ") }),
     ...(properties && { "--property": [...new Set(properties)].toSorted().join(" --property ") }),
     ...(goOn && { "--continue": "" }),
     ...(verifyReductions && { "--verify-reductions": "" }),

@@ -15,9 +15,9 @@ import type { Block } from "../../results/checkpoints.ts";
  * in `checks/engine/checkpoint/format-changes.ts`, so that older checkpoints of models with that
  * feature are not restored.
  */
-export const CHECKPOINT_FORMAT = 4;
+export const CHECKPOINT_FORMAT = 5;
 /** The supported format versions. They share the block layout and the length of the first line. */
-const READABLE = /^[1-4]$/;
+const READABLE = /^[1-5]$/;
 
 const FIRST_LINE = Buffer.from(`strategos checkpoint, format ${CHECKPOINT_FORMAT}\n`);
 const ANY_FIRST_LINE = /^strategos checkpoint, format (\d+)\n/;

@@ -3,7 +3,6 @@ import type { PortfolioServices } from "../../analyses/check/options.ts";
 import type { CheckOutcome } from "../../analyses/suite/runner.ts";
 import { shownFiles } from "../../base/host/paths.ts";
 import { environmentOfWorker, RECORDING } from "../../io/modules/reads.ts";
-import type { Progress } from "../../results/check-options.ts";
 import type { JobOf } from "../job.ts";
 import { WorkerProcess } from "../worker-process.ts";
 
@@ -15,29 +14,26 @@ export const secondProcessFor = ({
   // The cache must know every file that a check reads, and would miss those of a second process.
   if (RECORDING in environmentOfWorker()) return {};
   return {
-    checkBeside: async ({ signal, onProgress, ...options }, urgentWork) => {
+    checkBeside: async ({ signal, onProgress, ...options }, urgentSeconds) => {
       if (signal?.aborted === true) return null;
 
       const worker = new WorkerProcess();
       const end = (): void => worker.end();
       signal?.addEventListener("abort", end);
-      let isUrgent = true;
-      const follow = (progress: Progress): void => {
-        onProgress?.(progress);
-        if (!isUrgent || progress.generated <= urgentWork) return;
-        isUrgent = false;
-        // Even a search on one thread uses the second core, for compilation and garbage collection.
-        worker.lowerPriority();
-      };
+      const yielding =
+        urgentSeconds < Infinity
+          ? setTimeout(() => worker.lowerPriority(), 1_000 * urgentSeconds)
+          : undefined;
       try {
         const reply = await worker.run(
           { kind: "check", model, digest, options },
-          { processes: 1, onProgress: follow },
+          { processes: 1, ...(onProgress && { onProgress }) },
         );
         if (reply.kind !== "done") return null;
         for (const [path, file] of reply.files) shownFiles.set(path, file);
         return (reply.value as CheckOutcome).report;
       } finally {
+        clearTimeout(yielding);
         signal?.removeEventListener("abort", end);
         end();
       }

@@ -7,13 +7,14 @@ import {
   runWithMemoryShare,
   type SuiteCheck,
 } from "../../analyses/suite/runner.ts";
+import { splitReference } from "../../base/export-reference.ts";
 import { cancellationBy } from "../../base/pacer.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { print } from "../../model/schema/print.ts";
 import { assume, withAssumptions } from "../../results/assumptions.ts";
 import { canForkWorkers, coresForEach, withThreads } from "../cores.ts";
 import { executorFor, type ExecutorOptions } from "../executors.ts";
-import type { JobKind, JobOf } from "../job.ts";
+import { type JobKind, type JobOf, nameOfModule } from "../job.ts";
 import { secondProcessFor } from "./check-beside.ts";
 import { modelJobLoader, referenceTo } from "./model-jobs.ts";
 
@@ -71,7 +72,7 @@ export const checkRunnerFor = (
     const assumed = new Set<string>();
     const outcomes = executorFor({ jobs, queue })({
       kind: checks,
-      subject: subjects.length === 1 ? referenceTo(subjects[0]!).model : null,
+      subject: sharedModuleOf(subjects),
       count: suite.length,
       jobAt,
       runHere: (index, { processes, signal: jobSignal, onProgress }) => {
@@ -101,6 +102,16 @@ export const checkRunnerFor = (
         ),
       };
   };
+
+/** Names the file or catalogue model that all checked models come from; null if there are several. */
+const sharedModuleOf = (subjects: readonly Loaded[]): string | null => {
+  const [first = null, ...others] = new Set(
+    subjects.map(({ model, module }) =>
+      module === null ? model.name : nameOfModule(splitReference(module).file),
+    ),
+  );
+  return others.length === 0 ? first : null;
+};
 
 /**
  * Names a check in a warning, with its parameters, since `bounds` runs a scenario at many sizes.

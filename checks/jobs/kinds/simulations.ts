@@ -12,6 +12,7 @@ import {
   type SearchRunner,
 } from "../../analyses/simulate/guided/searcher.ts";
 import { UNGUIDED_BUDGET, simulate, simulateModel } from "../../analyses/simulate/simulate.ts";
+import { splitReference } from "../../base/export-reference.ts";
 import { host } from "../../base/host/host.ts";
 import { cancellationBy } from "../../base/pacer.ts";
 import { partOfMemory } from "../../engine/search/limits.ts";
@@ -82,7 +83,7 @@ const searchRunnerFor = (
     const common = { ...reference, options, maxMemory: given.maxMemory ?? null };
     return executorFor(executorOptions)({
       kind: guidedSearches,
-      subject: reference.model,
+      subject: splitReference(reference.model).file,
       count,
       jobAt: (index) => ({ kind: "search", ...common, index }),
       runHere: async (index, { processes, signal }) => {
@@ -136,7 +137,7 @@ const simulateAsOneJob = async (
   );
   const reports = executorFor(executorOptions)<SimulateReport>({
     kind: unguidedSimulations,
-    subject: reference.model,
+    subject: splitReference(reference.model).file,
     count: 1,
     jobAt: () => ({ kind: "simulate", ...reference, options }),
     runHere: () => simulate(model, { ...options, signal }),

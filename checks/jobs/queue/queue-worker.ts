@@ -8,6 +8,7 @@ import { setMaxListeners } from "node:events";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ConsumerInfo, JsMsg } from "@nats-io/jetstream";
+import { splitReference } from "../../base/export-reference.ts";
 import { host } from "../../base/host/host.ts";
 import { printWarning } from "../../io/process/print-error.ts";
 import { sanitize } from "../../base/text.ts";
@@ -210,7 +211,7 @@ export class QueueWorker {
 
   async #attempt(run: Run, message: JsMsg, index: number, child: JobProcess): Promise<JobAttempt> {
     const job = decodeMessage(message.string()) as PortableJob | null;
-    if (job === null || !run.verified.names.includes(job.model))
+    if (job === null || !run.verified.names.includes(splitReference(job.model).file))
       return lostAttempt("its job names nothing that the worker serves in this run");
     if (!hasOnlyAllowedOptions(job))
       return lostAttempt("its job has an option that workers do not take");

@@ -5,7 +5,6 @@
 import type { Model, NetworkKind } from "../../../models/language/protocol.ts";
 import { capitalised, nonEmptyTexts } from "../../base/text.ts";
 import { KINDS, type PropertyKind } from "../../model/kinds.ts";
-import { isSupported } from "../../model/validation/checkable.ts";
 import { chosenScenario } from "../../model/validation/named.ts";
 import { networkOf, networkText } from "../check/bounds-text.ts";
 import { sanitizeDeep } from "../render/sanitize-report.ts";
@@ -23,8 +22,7 @@ export const gridGuideOf = (grid: Grid, model: Model, source: string): GridGuide
   const { bug, cells } = grid;
   // List only the properties that decide the verdicts, since the others would seem to hold.
   const properties = Object.entries(model.properties).filter(
-    ([name, property]) =>
-      isSupported(model, property) &&
+    ([name]) =>
       !cells.some(({ unchecked }) => unchecked?.includes(name)) &&
       (bug === null || model.bugs[bug]?.breaks === name),
   );

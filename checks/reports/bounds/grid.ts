@@ -190,9 +190,6 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
   const composed = cells.filter(({ method }) => method === "composition");
   const vectors = composed.reduce((sum, { states }) => sum + states, 0);
   const others = cells.some(({ method }) => method === "search") ? "; the others by search" : "";
-  const where = cells.some(({ method }) => method === "lemmas")
-    ? "this scenario"
-    : "synchronous rounds";
   const unchecked = [...new Set(cells.flatMap((cell) => cell.unchecked ?? []))];
   const searched = cells.filter(({ method }) => method !== "composition" && method !== "proof");
   const proved = cells.filter(
@@ -214,7 +211,7 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
     ...assumptionFootnotes("†", searched),
     cells.some(({ verdict, method }) => verdict === "holds-within-bounds" && method !== "proof") &&
       "holds: no violation at this size; larger sizes are not covered",
-    unchecked.length > 0 && `not checked in ${where}: ${listed(unchecked)}`,
+    unchecked.length > 0 && `not checked in this scenario: ${listed(unchecked)}`,
     cells.some(({ verdict, surplus }) => verdict === "n/a" && !surplus) && skipped,
     cells.some(({ surplus }) => surplus) && SURPLUS,
     has("vacuous") &&

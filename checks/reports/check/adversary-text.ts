@@ -3,6 +3,7 @@
  * can be (coalitions), and how many ways they have to behave (strategies).
  */
 import { counted, listed } from "../../base/text.ts";
+import { isSampledComposition } from "../../results/assumptions.ts";
 import type { Adversary, CheckReport } from "../../results/report.ts";
 import { TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { filledRows, type Row } from "../render/summary.ts";
@@ -51,7 +52,9 @@ const traitorsText = (report: CheckReport, adversary: Adversary, nodes: number):
   if (menu === null)
     return `${overview}; they cannot forge the signatures of loyal nodes${flawsText}`;
 
-  const covered = report.verdict === "holds-within-bounds" ? ", all covered" : "";
+  const isPartial =
+    isSampledComposition(report) || report.assumed?.some(({ kind }) => kind === "few-copies");
+  const covered = report.verdict === "holds-within-bounds" && !isPartial ? ", all covered" : "";
   return [
     overview,
     method !== "composition"

@@ -143,6 +143,8 @@ const clausesOf = (bounds: Bounds): readonly string[] => {
     ...timeText(bounds),
     bounds.lossy === true && "any message may be lost",
     bounds.resetsLinks === true && "a crash resets links",
+    bounds.inboxOrder === "any" && "inboxes in any order",
+    bounds.inboxOrder === "fixed" && "inboxes in the fixed order",
     ...(network === "rounds" ? [] : faultBudgetsText(faults)),
     ...CONNECTION_PHRASES.map(
       ([key, what]) => roles[key] && `${what} ${roles[key].join(", ") || "no role"}`,

@@ -1,6 +1,7 @@
 /** Words the ending of the report of `check`: the verdict, its scope, and the next step. */
 import { listed, nonEmptyTexts } from "../../base/text.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
+import { isSampledComposition } from "../../results/assumptions.ts";
 import type { CheckReport, PropertyReport } from "../../results/report.ts";
 import { type Ending, extendEnding, type NextStep } from "../render/ending.ts";
 import { statesText } from "../render/numbers.ts";
@@ -51,6 +52,7 @@ const verdictEnding = (report: CheckReport, options: CheckTextOptions): Ending =
     case "holds-within-bounds":
       return {
         subject,
+        ...(isSampledComposition(report) && { kind: "sample" }),
         result: `${noViolationText(report)} ${scopeText(report, options)}`,
         covered: scenarioHead(report, options).bounds.map(unbrokenIfShort),
         notCovered: [...passGaps(report), ...unfiredPhrases(report)],
@@ -96,10 +98,9 @@ const namesWith = ({ properties }: CheckReport, status: PropertyReport["status"]
 const noViolationText = (report: CheckReport): string =>
   `no violation${namesWith(report, "violated").length > 0 ? " of the bug's target property" : ""}`;
 
-const scopeText = (
-  { method, states, cut, reduced }: CheckReport,
-  options: CheckTextOptions,
-): string => {
+const scopeText = (report: CheckReport, options: CheckTextOptions): string => {
+  const { method, states, cut, reduced } = report;
+  if (isSampledComposition(report)) return "in the recursion, or in random tests of the rules";
   if (method === "abstraction") return "in a superset of the reachable states";
   if (method === "lemmas") return "in any run, by a checked proof";
   if (method !== "search") return "in any outcome of any recursive call";
@@ -171,12 +172,12 @@ const NOT_MINIMAL = {
 /** Says in which sense the counterexample is minimal; null if there is none. */
 const minimalityText = (
   { property, properties, counterexample, notLeast, method }: CheckReport,
-  { continuesTrace }: CheckTextOptions,
+  { continuesTrace, inRounds }: CheckTextOptions,
 ): string | null => {
   if (counterexample === null) return null;
   const { minimal, loop, trap, lies } = counterexample;
   const kind = properties.find(({ name }) => name === property)?.kind;
-  if (loop !== undefined && method === "search") {
+  if (loop !== undefined && method === "search" && !inRounds) {
     // For `eventuallyAlways`, the printed cycle starts where the goal is false, but the run may have
     // joined it earlier. The automaton of a temporal formula may need extra steps to reach its cycle.
     const mayStartEarlier = kind === "eventuallyAlways" || kind === "temporal";

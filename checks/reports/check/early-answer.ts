@@ -46,12 +46,14 @@ export const announceAnswer = (raw: CheckReport, commands: AnswerCommands): void
 const verdictItems = (report: CheckReport, commands: AnswerCommands): readonly string[] => {
   const { verdict, fastest, warnings } = report;
   const isViolated = verdict === "violated";
-  const aim = isViolated ? "a shortest counterexample" : "exact counts and coverage";
+  const aim = isViolated
+    ? "a shortest counterexample; press Ctrl-C to see this one now"
+    : "exact counts and coverage; Ctrl-C leaves the check incomplete";
   return [
     ...warnings.map((warning) => adviceItem(`warning: ${warning}`)),
     adviceItem(
       fastest === undefined
-        ? `the search goes on for ${aim}; Ctrl-C ends it, and --fastest does not wait for it`
+        ? `the search goes on for ${aim}; --fastest is quicker`
         : "the search goes on for further counterexamples",
     ),
     isViolated
@@ -60,12 +62,17 @@ const verdictItems = (report: CheckReport, commands: AnswerCommands): readonly s
   ];
 };
 
-const LIMIT_NAMES = { time: "time", memory: "memory", heap: "JavaScript heap" };
+const STOPS = {
+  time: "ran out of time",
+  memory: "ran out of memory",
+  heap: "ran out of JavaScript heap",
+  interrupt: "was interrupted",
+};
 
 /** Adds to the ending of a stopped search what another method has answered. */
 export const withEarlyAnswer = (ending: Ending, report: CheckReport): Ending => {
   const { method, answeredAfter, earlyAnswer } = report;
-  if (earlyAnswer !== undefined)
+  if (earlyAnswer !== undefined && answeredAfter === undefined)
     return {
       ...ending,
       details: [`Before that, ${answerText(earlyAnswer)}.`],
@@ -73,7 +80,7 @@ export const withEarlyAnswer = (ending: Ending, report: CheckReport): Ending => 
     };
   if (answeredAfter === undefined) return ending;
 
-  const stop = `The search ran out of ${LIMIT_NAMES[answeredAfter]}`;
+  const stop = `The search ${STOPS[answeredAfter]}`;
   return extendEnding(ending, {
     details: [`${stop}, so this is the answer of ${finderOf(method)}; --fastest gives it sooner.`],
   });

@@ -17,7 +17,10 @@ export const instanceTitle = (instance: Instance): string => {
   return `${model.name}, scenario ${scenarioName}${overridden}${variant}`;
 };
 
-export type CheckSubject = Pick<CheckReport, "model" | "scenario" | "bug" | "parameters">;
+export type CheckSubject = Pick<
+  CheckReport,
+  "model" | "scenario" | "bug" | "parameters" | "faults"
+>;
 
 /** Returns the title, subtitle and bounds that open a report on one scenario of a model. */
 export const scenarioHead = (
@@ -37,7 +40,8 @@ export const subjectOfCheck = ({
   model,
   scenario,
   bug,
-}: Omit<CheckSubject, "parameters">): string => `${model} > ${scenario}${bugText(bug)}`;
+}: Pick<CheckSubject, "model" | "scenario" | "bug">): string =>
+  `${model} > ${scenario}${bugText(bug)}`;
 
 /**
  * Renders the top of a report on a scenario.

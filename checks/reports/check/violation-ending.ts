@@ -31,5 +31,5 @@ const whenText = ({ length, faults, lies, loop }: Counterexample, inRounds: bool
   ]);
   const causeText = causes.length === 0 ? "" : `, with ${listed(causes)}`;
   if (loop === undefined) return `after ${steps}${causeText}`;
-  return `by a run that ${loop === length ? "stops for good" : "loops forever"} (${steps}${causeText})`;
+  return `by a run that ${inRounds || loop === length ? "stops for good" : "loops forever"} (${steps}${causeText})`;
 };

@@ -16,6 +16,7 @@ import { quorumsReportFields } from "../../results/quorums-report.ts";
 import {
   caveatFields,
   ProblemSchema,
+  RefusedSchema,
   reportFields,
   Unchecked,
   witnessReportFields,
@@ -44,6 +45,8 @@ const fileFields = {
   module: S.optional(described(S.String, "The file of the model, if it is not in the catalogue.")),
 };
 
+const refusedField = { refused: RefusedSchema };
+
 /** Builds the schema of a JSON document: a report's fields, plus `$schema` and `conclusion`. */
 export const documentOf = <Fields extends S.Struct.Fields>(fields: Fields) =>
   S.Struct({ ...schemaField, ...fields, ...conclusionField });
@@ -64,10 +67,10 @@ export const WitnessDocument = documentOf(witnessReportFields);
 /** The JSON that `check --all` and `merge` print, and that `merge` reads. */
 export const AllDocument = S.Struct({ ...checkAllReportFields, ...conclusionField });
 
-export const BoundsDocument = documentOf(boundsReportFields);
-export const ProveDocument = documentOf({ ...fileFields, ...proveReportFields });
+export const BoundsDocument = documentOf({ ...boundsReportFields, ...refusedField });
+export const ProveDocument = documentOf({ ...fileFields, ...proveReportFields, ...refusedField });
 /** JSON output of `bounds --for-all`. */
-export const ResilienceDocument = documentOf(resilienceReportFields);
+export const ResilienceDocument = documentOf({ ...resilienceReportFields, ...refusedField });
 export const ScenesDocument = documentOf(scenesReportFields);
 export const CoverDocument = documentOf(coverReportFields);
 export const QuorumsDocument = documentOf(quorumsReportFields);

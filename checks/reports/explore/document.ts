@@ -61,7 +61,7 @@ export interface PositionView {
   readonly seeks: boolean;
   /**
    * The names of the properties whose violation the playground would miss, because they are not
-   * among the `goals` or cannot be checked in synchronous rounds.
+   * among the `goals`.
    */
   readonly notChecked: readonly string[];
   /**

@@ -1,6 +1,7 @@
 /** Builds the command lines and options that a report prints so that users can repeat a result. */
 import { commandLine, optionWords } from "../../base/text.ts";
-import type { Counterexample } from "../../results/report.ts";
+import { isRecord } from "../../base/values.ts";
+import type { CheckReport, Counterexample } from "../../results/report.ts";
 import type { WorldOptions } from "../../results/world-report.ts";
 
 /**
@@ -9,9 +10,14 @@ import type { WorldOptions } from "../../results/world-report.ts";
  */
 export const checkCommand = (
   modelName: string,
-  { scenario, bug }: { readonly scenario: string; readonly bug: string | null },
+  { scenario, bug, refused }: Pick<CheckReport, "scenario" | "bug" | "refused">,
 ): string =>
-  commandLine("check", modelName, ...(bug === null ? ["--scenario", scenario] : ["--bug", bug]));
+  commandLine(
+    "check",
+    modelName,
+    ...(bug === null ? ["--scenario", scenario] : ["--bug", bug]),
+    ...(refused === undefined ? [] : ["--strict"]),
+  );
 
 /**
  * Returns a `strategos replay --path` command for each trace that has a path (the index of each
@@ -57,18 +63,31 @@ export interface Choices extends ParameterFlags {
   readonly scenario?: string;
   readonly bug?: string;
   readonly property?: readonly string[];
+  readonly fault?: readonly string[];
 }
 
 /**
- * Returns the command-line options that select scenario, bug, properties and parameters.
+ * Returns the command-line options that select scenario, bug, faults, properties and parameters.
  * @param more command-specific options, inserted before the properties.
  */
 export const choiceWords = (flags: Choices, more: readonly string[] = []): readonly string[] => [
-  ...optionWords({ scenario: flags.scenario, bug: flags.bug }),
+  ...optionWords({ scenario: flags.scenario, bug: flags.bug, fault: flags.fault }),
   ...more,
   ...optionWords({ property: flags.property }),
   ...assignmentWords(assignmentsOf(flags)),
 ];
+
+/**
+ * Writes recorded fault budgets as values of `--fault`, such as `crash.server=1`. Of a budget with
+ * further settings, such as the sides of a partition, the flag gives only the amount.
+ */
+export const faultTextsOf = (faults: object = {}): readonly string[] =>
+  Object.entries(faults).flatMap(([fault, budget]) => {
+    const amount: unknown = Object(budget).times ?? budget;
+    return isRecord(amount)
+      ? Object.entries(amount).map(([name, times]) => `${fault}.${name}=${String(times)}`)
+      : [`${fault}=${String(amount)}`];
+  });
 
 /**
  * The simulator options that control the search for a failing run. All other options affect what
@@ -84,6 +103,7 @@ const SEARCH_OPTIONS = new Set([
   "timeBudget",
   "signal",
   "onRuns",
+  "onViolation",
 ]);
 
 /** Converts the options of a simulator search into options that replay only the run `token`. */

@@ -115,11 +115,18 @@ const REPLAY_NOTES: Partial<Record<Conclusion, string>> = {
   failed: "The failure does not occur in this run, for which replay exits with 1.",
 };
 
+/** The start of `endingText`: the status, the subject and the result. */
+export const headlineText = (conclusion: Conclusion, raw: Ending): string =>
+  `${headlineOf(conclusion, sanitizeDeep(raw))}\n`;
+
+const headlineOf = (conclusion: Conclusion, ending: Ending): string =>
+  wrapText(`${statusOf(conclusion, ending)}  `, `${ending.subject}: ${ending.result}`, 4);
+
 const layOut = (conclusion: Conclusion, ending: Ending, rows: readonly EndingRow[]): string => {
-  const { subject, result, kind, details = [] } = ending;
+  const { kind, details = [] } = ending;
   const sentences = nonEmptyTexts([...details, kind === "replay" && REPLAY_NOTES[conclusion]]);
   return [
-    wrapText(`${statusOf(conclusion, ending)}  `, `${subject}: ${result}`, 4),
+    headlineOf(conclusion, ending),
     ...sentences.map((sentence) => wrapText("  ", sentence, 4)),
     rowsText(rows, Math.max(0, ...rows.map(([label]) => label.length))),
   ].join("\n");

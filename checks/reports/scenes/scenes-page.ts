@@ -177,7 +177,7 @@ const solvableText = (report: ScenesReport): string => {
     `Among ${counted(scenes, "scene")} and ${counted(views, "view")}, no chain of equal views`,
     `leads from one order of a loyal ${givers.join(" and ")} to another.`,
     `So the nodes' views suffice for some decision rule, ${modelVerdict}.`,
-    ...(report.notChecked ? [`Not checked in rounds: ${report.notChecked.join(", ")}.`] : []),
+    ...(report.notChecked ? [`Not checked here: ${report.notChecked.join(", ")}.`] : []),
     ...(tooManyCases ? ["There are too many cases to list; try fewer nodes."] : []),
   ].join(" ");
 };

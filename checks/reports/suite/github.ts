@@ -6,7 +6,7 @@ import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import type { Frame } from "../../base/host/stack.ts";
 import { sanitize } from "../../base/text.ts";
-import type { CheckResult, SilentRule } from "../../results/check-all-report.ts";
+import type { CheckResult, NotRun, SilentRule } from "../../results/check-all-report.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { stripColours } from "../render/terminal.ts";
 import type { Reporter, RerunCommand } from "./reporter.ts";
@@ -14,7 +14,9 @@ import { textReporter } from "./text.ts";
 import {
   failureReasonsOf,
   failureSource,
+  notRunText,
   parseRepositoryLocation,
+  placeOfNotRun,
   RUN_INTERRUPTED,
   RUN_NAME,
 } from "./wording.ts";
@@ -34,6 +36,10 @@ export const githubReporter = (again: RerunCommand, folder: string, verbose = fa
       rules.map((rule) => unfiredRuleCommand(sanitize(model), rule, folder)).join(""),
     end: (run, context) =>
       (run.interrupted ? errorCommand(RUN_NAME, RUN_INTERRUPTED, null) : "") +
+      (context?.errors ?? [])
+        .map((error) => errorCommand(RUN_NAME, sanitize(error), null))
+        .join("") +
+      (run.notRun ?? []).map((entry) => notRunCommand(sanitizeReport(entry), folder)).join("") +
       escapeCommands(text.end(run, context)),
   };
 };
@@ -44,6 +50,9 @@ const unfiredRuleCommand = (model: string, { rule, source }: SilentRule, folder:
     deadRulesText(sanitize(rule)),
     parseRepositoryLocation(source && sanitize(source), folder),
   );
+
+const notRunCommand = (entry: NotRun, folder: string): string =>
+  errorCommand(RUN_NAME, notRunText(entry), placeOfNotRun(entry, folder));
 
 const failureCommand = (result: CheckResult, again: string, folder: string): string => {
   const message = [...failureReasonsOf(result), `try ${again}`].join("\n");

@@ -2,7 +2,7 @@
 import { labelOf } from "../../analyses/suite/model-checks.ts";
 import { groupedBy } from "../../base/collections.ts";
 import { nonEmptyTexts, sanitize } from "../../base/text.ts";
-import type { CheckResult, NightlyCheck } from "../../results/check-all-report.ts";
+import type { CheckResult, NightlyCheck, NotRun } from "../../results/check-all-report.ts";
 import { qualifiersOf } from "../check/caveats.ts";
 import { unexercisedNotes } from "../check/unexercised-text.ts";
 import { type JunitCase, type JunitSuite, junitText } from "../render/junit.ts";
@@ -15,7 +15,10 @@ import {
   failureReasonsOf,
   failureSource,
   isInterrupted,
+  isRefused,
+  notRunText,
   parseRepositoryLocation,
+  placeOfNotRun,
   RUN_INTERRUPTED,
   RUN_NAME,
   verdictTextOf,
@@ -31,11 +34,12 @@ export const junitReporter = (
   folder: string | null,
   verbose = false,
 ): Reporter =>
-  documentReporter(({ results, nightly = [], interrupted }) => {
+  documentReporter(({ results, nightly = [], notRun = [], interrupted }) => {
     const cases = [
       ...results.map((result) =>
         caseOf(sanitizeReport(result), sanitize(again(result)), folder, verbose),
       ),
+      ...notRun.map((entry) => notRunCase(sanitizeReport(entry), folder)),
       ...nightly.map((check) => skippedCase(sanitizeReport(check), sanitize(again(check)))),
     ];
     const models = groupedBy(cases, ({ model }) => model);
@@ -69,6 +73,15 @@ const skippedCase = (check: NightlyCheck, again: string): ModelCase => ({
   reason: { message: `nightly: ${again}` },
 });
 
+const notRunCase = (entry: NotRun, folder: string | null): ModelCase => ({
+  model: entry.module,
+  name: "not run",
+  seconds: 0,
+  conclusion: "incomplete",
+  place: folder === null ? null : placeOfNotRun(entry, folder),
+  reason: { message: notRunText(entry), type: "not-run" },
+});
+
 const caseOf = (
   result: CheckResult,
   again: string,
@@ -99,7 +112,7 @@ const caseOf = (
     place: folder === null ? null : parseRepositoryLocation(failureSource(result), folder),
     reason: {
       message: reasons.join("; "),
-      type: isInterrupted(result) ? "interrupted" : verdict,
+      type: isInterrupted(result) ? "interrupted" : isRefused(result) ? "refused" : verdict,
       text: text.join("\n"),
     },
   };

@@ -1,35 +1,37 @@
-/** Words what a run of many checks leaves out, where its JSON report cannot show that. */
+/** Words what a run of many checks leaves out. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { expectationOfResult } from "../../analyses/suite/expectation.ts";
-import { checkNameOf, unsupportedChecksOf } from "../../analyses/suite/model-checks.ts";
-import { commandLine, counted, listed, nonEmptyTexts } from "../../base/text.ts";
-import type { CheckResult } from "../../results/check-all-report.ts";
+import { checkNameOf } from "../../analyses/suite/model-checks.ts";
+import { commandLine, listed } from "../../base/text.ts";
+import type { CheckResult, NotRun } from "../../results/check-all-report.ts";
 import type { SuiteContext } from "./reporter.ts";
 
 interface Selection {
-  readonly subjects: readonly {
-    readonly model: Model;
-    readonly operand: string;
-    readonly otherExports: readonly string[];
-  }[];
+  readonly collections: readonly string[];
   readonly doubtful: readonly string[];
+  readonly hidden: readonly string[];
   readonly unsearched: readonly string[];
 }
 
-export const selectionGaps = ({ subjects, doubtful, unsearched }: Selection) => {
-  const { length: unsupported } = subjects.flatMap(({ model }) => unsupportedChecksOf(model));
+const REASONS = {
+  doubtful:
+    "may hold a model, but was not run: write `export default model({ ... })`, name the file, " +
+    "or add the line `// strategos-ignore` to it",
+  collection: "holds models that were not run: export each under a name of its own",
+  hidden: "is hidden, so its models were not run: name it, or move them",
+};
+
+/** Returns what keeps a run from passing (`notRun`), and what its pass merely does not cover. */
+export const selectionGaps = (selection: Selection, isStrict: boolean) => {
+  const { collections, doubtful, hidden } = selection;
+  const unsearched = [...selection.unsearched, ...(isStrict ? [] : hidden)];
   return {
-    warnings: doubtful.map(
-      (file) =>
-        `${file} may hold a model, but was not run: write \`export default model({ ... })\`, or name the file`,
-    ),
-    notCovered: nonEmptyTexts([
-      ...subjects.flatMap(({ operand, otherExports }) =>
-        otherExports.map((name) => `the model ${name} of ${operand}, which is no default export`),
-      ),
-      unsearched.length > 0 && `any models in ${listed(unsearched)}`,
-      unsupported > 0 && `${counted(unsupported, "check")} of unsupported properties`,
-    ]),
+    notRun: [
+      ...doubtful.map((module) => ({ module, reason: REASONS.doubtful })),
+      ...collections.map((module) => ({ module, reason: REASONS.collection })),
+      ...(isStrict ? hidden : []).map((module) => ({ module, reason: REASONS.hidden })),
+    ] satisfies readonly NotRun[],
+    notCovered: unsearched.length === 0 ? [] : [`any models in ${listed(unsearched)}`],
   };
 };
 

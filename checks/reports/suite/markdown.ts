@@ -18,7 +18,9 @@ import {
   failureReasonsOf,
   hasFailed,
   isInterrupted,
+  isRefused,
   noteTexts,
+  notRunText,
   tallyText,
   warningTexts,
 } from "./wording.ts";
@@ -43,6 +45,7 @@ export const markdownReporter = (again: RerunCommand, verbose = false): Reporter
 
     const blocksWith = (traceCount: number): readonly Block[] => [
       head,
+      (run.notRun ?? []).map((entry) => `- not run: ${code(sanitize(notRunText(entry)))}`),
       ...failures.flatMap(({ whole, short }, index) => (index < traceCount ? whole : short)),
       warningTexts(run).map((text) => `- warning: ${code(text)}`),
       [...noteTexts(run), ...assumedOfCode(run)].map((text) => `- note: ${code(text)}`),
@@ -70,7 +73,9 @@ const textOf = (blocks: readonly Block[]): string => `${paragraphs(blocks)}\n`;
 const failureOf = (result: CheckResult, again: string, verbose: boolean) => {
   const traceLines = counterexampleLines(result, verbose);
   const around = (...shown: readonly Block[]): readonly Block[] => [
-    [`### Not as expected: ${code(`${result.model} ${labelOf(result)}`)}`],
+    [
+      `### ${isRefused(result) ? "Refused by --strict" : "Not as expected"}: ${code(`${result.model} ${labelOf(result)}`)}`,
+    ],
     failureReasonsOf(result).map((reason) => `- ${code(reason)}`),
     ...(traceLines.length === 0 ? [] : shown),
     block("sh", again),

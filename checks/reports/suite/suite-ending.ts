@@ -1,6 +1,7 @@
 /** Words the ending of a run of many checks: `check` of a project, `check --all` and `merge`. */
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import { commandLine, counted, listed, nonEmptyTexts } from "../../base/text.ts";
+import { isSampledComposition } from "../../results/assumptions.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import { CONCLUSIONS } from "../../results/conclusion.ts";
 import { adviceParts } from "../check/advice-text.ts";
@@ -12,8 +13,10 @@ import {
   assumedOfCode,
   conclusionOfResult,
   hasFailed,
+  isRefused,
   isUnfinished,
   noteTexts,
+  notRunText,
   passesOf,
   tallyText,
   violationOf,
@@ -36,11 +39,15 @@ export const suiteEnding = (
 
   const ending = {
     subject: models.length === 1 ? models[0]! : counted(models.length, "model"),
+    ...(results.some(isSampledPassOfCheck) && { kind: "sample" as const }),
     result: tallyText(run),
-    details: shortened(
-      failures.map((result) => `${checkNameOf(result)} ${failureText(result)}`),
-      "checks, which are listed above",
-    ),
+    details: [
+      ...shortened(
+        failures.map((result) => `${checkNameOf(result)} ${failureText(result)}`),
+        "checks, which are listed above",
+      ),
+      ...(run.notRun ?? []).map(notRunText),
+    ],
     covered: coveredBy(results.filter(({ ok }) => ok)),
     notCovered: [...(context.notCovered ?? []), ...gapsOf(run)],
     assumed: shortened(
@@ -51,7 +58,7 @@ export const suiteEnding = (
     next:
       failures.length > 0
         ? nextAfterFailure(failures[0]!, again(failures[0]!))
-        : (context.next ?? nextAfterPass(run, again, warnings.length > 0)),
+        : (nextAfterNotRun(run) ?? context.next ?? nextAfterPass(run, again, warnings.length > 0)),
   };
 
   const { errors = [] } = context;
@@ -64,6 +71,9 @@ export const suiteEnding = (
     next: { text: "correct the first error, and check again" },
   };
 };
+
+const isSampledPassOfCheck = (result: CheckAllReport["results"][number]): boolean =>
+  result.verdict === "holds-within-bounds" && isSampledComposition(result);
 
 /** @param rest what the omitted items are; it follows "and 3 more". */
 const shortened = (items: readonly string[], rest: string): readonly string[] =>
@@ -91,6 +101,7 @@ const failureText = (result: CheckResult): string => {
     const cause = stopped === null ? "its method leaves it open" : `it stopped at ${limit}`;
     return `has no verdict: ${adviceParts(result).result ?? cause}`;
   }
+  if (isRefused(result)) return `rests on ${listed(result.refused!.map(({ text }) => text))}`;
   if (verdict === expected) return `has changed (${differences.join("; ")})`;
   if (hasOnlyDeadRules(result)) return `is ${differences.join("; ")}`;
   if (verdict === "vacuous") return `tests too little: ${vacuity[0]}`;
@@ -133,6 +144,7 @@ const gapsOf = (run: CheckAllReport): readonly string[] => {
 
 const nextAfterFailure = (result: CheckResult, command: string): NextStep => {
   const { verdict, expected } = result;
+  if (isRefused(result)) return { text: result.refused![0]!.remedy };
   if (isUnfinished(result))
     return (
       adviceParts(result).next ?? {
@@ -147,6 +159,9 @@ const nextAfterFailure = (result: CheckResult, command: string): NextStep => {
   const text = verdict === "violated" ? "read the counterexample:" : "read the whole report:";
   return { text, lines: [command] };
 };
+
+const nextAfterNotRun = ({ notRun: [first] = [] }: CheckAllReport): NextStep | undefined =>
+  first && { text: `see to it that ${first.module} is run, and check again` };
 
 const nextAfterPass = (
   { results, nightly = [], shard, interrupted, updated = [] }: CheckAllReport,

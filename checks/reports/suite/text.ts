@@ -2,9 +2,8 @@
  * Reporters for terminals: one line or one character for each check, and the details of any
  * failure.
  */
-import type { Model } from "../../../models/language/protocol.ts";
 import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
-import { checkNameOf, labelOf, unsupportedChecksOf } from "../../analyses/suite/model-checks.ts";
+import { checkNameOf, labelOf } from "../../analyses/suite/model-checks.ts";
 import { sanitize } from "../../base/text.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
@@ -27,6 +26,7 @@ import {
   failureReasonsOf,
   hasFailed,
   isInterrupted,
+  isRefused,
   isUnfinished,
   noteTexts,
   statisticsText,
@@ -89,7 +89,8 @@ const failedCheckText = (result: CheckResult, again: string, status: UpdateStatu
     : failureReasonsOf(result);
   const reasons = [...causes, ...refusal, `try ${again}`];
   const mark = result.cached ? `  ${CACHED}` : "";
-  const word = isUnfinished(result) ? paint("doubtful", "stop") : paint("bad", "FAIL");
+  const word =
+    isUnfinished(result) || isRefused(result) ? paint("doubtful", "stop") : paint("bad", "FAIL");
   const head = `${word}  ${result.model} ${labelOf(result)}${mark}\n`;
   return head + reasons.map((reason) => `${wrapText("      ", reason)}\n`).join("");
 };
@@ -98,14 +99,6 @@ const REFUSAL = "--update never rewrites a changed verdict or violated property"
 
 const unfiredRuleText = (model: string, rule: string): string =>
   `${paint("bad", "FAIL")}  ${sanitize(model)}  ${deadRulesText(sanitize(rule))}\n`;
-
-/** Renders one line for each scenario and bug of a model that cannot be checked. */
-export const uncheckableText = (model: Model): string =>
-  unsupportedChecksOf(model)
-    .map(({ name, breaks }) =>
-      skippedLine(name, `expected to violate ${breaks}, which cannot be checked yet`),
-    )
-    .join("");
 
 const skippedLine = (check: Parameters<typeof checkNameOf>[0], reason: string): string =>
   `skip  ${sanitize(`${checkNameOf(check)}  ${reason}`)}\n`;

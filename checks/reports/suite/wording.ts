@@ -7,14 +7,16 @@ import { posix } from "node:path";
 import { equal } from "../../../models/language/protocol.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import { distinctBy, groupedBy } from "../../base/collections.ts";
+import { splitReference } from "../../base/export-reference.ts";
 import type { Frame } from "../../base/host/stack.ts";
 import { counted, nonEmptyTexts, grouped, sanitize } from "../../base/text.ts";
-import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
+import type { CheckAllReport, CheckResult, NotRun } from "../../results/check-all-report.ts";
 import { type Conclusion, conclusionOf } from "../../results/conclusion.ts";
 import type { Unexercised } from "../../results/report.ts";
 import { caveatNotes, qualifiersOf } from "../check/caveats.ts";
 import { failingRunLines } from "../check/failure-text.ts";
 import { problemLine } from "../check/stop-text.ts";
+import { refusalText } from "../check/strict-ending.ts";
 import { unexercisedParts } from "../check/unexercised-text.ts";
 import { memoryText, secondsText, statesText } from "../render/numbers.ts";
 import { stripColours } from "../render/terminal.ts";
@@ -44,6 +46,7 @@ export const failureReasonsOf = (result: CheckResult): readonly string[] => {
   if (isInterrupted(result))
     return [`${RUN_INTERRUPTED}, after ${statisticsText(result)}`, ...defects];
   const violation = violationOf(result);
+  if (isRefused(result)) return result.refused!.map(refusalText);
   return [...differences, ...(violation === null ? [] : [violation]), ...vacuity, ...defects];
 };
 
@@ -197,6 +200,12 @@ export const parseRepositoryLocation = (source: string | null, folder: string): 
   return { file: posix.isAbsolute(file) ? file : posix.join(folder, file), line: Number(line) };
 };
 
+/** The top of the file that was not run; null for a folder or a catalogue model. */
+export const placeOfNotRun = ({ module }: NotRun, folder: string): Frame | null => {
+  const { file } = splitReference(module);
+  return /\.[cm]?[jt]sx?$/.test(file) ? parseRepositoryLocation(`${file}:1`, folder) : null;
+};
+
 /** Whether an interrupt left the check without a verdict, so that it neither passed nor failed. */
 export const isInterrupted = ({ stopped, verdict }: CheckResult): boolean =>
   stopped === "interrupt" && verdict === "budget-exceeded";
@@ -204,6 +213,12 @@ export const isInterrupted = ({ stopped, verdict }: CheckResult): boolean =>
 /** Whether a limit left the check without a verdict. */
 export const isUnfinished = (result: CheckResult): boolean =>
   hasFailed(result) && result.verdict === "budget-exceeded" && result.problem === null;
+
+/** Whether a check is as expected, and has not passed only because of `--strict`. */
+export const isRefused = ({ ok, differences, refused }: CheckResult): boolean =>
+  !ok && refused !== undefined && differences.length === 0;
+
+export const notRunText = ({ module, reason }: NotRun): string => `${module} ${reason}`;
 
 export const hasFailed = (result: CheckResult): boolean => !result.ok && !isInterrupted(result);
 
@@ -213,16 +228,19 @@ export const hasFailed = (result: CheckResult): boolean => !result.ok && !isInte
  * result is not used, since it could contradict `ok` in a report file that the `merge` command
  * reads.
  */
-export const conclusionOfResult = ({ ok, verdict }: CheckResult): Conclusion => {
+export const conclusionOfResult = (result: CheckResult): Conclusion => {
+  const { ok, verdict } = result;
   if (ok) return "passed";
+  if (isRefused(result)) return "incomplete";
   return conclusionOf(verdict) === "passed" ? "failed" : conclusionOf(verdict);
 };
 
 export const tallyText = (run: CheckAllReport): string => {
-  const { results, interrupted, nightly = [], shard, updated } = run;
+  const { results, interrupted, nightly = [], notRun = [], shard, updated } = run;
   const skipped =
     nightly.length === 0 ? "" : `; ${counted(nightly.length, "nightly check")} skipped`;
-  const end = `${skipped}${interrupted ? `; ${RUN_INTERRUPTED}` : ""}`;
+  const missing = notRun.length === 0 ? "" : `; ${grouped(notRun.length)} found but not run`;
+  const end = `${missing}${skipped}${interrupted ? `; ${RUN_INTERRUPTED}` : ""}`;
   const part = shard === undefined ? "" : `shard ${shard.index}/${shard.count}`;
   if (shard !== undefined && results.length === 0)
     return `${part} has none of ${counted(shard.checks, "check")}${end}`;
@@ -241,13 +259,15 @@ export const tallyText = (run: CheckAllReport): string => {
 /** Summarises results: `all as expected`, `2 not as expected`, `3 as expected, 1 interrupted`. */
 const tallyOf = (results: readonly CheckResult[]): string => {
   const unfinished = results.filter(isUnfinished).length;
-  const failed = results.filter(hasFailed).length - unfinished;
+  const refused = results.filter(isRefused).length;
+  const failed = results.filter(hasFailed).length - unfinished - refused;
   const interrupted = results.filter(isInterrupted).length;
-  const undecided = unfinished + interrupted;
+  const undecided = unfinished + refused + interrupted;
   const passed = undecided === 0 ? "all" : grouped(results.length - undecided);
   return nonEmptyTexts([
     `${failed === 0 ? passed : `${failed} not`} as expected`,
     unfinished > 0 && `${unfinished} unfinished`,
+    refused > 0 && `${refused} refused by --strict`,
     interrupted > 0 && `${interrupted} interrupted`,
   ]).join(", ");
 };

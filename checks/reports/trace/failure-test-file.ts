@@ -4,7 +4,7 @@
  */
 import { sanitize } from "../../base/text.ts";
 import type { Trace } from "../../semantics/traces/recorded.ts";
-import { comment, inline, literal } from "./literal.ts";
+import { comment, inline, literal, modelImport } from "./literal.ts";
 
 export interface FailureTestInput {
   readonly model: string;
@@ -27,7 +27,7 @@ export const failureTestFileText = ({ model, module, trace, command }: FailureTe
     ),
     'import { replay, type Trace } from "strategos";',
     'import { expect, it } from "vitest";',
-    `import model from ${inline(module)};`,
+    modelImport(module),
     "",
     `${DECLARATION}${literal(trace, 0, DECLARATION.length)};`,
     "",

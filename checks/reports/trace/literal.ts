@@ -1,4 +1,5 @@
 /** Generates TypeScript source for test files: literals and comments. */
+import { splitReference } from "../../base/export-reference.ts";
 import { sanitize } from "../../base/text.ts";
 import { quote } from "../../model/schema/print.ts";
 import { wrapText } from "../render/terminal.ts";
@@ -52,4 +53,11 @@ export const inline = (value: unknown): string => {
 const keyText = (name: string): string => {
   if (name === "__proto__") return `["${name}"]`;
   return /^[A-Za-z_]\w*$/.test(name) ? name : quote(name);
+};
+
+/** Renders the statement that imports a module's export, such as `./lock.js#large`, as `model`. */
+export const modelImport = (reference: string): string => {
+  const { file, exported } = splitReference(reference);
+  const binding = exported === "default" ? "model" : `{ ${exported} as model }`;
+  return `import ${binding} from ${inline(file)};`;
 };

@@ -19,6 +19,9 @@ const UNREACHABLE_TEXTS = {
 /** Returns the sentences that explain a liveness violation; empty for any other trace. */
 export const livenessTexts = ({ steps, loop, trap, why }: Counterexample): readonly string[] => {
   const reasons = why?.formula === undefined ? [] : formulaTexts(why.formula, loop);
+  const lastRound = steps.at(-1)?.round ?? null;
+  if (loop !== undefined && lastRound !== null)
+    return [`the run ends after round ${lastRound}, in which no rule fires`, ...reasons];
   if (loop !== undefined) return [loopText(loop, steps.length), ...reasons];
   if (trap === undefined) return reasons;
 

@@ -31,6 +31,7 @@ export const shortMessageText = (message: TaggedMessage): string => {
 export const truthText = (truth: TaggedMessage | null, lie: TaggedMessage | null): string => {
   if (truth === null) return "nothing";
   const text = messageText(truth);
+  if (lie !== null && text === messageText(lie)) return "this in another order, or more often";
   return truth.tag === lie?.tag && text !== truth.tag ? text.slice(truth.tag.length + 1) : text;
 };
 

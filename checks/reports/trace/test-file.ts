@@ -8,7 +8,7 @@ import type { WorldOptions } from "../../results/world-report.ts";
 import type { Trace } from "../../semantics/traces/recorded.ts";
 import { lengthUnit } from "../render/numbers.ts";
 import { wrapText } from "../render/terminal.ts";
-import { comment, inline, literal } from "./literal.ts";
+import { comment, inline, literal, modelImport } from "./literal.ts";
 
 /** Input for a generated regression test: the counterexample to replay, and its origin. */
 export interface ModelTestInput {
@@ -41,7 +41,7 @@ export const testFileText = (pinned: ModelTestInput): string => {
     ...(bug === null ? [] : comment("Without the line `bug`, it tests the unmodified model.")),
     'import { replay, type Trace } from "strategos";',
     'import { expect, it } from "vitest";',
-    `import model from ${inline(module)};`,
+    modelImport(module),
     "",
     `const trace: Trace = ${traceText(trace)};`,
     "",

@@ -1,6 +1,7 @@
 /** Builds the data of the HTML report that shows a model's counterexamples or other traces. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { sanitize } from "../../base/text.ts";
+import { withGivenFaults } from "../../model/faults/given-faults.ts";
 import { type Instance, instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
@@ -58,9 +59,14 @@ export type TraceSubject = CheckSubject & Caveats;
  */
 export const instanceOfTrace = (
   model: Model,
-  { scenario, bug, parameters }: TraceSubject,
+  subject: TraceSubject,
   trace: Counterexample,
 ): Instance => {
+  const { scenario, bug, parameters } = subject;
   const choice = { scenario, ...(bug !== null && { bug }) };
-  return instanceOf(model, { ...choice, parameters: parametersFromJson(model, parameters) }, trace);
+  return instanceOf(
+    withGivenFaults(model, subject),
+    { ...choice, parameters: parametersFromJson(model, parameters) },
+    trace,
+  );
 };

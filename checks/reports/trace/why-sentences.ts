@@ -1,4 +1,5 @@
 /** Sentences that explain the outcome of a trace, shared by terminal and HTML reports. */
+import { groupedBy } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
 import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import type { Counterexample, Step, Why } from "../../results/report.ts";
@@ -54,15 +55,19 @@ export const faultTexts = (steps: readonly Step[], textOf = messageText): readon
   });
 
 export const lieTexts = (steps: readonly Step[]): readonly string[] =>
-  steps.flatMap((step, index) =>
-    step.reads.flatMap((read) => {
-      if (!read.lie) return [];
-      const content = read.message === null ? "nothing" : messageText(read.message);
-      const truth = truthText(read.truth, read.message);
-      const lie = `${read.from} tells ${step.node ?? "nobody"} ${content}`;
-      return [`step ${index + 1}: ${lie} where a loyal node would say ${truth}`];
-    }),
-  );
+  steps.flatMap((step, index) => {
+    const lies = step.reads.filter(({ lie }) => lie);
+    const copies = groupedBy(lies, ({ from, message, truth }) =>
+      JSON.stringify([from, message, truth]),
+    );
+    return Array.from(copies.values(), (same) => {
+      const { from, message, truth } = same[0]!;
+      const content = message === null ? "nothing" : messageText(message);
+      const times = same.length > 1 ? ` ${same.length} times` : "";
+      const lie = `${from} tells ${step.node ?? "nobody"} ${content}${times}`;
+      return `step ${index + 1}: ${lie} where a loyal node would say ${truthText(truth, message)}`;
+    });
+  });
 
 /**
  * The most nodes for which a trace's explanation says which steps could have influenced the node.

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Operation } from "../../../checks/histories/linearizability/history.ts";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
-import { runs } from "../../support/tiers.ts";
+import { runs, SEED } from "../../support/tiers.ts";
 import {
   INITIAL,
   isLinearizable,
@@ -31,7 +31,7 @@ describe("the search for a valid order", () => {
           );
         }
       }),
-      { numRuns: runs({ usual: 250, nightly: 50_000 }) },
+      { numRuns: runs({ usual: 500, nightly: 50_000 }), seed: SEED },
     );
     // Require both verdicts to occur often, or the comparison would be vacuous.
     expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(100);
@@ -56,7 +56,7 @@ describe("the search for a valid order", () => {
             );
           }
         }),
-        { numRuns: runs({ usual: 300, nightly: 50_000 }) },
+        { numRuns: runs({ usual: 300, nightly: 50_000 }), seed: SEED },
       );
       expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(50);
     },

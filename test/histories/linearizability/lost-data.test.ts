@@ -4,7 +4,7 @@ import { checkHistory } from "../../../checks/histories/linearizability/check-hi
 import { refuteWithoutSearch } from "../../../checks/histories/linearizability/dispatch.ts";
 import type { Operation } from "../../../checks/histories/linearizability/history.ts";
 import { byKey } from "../../../checks/histories/linearizability/values.ts";
-import { runs } from "../../support/tiers.ts";
+import { runs, SEED } from "../../support/tiers.ts";
 import { holdsByBruteForce, normalOf, specOf, subsetsOf } from "./orders.ts";
 import { historyOf } from "./random.ts";
 import { inTurn, simulated } from "./simulated.ts";
@@ -35,7 +35,7 @@ describe("the sweep for lost data", () => {
         }),
         {
           numRuns: runs({ usual: 600, nightly: 100_000 }),
-          seed: runs({ usual: 1, nightly: Date.now() }),
+          seed: SEED,
         },
       );
       expect(overwritten).toBeGreaterThan(5);

@@ -4,7 +4,7 @@ import { Subsets } from "../../../checks/histories/linearizability/conflicts/sub
 import type { Operation, HistorySpec } from "../../../checks/histories/linearizability/history.ts";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
 import { ORDER_GUARANTEES } from "../../../checks/results/constants.ts";
-import { runs } from "../../support/tiers.ts";
+import { runs, SEED } from "../../support/tiers.ts";
 import { holdsByBruteForce, KINDS, normalOf, ORDERS, specOf, subsetsOf } from "./orders.ts";
 import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
 
@@ -45,8 +45,8 @@ const expectFewest = async (histories: fc.Arbitrary<Operations>, spec: HistorySp
       });
     }),
     {
-      numRuns: runs({ usual: 300, nightly: 20_000 }),
-      seed: runs({ usual: 1, nightly: Date.now() }),
+      numRuns: runs({ usual: 400, nightly: 20_000 }),
+      seed: SEED,
     },
   );
   expect(found).toBeGreaterThan(30);

@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
 import type { Operation } from "../../../checks/histories/linearizability/history.ts";
-import { runs } from "../../support/tiers.ts";
+import { runs, SEED } from "../../support/tiers.ts";
 import { isLinearizable, isSequential, ORDERS, STEPS, subsetsOf } from "./orders.ts";
 import { historyOf } from "./random.ts";
 
@@ -42,7 +42,7 @@ it.each(ORDERS)("the reason for a refusal is checked: %s", async (guarantee) => 
     }),
     {
       numRuns: runs({ usual: 600, nightly: 20_000 }),
-      seed: runs({ usual: 1, nightly: Date.now() }),
+      seed: SEED,
     },
   );
   expect(decisive).toBeGreaterThan(10);

@@ -101,6 +101,22 @@ describe("a history", () => {
       inTurn("x+1", "x+2", "x=1", "x=12"),
       ["strict-serializable", "real-time"],
     ],
+    [
+      "with a read that misses the earlier of two concurrent commits",
+      [
+        operation("x+1", "invoke", 1),
+        operation("y+1", "invoke", 2),
+        operation("x+1", "ok", 1),
+        operation("y+1", "ok", 2),
+        ...inTurn("x= y=1"),
+      ],
+      ["strict-serializable", "real-time"],
+    ],
+    [
+      "with a read of only one of two appends of an indeterminate transaction",
+      [operation("x+1 y+1", "info", 1), operation("x=1 y=")],
+      ["snapshot-isolation", "G-single"],
+    ],
   ])("%s has the expected anomalies", (_, history, found) => {
     expect(foundIn(history)).toEqual(found);
   });

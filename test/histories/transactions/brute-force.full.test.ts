@@ -85,7 +85,7 @@ const missedOf = (
   adapt = (history: readonly Tried[]) => history,
 ): number => {
   const random = new Random(1);
-  const count = runs({ usual: 250, nightly: 50_000 });
+  const count = runs({ usual: 500, nightly: 50_000 });
   const tallies = ORDERS.map((order) => ({ order, invalid: 0, missed: 0 }));
   for (let run = 0; run < count; run++) {
     const history = adapt(drawn(random));

@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { readTransactionRecords } from "../../../checks/histories/formats/read-events.ts";
+import { LimitedCheck } from "../../../checks/histories/transactions/check-transactions.ts";
 import { transactions } from "../../../checks/index.ts";
 import { parseLevel } from "../../../checks/results/levels.ts";
 import { committed, inSession, inTurn, operation } from "./notation.ts";
@@ -54,6 +56,19 @@ describe("levels", () => {
   it("are not possible if every read failed", () => {
     expect(transactions([operation("x+1"), operation("x=", "fail")])).toMatchObject({
       verdict: "vacuous",
+      possible: [],
+    });
+  });
+
+  it("are not possible if a limit has stopped the check", async () => {
+    // Limits are polled only after some thousand steps. By then, 0 seconds have always passed.
+    const history = committed(...Array.from({ length: 5_000 }, (_, at) => `y= x+${at}`));
+    const check = new LimitedCheck({ seconds: 0 });
+    await check.read((consume) => readTransactionRecords(history, consume));
+    await check.analyse();
+    expect(check.reportFor("serializable")).toMatchObject({
+      verdict: "unknown",
+      reason: expect.stringContaining("time limit"),
       possible: [],
     });
   });

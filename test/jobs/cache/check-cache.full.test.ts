@@ -58,7 +58,8 @@ describe("check --all --cache", () => {
     expect(out).toContain("ok    counter few  holds-within-bounds, 3 states, cached\n");
     expect(out).toContain("FAIL  counter many  cached\n");
     expect(out).toContain("::error file=counter.ts,line=8,");
-    expect((await merged("dot")).out).toContain("4 checks, 2 not as expected; 4 from the cache");
+    expect(cached.map(({ ok }) => ok)).toEqual([true, false, false, true]);
+    expect((await merged("dot")).out).toContain("; 4 from the cache");
     expect((await merged("markdown")).out).toContain("| 3 |  | cached |  | yes |");
     expect((await merged("junit")).out.match(/<system-out>cached</g)).toHaveLength(4);
   });

@@ -23,7 +23,7 @@ describe("a search with checkpoints", () => {
     const args = [...LARGE, "--checkpoint", folder, "--checkpoint-every", "0.01", "--resume"];
     const prng = prngOf(1, 1);
     let kills = 0;
-    for (let run = 0; run < runs({ usual: 2, nightly: 40 }); run++) {
+    for (let run = 0; run < runs({ usual: 6, nightly: 40 }); run++) {
       const child = start(process.execPath, [main, ...args]);
       // A draft exists only while a checkpoint is written. Each kill is in one, or soon after.
       const own = `.${child.pid}.draft`;

@@ -63,7 +63,6 @@ describe("a checkpoint of an earlier wording of a catalogue model", () => {
     cpSync(new URL(`reworded/${name}`, import.meta.url), join(cwd, "saved"), { recursive: true });
 
   it.each([
-    ["oral-messages", "--scenario=four-generals-one-traitor", { states: 222 }],
     ["paxos", "--scenario=two-ballots", { states: 315 }],
     ["pbft", "--scenario=one-view", { states: 382 }],
     ["raft", "--bug=votes-twice", { verdict: "violated", counterexample: { length: 6 } }],
@@ -75,6 +74,16 @@ describe("a checkpoint of an earlier wording of a catalogue model", () => {
     expect(err).toContain("resuming from 30 states");
     expect(err).not.toContain("has changed");
     expect(JSON.parse(out)).toMatchObject({ verdict: "holds-within-bounds", ...expected });
+  });
+
+  it("is replaced for oral-messages, whose traitors can now repeat themselves", async () => {
+    const cwd = temporaryFolder();
+    copyCheckpoint("oral-messages", cwd);
+    const args = ["check", "oral-messages", "--scenario=four-generals-one-traitor", ...RESUME];
+    const { out, err } = await strategos([...args, "--json"], { cwd });
+
+    expect(err).toContain("a traitor can now repeat");
+    expect(JSON.parse(out)).toMatchObject({ verdict: "holds-within-bounds", states: 222 });
   });
 
   it("is refused if a rule has changed too", async () => {

@@ -90,7 +90,10 @@ export const drawStep = (
       if (step.lie) picture.mark(from, paint("bad", MARKS.lie));
       picture.mark(node, MARKS.acts);
     })
-    .with("discard", () => picture.arrow(from, node, "ignored"))
+    .with("discard", () => {
+      picture.arrow(from, node, "ignored");
+      if (step.lie) picture.mark(from, paint("bad", MARKS.lie));
+    })
     .with("timer", "request", () => picture.mark(node, MARKS.acts))
     .with("joint", () => picture.join([node, ...partners], "═", "╪", MARKS.joint))
     .with("heal", () => picture.across("─", "┼"))

@@ -1,0 +1,121 @@
+/** Mutants in the checks of client histories: linearizability, isolation and invariants. */
+import type { Mutant } from "./mutant.ts";
+
+const SEARCH: readonly string[] = ["test/histories/linearizability/check-history.full.test.ts"];
+const ANOMALIES: readonly string[] = ["test/histories/transactions/anomalies.test.ts"];
+const LEVELS: readonly string[] = ["test/histories/transactions/levels.test.ts"];
+
+export const HISTORIES: readonly Mutant[] = [
+  {
+    name: "linearization-ignores-real-time",
+    class: "unsound verdict",
+    file: "checks/histories/linearizability/search.ts",
+    find: "next !== undefined && starts[next]! <= ends[deadline]!",
+    replace: "next !== undefined",
+    tests: SEARCH,
+  },
+  {
+    name: "memo-key-omits-the-object-state",
+    class: "distinct cases merged",
+    file: "checks/histories/linearizability/search.ts",
+    find: "this.#writeVarint(0, this.#configuration[this.#stateColumn]!)",
+    replace: "0",
+    tests: SEARCH,
+  },
+  {
+    name: "configuration-with-fewer-options-subsumes",
+    class: "distinct cases merged",
+    file: "checks/histories/linearizability/visited.ts",
+    find: "this.#used[row + group]! > used[group]!",
+    replace: "this.#used[row + group]! < used[group]!",
+    tests: ["test/histories/linearizability/visited.test.ts"],
+  },
+  {
+    name: "partition-out-of-memory-is-linearizable",
+    class: "outcome dropped",
+    file: "checks/histories/linearizability/decide.ts",
+    find: 'if (found === "memory") outOfMemoryPart ??= part;',
+    replace: "",
+    tests: SEARCH,
+  },
+  {
+    name: "element-is-dequeued-twice",
+    class: "unsound verdict",
+    file: "checks/histories/linearizability/fast-paths/queue.ts",
+    find: "element.out !== null || end < element.start",
+    replace: "end < element.start",
+    tests: SEARCH,
+  },
+  {
+    name: "unknown-outcome-is-a-failure",
+    class: "wrong fault semantics",
+    file: "checks/histories/formats/jepsen.ts",
+    find: '["info", "unknown"]',
+    replace: '["info", "failed"]',
+    tests: ["test/histories/formats/jepsen.test.ts"],
+  },
+  {
+    name: "observed-transaction-stays-uncommitted",
+    class: "unsound verdict",
+    file: "checks/histories/transactions/dependencies.ts",
+    find: '=== "committed" || this.#observed.has(txn)',
+    replace: '=== "committed"',
+    tests: ANOMALIES,
+  },
+  {
+    name: "real-time-order-is-not-transitive",
+    class: "unsound verdict",
+    file: "checks/histories/transactions/dependencies.ts",
+    find: 'if (junction > first) this.add(junction - 1, junction, "junction");',
+    replace: "",
+    tests: ANOMALIES,
+  },
+  {
+    name: "unread-append-has-no-dependency",
+    class: "unsound verdict",
+    file: "checks/histories/transactions/list-dependencies.ts",
+    find: "addToUnseen(from, kind, cause);",
+    replace: "return;",
+    tests: ANOMALIES,
+  },
+  {
+    name: "strong-snapshot-isolation-allows-a-stale-read",
+    class: "unsound verdict",
+    file: "checks/histories/transactions/cycle-anomalies.ts",
+    find: '["snapshots", NONADJACENT]',
+    replace: '["serial", NONADJACENT]',
+    tests: LEVELS,
+  },
+  {
+    name: "aborted-read-of-the-last-element-passes",
+    class: "unsound verdict",
+    file: "checks/histories/transactions/lists.ts",
+    find: "invalid.at < read.length",
+    replace: "invalid.at < read.length - 1",
+    tests: ANOMALIES,
+  },
+  {
+    name: "stopped-isolation-check-passes",
+    class: "outcome dropped",
+    file: "checks/histories/transactions/report.ts",
+    find: "stopped ?? vacuityOf(history)",
+    replace: "vacuityOf(history)",
+    tests: LEVELS,
+  },
+  {
+    name: "element-is-read-before-its-add",
+    class: "unsound verdict",
+    file: "checks/histories/invariants/set.ts",
+    find: "(add !== null && add.start <= seen.end!)",
+    replace: "add !== null",
+    tests: ["test/histories/invariants/set.test.ts"],
+  },
+  {
+    name: "two-sends-share-an-offset",
+    class: "distinct cases merged",
+    file: "checks/histories/invariants/log/contents.ts",
+    find: "!isSecondSend && mapKey(entry.value)",
+    replace: "mapKey(entry.value)",
+    tests: ["test/histories/invariants/log.test.ts"],
+  },
+];
