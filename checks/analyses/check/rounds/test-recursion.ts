@@ -12,9 +12,9 @@ import type { Composition } from "../../../engine/composition/compose.ts";
 import { costOfRun, randomViolations } from "../../../engine/composition/random-runs.ts";
 import { hasLongRuns, rolesOf } from "../../../engine/composition/recursion.ts";
 import { type CheckedProperty, isViolation } from "../../../model/properties/checked-property.ts";
+import { modelWarning } from "../../../results/warnings.ts";
 import { type RoundViolation, withFewerLies } from "../../../semantics/traces/round-violation.ts";
 import { type CheckTask, searchSettingsOf } from "../task.ts";
-import { modelWarning } from "../../../results/warnings.ts";
 import { warnAtProperty } from "../warnings.ts";
 
 /**
@@ -120,24 +120,27 @@ export const testRecursion = async (
 const neverPending = (property: CheckedProperty): CheckedProperty | null => {
   const { definition } = property;
   if (definition.kind !== "leadsTo") return null;
-  const holds: typeof definition.due = (...seen) =>
-    !definition.due(...seen) || definition.holds(...seen);
-  return {
-    ...property,
-    definition: { kind: "always", observation: definition.observation, holds },
-  };
+  return asInvariant(
+    property,
+    definition,
+    (...seen) => !definition.due(...seen) || definition.holds(...seen),
+  );
 };
 
 /** Returns the invariant that a property is never triggered; null if every run triggers it. */
 const neverTriggered = (property: CheckedProperty): CheckedProperty | null => {
   const { definition } = property;
   if (!("due" in definition)) return null;
-  const holds: typeof definition.due = (...seen) => !definition.due(...seen);
-  return {
-    ...property,
-    definition: { kind: "always", observation: definition.observation, holds },
-  };
+  return asInvariant(property, definition, (...seen) => !definition.due(...seen));
 };
+
+type Triggered = Extract<CheckedProperty["definition"], { readonly due: unknown }>;
+
+const asInvariant = (
+  property: CheckedProperty,
+  { observation }: Triggered,
+  holds: Triggered["due"],
+): CheckedProperty => ({ ...property, definition: { kind: "always", observation, holds } });
 
 const textOf = (found: string | InvalidModel | null): string | null =>
   found instanceof InvalidModel ? `${found.rule} fails (${found.message})` : found;

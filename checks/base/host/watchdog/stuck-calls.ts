@@ -78,8 +78,11 @@ interface Watcher {
    * a watcher with `isFallback` has set one.
    */
   readonly timeout?: number | undefined;
-  /** Called after a hanging call was terminated. The code that made the call never continues. */
-  readonly onStuck: (call: StuckCall) => void;
+  /**
+   * Called after a hanging call was terminated. The code that made the call never continues. A watcher
+   * without this callback only sets a deadline.
+   */
+  readonly onStuck?: (call: StuckCall) => void;
   /**
    * Called shortly after Ctrl-C if a call is still running, to tell the user what takes so long.
    */
@@ -137,12 +140,15 @@ let watchers: readonly Registration[] = [];
 interface Registration extends Watcher {
   readonly since: number;
   readonly deadline: number;
-  /** The `guest` at the time of registration. */
-  readonly guest: object | null;
+  /** The value of `turnOwner` at the time of registration. */
+  readonly owner: object | null;
 }
 
-/** Identifies the analysis that has the thread while its caller waits; null outside `watchTurn`. */
-let guest: object | null = null;
+/**
+ * Identifies the method, such as a simulation, to which a waiting search has lent the thread. It is
+ * null outside `watchTurn`.
+ */
+let turnOwner: object | null = null;
 
 /**
  * Returns the watchdog's registrations for the running analyses, such as checks, without the
@@ -170,18 +176,16 @@ export const watchCalls = (watcher: Watcher): (() => void) => {
   const { timeout } = watcher;
   const inherited = watchers.find(({ isFallback }) => isFallback)?.deadline ?? Infinity;
   const deadline = timeout === undefined ? inherited : process.uptime() + timeout;
-  const added = { ...watcher, since: process.uptime(), deadline, guest };
+  const added = { ...watcher, since: process.uptime(), deadline, owner: turnOwner };
   setWatchers([...watchers, added]);
   if (watcher.isFallback !== true) startIfTimed();
   return () => setWatchers(watchers.filter((other) => other !== added));
 };
 
-/** A turn's own watcher only sets a deadline. The analysis that runs in the turn reports the hang. */
-const ofTurn = (): void => {};
-
 /**
- * Watches one turn of an analysis that shares the thread with a waiting one, as a simulation does with
- * a search. A hang during the turn ends only the analyses that have started in turns of this `owner`.
+ * Watches a *turn*: a time slice that a waiting search lends to another method, such as a simulation.
+ * If the user's code hangs during the turn, only that method ends, and the search goes on.
+ * @param owner identifies the method across its turns.
  * @param timeout a call of the user's code is terminated `GRACE_SECONDS` after these seconds.
  */
 export const watchTurn = async (
@@ -189,13 +193,13 @@ export const watchTurn = async (
   timeout: number,
   run: () => Promise<void>,
 ): Promise<void> => {
-  guest = owner;
-  const endWatch = watchCalls({ timeout, onStuck: ofTurn });
+  turnOwner = owner;
+  const endWatch = watchCalls({ timeout });
   try {
     await run();
   } finally {
     endWatch();
-    if (guest === owner) guest = null;
+    if (turnOwner === owner) turnOwner = null;
   }
 };
 
@@ -321,16 +325,19 @@ const isLoader = (file: string): boolean =>
 /**
  * Returns whom to notify when user code hangs. A hang blocks the whole thread, so these are the
  * watchers of all running analyses or, if no analysis runs, the watcher of the whole command. A hang
- * in a turn spares the analysis that waits for that turn.
+ * within `watchTurn` spares the search that is waiting.
  */
 const affectedWatchers = (): typeof watchers => {
-  if (isInTurn()) return watchers.filter((watcher) => watcher.guest === guest);
-  return analyses().length > 0 ? analyses().filter(({ onStuck }) => onStuck !== ofTurn) : watchers;
+  if (isInTurn()) return watchers.filter(({ owner }) => owner === turnOwner);
+  return analyses().length > 0 ? analyses().filter(({ onStuck }) => onStuck) : watchers;
 };
 
-/** Whether the running code belongs to a turn. With concurrent checks, it might belong to any of them. */
+/**
+ * Whether the running code surely belongs to `turnOwner`. If several checks run concurrently, it might
+ * belong to any of them.
+ */
 const isInTurn = (): boolean =>
-  guest !== null && analyses().filter((watcher) => watcher.guest === null).length === 1;
+  turnOwner !== null && analyses().filter(({ owner }) => owner === null).length === 1;
 
 const reasonToStop = (call: UserCall): StuckCall["stopped"] | null => {
   const isInterrupted = isInterruptPending();
@@ -391,6 +398,6 @@ const stop = (call: UserCall, stopped: StuckCall["stopped"]): void => {
     // handled before the hang is reported.
     await host.pause();
     const found = describeStuckCall(call, site, stopped);
-    for (const { onStuck } of stuck) onStuck(found);
+    for (const { onStuck } of stuck) onStuck?.(found);
   })();
 };
