@@ -175,12 +175,22 @@ const findDiscardingSites = (
 ): readonly Suspect[] => {
   const { model } = tables.instance;
   const usesAll = (call: RuleCall): boolean => valuesBuiltBy(model, call, false).every(hasEffect);
-  // Fast path: no rule call discards a message or outcome. One `asModelCode` wraps the whole loop,
-  // since setting it up takes longer than most rules take to run.
-  if (asModelCode("rules", () => calls.every(usesAll))) return [];
-
+  // One `asModelCode` wraps the whole loop, since setting it up takes longer than most rules take
+  // to run.
+  const discarding = new Set(asModelCode("rules", () => calls.filter((call) => !usesAll(call))));
   const sites = new CallSites();
-  for (const call of calls) sites.trace(model, call);
+  for (const call of discarding) sites.trace(model, call);
+
+  // Tracing is slow, so the other calls are traced only while a suspect remains. A suspect's own rule
+  // is the likeliest to clear it.
+  const suspectedRules = new Set([...discarding].map(({ rule }) => rule));
+  const others = calls
+    .filter((call) => !discarding.has(call))
+    .toSorted((a, b) => Number(suspectedRules.has(b.rule)) - Number(suspectedRules.has(a.rule)));
+  for (const call of others) {
+    if ([...sites.suspects.values()].every((suspect) => sites.isCleared(suspect))) return [];
+    sites.trace(model, call);
+  }
 
   const isConfirmed = (suspect: Suspect): boolean => {
     let left = MAX_CLEARING_CALLS;
