@@ -22,7 +22,12 @@ import {
   vocabulary,
 } from "../../models/language/protocol.ts";
 import { prngOf } from "../fuzz/prng.ts";
-import { expectSameOnThreads, tunedOptions, type Tuning } from "../support/threads.ts";
+import {
+  expectSameOnThreads,
+  searchTuningOf,
+  tunedOptions,
+  type Tuning,
+} from "../support/threads.ts";
 import { expectSameWhenResumed } from "./checkpoint/resumed.ts";
 
 const { model, observe, rules, to } = vocabulary({
@@ -99,7 +104,7 @@ const SCENARIOS: Readonly<Record<string, Partial<Scenario>>> = {
 };
 
 const isSplitAfter = async (checked: Model, tuning?: Tuning): Promise<boolean> => {
-  const settings = { ...limitsOf({}, host), tuning: tuning && tunedOptions(tuning).searchTuning };
+  const settings = { ...limitsOf({}, host), tuning: tuning && searchTuningOf(tuning) };
   const search = new CheckingSearch(instanceOf(checked, {}), [], settings, host);
   await search.run({});
   return isSplit(search.store.layout);
@@ -141,7 +146,7 @@ it("workers find the edges of a liveness check", async () => {
   // A quick liveness check reports no progress, so read the workers' count from the search itself.
   const instance = instanceOf(live, {});
   const properties = propertiesOf(instance, ["told"], false);
-  const settings = { ...limitsOf({}, host), tuning: tunedOptions({ chunkBits: 4 }).searchTuning };
+  const settings = { ...limitsOf({}, host), tuning: searchTuningOf({ chunkBits: 4 }) };
   const search = new CheckingSearch(instance, properties, settings, host);
   await search.run({ workers: 1 });
   await runRequiredPass(search, { workers: 2 }, (isOver) =>

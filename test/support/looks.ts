@@ -3,5 +3,5 @@ import type { InternalCheckOptions } from "../../checks/analyses/check/options.t
 
 /** @param divisor each early check covers the number of expanded states divided by this. */
 export const eagerLiveness = (divisor: number): InternalCheckOptions => ({
-  earlyLivenessTuning: { minStoredStates: 1, minCoveredStates: 1, divisor },
+  tuning: { earlyLiveness: { minStoredStates: 1, minCoveredStates: 1, divisor } },
 });

@@ -2,7 +2,7 @@
 import { strict as assert } from "node:assert";
 import type { InternalCheckOptions } from "../../checks/analyses/check/options.ts";
 import type { ThreadTuning } from "../../checks/engine/parallel/coordinator.ts";
-import { SEARCH_TUNING } from "../../checks/engine/search/settings.ts";
+import { SEARCH_TUNING, type SearchTuning } from "../../checks/engine/search/settings.ts";
 import { check, type CheckOptions, type CheckReport } from "../../checks/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
 
@@ -12,23 +12,23 @@ export interface Tuning extends Partial<ThreadTuning> {
   readonly splitAt?: number;
 }
 
-/**
- * Options that lower the engine's thresholds. By default workers expand all chunks, of two states.
- */
-export const tunedOptions = ({
-  chunkBits = 1,
-  splitAt,
-  ...threads
-}: Tuning): InternalCheckOptions => ({
-  searchTuning: {
-    threads: { lead: 0, timeoutSeconds: 120, ...threads },
-    chunks: { bits: chunkBits, minChunkStates: 1, minStoredStates: 0, minExpandedShare: 0 },
-    split:
-      splitAt === undefined
-        ? SEARCH_TUNING.split
-        : { cells: splitAt, statesPerCell: Infinity, cellsPerLocal: 0 },
-  },
+/** Lowers the engine's thresholds. By default workers expand all chunks, of two states. */
+export const searchTuningOf = ({ chunkBits = 1, splitAt, ...threads }: Tuning): SearchTuning => ({
+  threads: { lead: 0, timeoutSeconds: 120, ...threads },
+  chunks: { bits: chunkBits, minChunkStates: 1, minStoredStates: 0, minExpandedShare: 0 },
+  split:
+    splitAt === undefined
+      ? SEARCH_TUNING.split
+      : { cells: splitAt, statesPerCell: Infinity, cellsPerLocal: 0 },
 });
+
+const withSearchTuning = (
+  options: InternalCheckOptions,
+  search: SearchTuning,
+): InternalCheckOptions => ({ ...options, tuning: { ...options.tuning, search } });
+
+export const tunedOptions = (tuning: Tuning): InternalCheckOptions =>
+  withSearchTuning({}, searchTuningOf(tuning));
 
 /** Returns the report, and the number of states that workers expanded. */
 export const checkOnThreads = async (model: Model, options: CheckOptions, tuning: Tuning = {}) => {
@@ -39,21 +39,17 @@ export const checkOnThreads = async (model: Model, options: CheckOptions, tuning
   };
   const report = await check(model, {
     workers: 3,
-    ...options,
-    ...tunedOptions(tuning),
+    ...withSearchTuning(options, searchTuningOf(tuning)),
     onProgress,
   });
   return { report, expanded };
 };
 
-/** Options that keep cells whole, and expand every state on its own. */
-const PLAIN: InternalCheckOptions = {
-  workers: 1,
-  searchTuning: {
-    ...SEARCH_TUNING,
-    chunks: { ...SEARCH_TUNING.chunks, minStoredStates: Infinity },
-    split: { ...SEARCH_TUNING.split, cells: Infinity },
-  },
+/** Keeps cells whole, and expands every state on its own. */
+const PLAIN: SearchTuning = {
+  ...SEARCH_TUNING,
+  chunks: { ...SEARCH_TUNING.chunks, minStoredStates: Infinity },
+  split: { ...SEARCH_TUNING.split, cells: Infinity },
 };
 
 const withoutTime = (report: CheckReport): CheckReport => ({ ...report, seconds: 0 });
@@ -63,7 +59,7 @@ const withoutTime = (report: CheckReport): CheckReport => ({ ...report, seconds:
  * `checkOnThreads` does.
  */
 export const expectSameOnThreads = async (model: Model, options: CheckOptions, tuning?: Tuning) => {
-  const plain = await check(model, { ...options, ...PLAIN });
+  const plain = await check(model, { ...withSearchTuning(options, PLAIN), workers: 1 });
   const threaded = await checkOnThreads(model, options, tuning);
   assert.deepEqual(withoutTime(threaded.report), withoutTime(plain));
   return threaded;

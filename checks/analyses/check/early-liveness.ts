@@ -78,7 +78,7 @@ export class EarlyLivenessCheck {
 
   constructor(task: CheckTask) {
     this.#task = task;
-    this.#tuning = task.options.earlyLivenessTuning ?? DEFAULT_TUNING;
+    this.#tuning = task.options.tuning?.earlyLiveness ?? DEFAULT_TUNING;
   }
 
   /**

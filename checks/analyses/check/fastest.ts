@@ -24,7 +24,7 @@ export const planFastest = (plan: CheckPlan): CheckPlan => {
   const options = { ...fasterOptionsFor(plan), ...plan.options };
   const symmetric = withSymmetry(plan.instance);
   if (symmetric === null) return { ...plan, options };
-  return { ...plan, options, instance: symmetric, hasAddedSymmetry: true };
+  return { ...plan, options: { ...options, hasAddedSymmetry: true }, instance: symmetric };
 };
 
 /**
@@ -41,7 +41,7 @@ export const planSymmetryVerification = (
   result: InstanceResult,
 ): CheckPlan | null => {
   const assumesSymmetry = assumedBy(result).some(({ kind }) => kind === "symmetry");
-  if (plan.hasAddedSymmetry !== true || !assumesSymmetry) return null;
+  if (plan.options.hasAddedSymmetry !== true || !assumesSymmetry) return null;
 
   // The second check must start from scratch. Resuming from the first check's checkpoints would
   // skip rule inputs on which symmetry was never verified.

@@ -23,14 +23,14 @@ export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOption
    * other reductions unchanged.
    */
   readonly verifiesSymmetry?: true;
+  /** Set if the option `fastest`, not the scenario, has switched symmetry on. */
+  readonly hasAddedSymmetry?: true;
   /**
    * Whether the versions of stores are replaced by their ranks. By default they are real, until the
    * search shows that they grow without bound.
    */
   readonly versions?: "normalised" | "real";
-  readonly searchTuning?: SearchTuning;
-  readonly earlyLivenessTuning?: EarlyLivenessTuning;
-  readonly portfolioTuning?: Partial<PortfolioTuning>;
+  readonly tuning?: CheckTuning;
   /** Beyond this many states, a search is given up if it has more watch events than the default cap. */
   readonly maxUncappedStates?: number;
   /** The properties that the scenario leaves out. The report lists them as not checked. */
@@ -51,15 +51,22 @@ export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOption
   readonly loadServices?: () => Promise<PortfolioServices>;
 }
 
+/** Thresholds that only tests lower, so that a tiny model takes the paths of a large search. */
+interface CheckTuning {
+  readonly search?: SearchTuning;
+  readonly earlyLiveness?: EarlyLivenessTuning;
+  readonly portfolio?: Partial<PortfolioTuning>;
+}
+
 /** What only the CLI can do for simulation and lemmas: start a process, and print an early answer. */
 export interface PortfolioServices {
   /**
    * Checks the same model in another process. Resolves to null if that gives no report.
-   * @param urgentSeconds after this time, the process gets a lower priority than the search.
+   * @param isUrgent if false, the process gets a lower priority than the search.
    */
   readonly checkBeside?: (
     options: CheckOptions,
-    urgentSeconds: number,
+    isUrgent: boolean,
   ) => Promise<CheckReport | null>;
   /** Called once with the report of another method, if that has ended and the search goes on. */
   readonly onAnswer?: (report: CheckReport) => void;
@@ -100,8 +107,8 @@ const SETTINGS = [
     "anyLies",
   ] as const),
   ...(["method", "reduce", "fastest", "versions", "maxStrategies", "probeProperties"] as const),
-  ...(["verifyReductions", "verifiesSymmetry", "maxUncappedStates", "request"] as const),
-  ...(["searchTuning", "earlyLivenessTuning"] as const),
+  ...(["verifyReductions", "verifiesSymmetry", "hasAddedSymmetry"] as const),
+  ...(["maxUncappedStates", "request", "tuning"] as const),
 ] as const;
 
 export type CheckSettings = Pick<InternalCheckOptions, (typeof SETTINGS)[number]>;

@@ -25,8 +25,6 @@ export interface CheckPlan extends CheckQuestion {
    * states must be searched.
    */
   readonly hasAbstractionFailed?: true;
-  /** Set in the first plan if the option `fastest`, not the scenario, has switched symmetry on. */
-  readonly hasAddedSymmetry?: true;
   /** If this plan normalises versions: the plan with real versions, whose search could not end. */
   readonly withRealVersions?: CheckPlan | undefined;
   /** Set if an earlier attempt has found that the size of a certificate is ambiguous. */

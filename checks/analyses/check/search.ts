@@ -15,6 +15,7 @@ import { propertyScope } from "../../model/properties/checked-property.ts";
 import type { Reduction } from "../../results/constants.ts";
 import type { Progress } from "../../results/check-options.ts";
 import { startAtEndOf } from "./continue-trace.ts";
+import { withSymmetryCostCheck } from "./costly-symmetry.ts";
 import { coverageOf, rulesOf } from "./coverage.ts";
 import { EarlyLivenessCheck } from "./early-liveness.ts";
 import { withPileUpCheck } from "./event-cap/pile-up.ts";
@@ -96,7 +97,8 @@ const runFullSearch = async (
 const runSearch = (task: CheckTask, search: CheckingSearch, hooks: SearchHooks): Promise<void> => {
   task.onSearch?.(task, search);
   const options = withChannelWarning(search, task);
-  return watchingVersions(task, search, withPileUpCheck(task, search, hooks), (watching) =>
+  const guarded = withSymmetryCostCheck(task, search, withPileUpCheck(task, search, hooks));
+  return watchingVersions(task, search, guarded, (watching) =>
     search.run(options, watching, startAtEndOf(task, search.tables)),
   );
 };

@@ -62,7 +62,7 @@ export const runOptionsOf = (
 export const searchSettingsOf = ({ limits, deadline, options }: CheckTask): SearchSettings => ({
   ...limits,
   timeout: deadline.remainingSeconds,
-  tuning: options.searchTuning,
+  tuning: options.tuning?.search,
 });
 
 /** Creates empty intern tables and memos for a search with the given reductions switched off. */

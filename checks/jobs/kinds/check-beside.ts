@@ -14,16 +14,13 @@ export const secondProcessFor = ({
   // The cache must know every file that a check reads, and would miss those of a second process.
   if (RECORDING in environmentOfWorker()) return {};
   return {
-    checkBeside: async ({ signal, onProgress, ...options }, urgentSeconds) => {
+    checkBeside: async ({ signal, onProgress, ...options }, isUrgent) => {
       if (signal?.aborted === true) return null;
 
       const worker = new WorkerProcess();
       const end = (): void => worker.end();
       signal?.addEventListener("abort", end);
-      const yielding =
-        urgentSeconds < Infinity
-          ? setTimeout(() => worker.lowerPriority(), 1_000 * urgentSeconds)
-          : undefined;
+      if (!isUrgent) worker.lowerPriority();
       try {
         const reply = await worker.run(
           { kind: "check", model, digest, options },
@@ -33,7 +30,6 @@ export const secondProcessFor = ({
         for (const [path, file] of reply.files) shownFiles.set(path, file);
         return (reply.value as CheckOutcome).report;
       } finally {
-        clearTimeout(yielding);
         signal?.removeEventListener("abort", end);
         end();
       }

@@ -187,7 +187,10 @@ const race = (options: InternalCheckOptions, model: Model = paxos) =>
 describe("the race", () => {
   it("leaves the report of a short search as it is", async () => {
     const alone = await race({ scenario: "two-ballots", method: "search" });
-    const raced = await race({ scenario: "two-ballots", portfolioTuning: { headStart: Infinity } });
+    const raced = await race({
+      scenario: "two-ballots",
+      tuning: { portfolio: { headStart: Infinity } },
+    });
     expect({ ...raced, seconds: alone.seconds }).toEqual(alone);
   });
 

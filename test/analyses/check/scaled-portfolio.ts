@@ -9,12 +9,14 @@ export const scaledPortfolio = (
   tuning: Partial<PortfolioTuning>,
   services: PortfolioServices = {},
 ): InternalCheckOptions => ({
-  portfolioTuning: {
-    headStart: 0,
-    shortTurnAfter: 0,
-    minStateLimit: { race: 0, shortTurn: 2 ** 20 },
-    workPerState: 64_000,
-    ...tuning,
+  tuning: {
+    portfolio: {
+      headStart: 0,
+      shortTurnAfter: 0,
+      minStateLimit: { race: 0, shortTurn: 2 ** 20 },
+      workPerState: 64_000,
+      ...tuning,
+    },
   },
   loadServices: async () => services,
 });
@@ -23,4 +25,4 @@ export const earlyLemmas = (services: PortfolioServices = {}): InternalCheckOpti
   scaledPortfolio({ methods: ["lemmas"] }, services);
 
 /** The option `fastest` without its race, whose winner depends on the machine's speed. */
-export const FASTEST_SEARCH = { fastest: true, portfolioTuning: { methods: [] } } as const;
+export const FASTEST_SEARCH = { fastest: true, tuning: { portfolio: { methods: [] } } } as const;

@@ -18,12 +18,13 @@ import {
   favouriteOf,
   giveShare,
   isInOpening,
+  mayMove,
   probe,
   rivalMethodsOf,
   stopRivalsAtMemoryLimit,
 } from "./rivals.ts";
 import type { PortfolioPolicy, TimedSearch } from "./timed-search.ts";
-import { OPENING_SECONDS_BESIDE, type RivalMethod, SHARES } from "./tuning.ts";
+import { type RivalMethod, SHARES } from "./tuning.ts";
 
 /** The length of a rival's turn after the search has stopped. */
 const TURN_SECONDS = 0.05;
@@ -106,16 +107,16 @@ export class MethodRace implements PortfolioPolicy {
     return method === favourite ? SHARES.favourite : SHARES.other;
   }
 
-  /** Gives each rival a process, if there is a second core. Only the favourite keeps its priority. */
+  /**
+   * Gives each rival a process, if there is a second core. Only the favourite's process has the
+   * search's priority.
+   */
   #moveRivals(): void {
     const { checkBeside } = this.#services;
     if (checkBeside === undefined || this.#search.options.workers === 1) return;
 
-    for (const rival of this.#rivals.filter(({ hasMoved }) => !hasMoved)) {
-      const opening = rival.method === "simulation" ? OPENING_SECONDS_BESIDE : 0;
-      const urgentSeconds = rival.method === this.#favourite ? Infinity : opening;
-      rival.move((options) => checkBeside(options, urgentSeconds));
-    }
+    for (const rival of this.#rivals.filter(mayMove))
+      rival.move((options) => checkBeside(options, rival.method === this.#favourite));
   }
 
   /** Lets the rivals take turns until one has an answer, or all have ended. */

@@ -65,7 +65,7 @@ export class Rival {
     return this.#checkBeside !== null;
   }
 
-  /** The units of work of the current run. */
+  /** The units of work that the method has done since it last started from the beginning. */
   get work(): number {
     return this.report?.generated ?? this.progress?.generated ?? 0;
   }

@@ -62,6 +62,9 @@ export const favouriteOf = ({ instance, properties }: CheckTask): RivalMethod | 
 export const isInOpening = ({ method, seconds, hasEnded, isBeside }: Rival): boolean =>
   method === "simulation" && seconds < OPENING_SECONDS && !hasEnded && !isBeside;
 
+/** Whether a rival is ready to get a process of its own, which it does at most once. */
+export const mayMove = (rival: Rival): boolean => !rival.hasMoved && !isInOpening(rival);
+
 /** Runs a rival in the search's process until it has had `share()` times as long as the search. */
 export const giveShare = (rival: Rival, search: TimedSearch, share: () => number): Promise<void> =>
   rival.runWhile(

@@ -16,6 +16,7 @@ import {
   favouriteOf,
   giveShare,
   isInOpening,
+  mayMove,
   probe,
   rivalForOneTurn,
   rivalMethodsOf,
@@ -92,9 +93,9 @@ export class ShortTurn implements PortfolioPolicy {
     const hasFreeCore = options.workers !== 1;
     // Lemmas get a process even on one thread, so that they cannot fill the search's heap. The search
     // then waits for that process, for at most as long as it has run itself.
-    if (checkBeside && !rival.hasMoved && (hasFreeCore || rival.method === "lemmas")) {
+    if (checkBeside && mayMove(rival) && (hasFreeCore || rival.method === "lemmas")) {
       rival.move(({ timeout = Infinity, ...beside }) =>
-        checkBeside({ ...beside, timeout: Math.min(timeout, MAX_TURN_SECONDS) }, Infinity),
+        checkBeside({ ...beside, timeout: Math.min(timeout, MAX_TURN_SECONDS) }, true),
       );
       const until = host.now() + (hasFreeCore ? 0 : seconds);
       while (rival.isBeside && host.now() < until) await host.pause(POLL_SECONDS);

@@ -38,7 +38,7 @@ export class TimedSearch {
   constructor(options: InternalCheckOptions, check: CheckByOneMethod) {
     this.options = options;
     this.check = check;
-    this.tuning = { ...PORTFOLIO_TUNING, ...options.portfolioTuning };
+    this.tuning = { ...PORTFOLIO_TUNING, ...options.tuning?.portfolio };
   }
 
   /** @param takeTurn called between time slices, from the end of the head start until a violation. */

@@ -5,10 +5,11 @@ export type RivalMethod = MethodRequest["method"];
 
 /** The seconds that a rival gets on the search's thread, for each second of the search. */
 export const SHARES = { probe: 3, favourite: 0.9, other: 0.15 };
-/** Simulation is treated as the favourite until it has run for these seconds. */
+/**
+ * Simulation is treated as the favourite until it has run for these seconds. Until then it also stays
+ * in the search's process, since it would have to start again in another.
+ */
 export const OPENING_SECONDS = 1;
-/** The same for a simulation in a process of its own, which first has to start and load the model. */
-export const OPENING_SECONDS_BESIDE = 2;
 /** A rival may run without a pause for its share of the search's time, as if the search had run this much longer. */
 export const ADVANCE_SECONDS = 2;
 /** The time limit of a short turn. */
