@@ -21,7 +21,7 @@ const HOLDING = { parameters: { rms: 3 }, properties: ["consistent"] };
 const FAILING = { ...HOLDING, bug };
 const LARGE = { parameters: { rms: 10 }, reduce: false };
 const shortTurnWork = { simulation: 10, lemmas: 1_000 };
-const NO_PROBE = { probe: { seconds: 0, work: 0 } };
+const NO_PROBE = { probe: { seconds: 0, work: 0 }, opening: 0 };
 
 const timeless = (report: CheckReport): CheckReport => ({ ...report, seconds: 0 });
 
@@ -57,24 +57,25 @@ describe("a race", () => {
 
   it("ends with the answer of one process while another still runs", async () => {
     const proof = await check(twoPhase, { ...HOLDING, method: "lemmas" });
-    const checkBeside: PortfolioServices["checkBeside"] = async (options, seconds) =>
-      seconds === Infinity ? proof : neverEnding(options, seconds);
+    const checkBeside: PortfolioServices["checkBeside"] = async (options, isUrgent) =>
+      isUrgent ? proof : neverEnding(options, isUrgent);
     const report = await race({ ...HOLDING, ...LARGE }, NO_PROBE, { checkBeside });
     expect(report).toMatchObject({ method: "lemmas", verdict: "holds-within-bounds" });
   });
 
   it.for([
-    [1, []],
-    [2, ["simulation 2", "lemmas Infinity"]],
+    [1, 0, []],
+    [2, Infinity, ["lemmas true"]],
+    [2, 0, ["simulation false", "lemmas true"]],
   ] as const)(
-    "with %i threads, starts these processes, urgent for so many seconds",
-    async ([workers, expected]) => {
+    "with %i threads, and an opening of %d seconds, starts these processes, of which the favourite's is urgent",
+    async ([workers, opening, expected]) => {
       const started: string[] = [];
-      const checkBeside: PortfolioServices["checkBeside"] = (options, seconds) => {
-        started.push(`${(options as InternalCheckOptions).request!.method} ${seconds}`);
-        return neverEnding(options, seconds);
+      const checkBeside: PortfolioServices["checkBeside"] = (options, isUrgent) => {
+        started.push(`${(options as InternalCheckOptions).request!.method} ${isUrgent}`);
+        return neverEnding(options, isUrgent);
       };
-      await race({ ...HOLDING, workers }, NO_PROBE, { checkBeside });
+      await race({ ...HOLDING, workers }, { ...NO_PROBE, opening }, { checkBeside });
       expect(started).toEqual(expected);
     },
   );
@@ -270,7 +271,7 @@ describe("a short turn", () => {
     ]);
     const written = { ...twoPhase, rules: Object.fromEntries(merged), bugs: {} };
     const answers: CheckReport[] = [];
-    const tuning = { ...NO_PROBE, shortTurnAfter: Infinity };
+    const tuning = { ...NO_PROBE, opening: 1, shortTurnAfter: Infinity };
     const scaled = scaledPortfolio(tuning, { onAnswer: answers.push.bind(answers) });
     await check(written, { ...HOLDING, parameters: { rms: 7 }, shortTurn: true, ...scaled });
     expect(answers).toMatchObject([{ method: "simulation", verdict: "violated" }]);

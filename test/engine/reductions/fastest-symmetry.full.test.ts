@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { always, become, int, vocabulary } from "../../../models/language/protocol.ts";
 import { FASTEST_SEARCH } from "../../analyses/check/scaled-portfolio.ts";
+import voting from "../../reference/voting.ts";
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({}),
@@ -49,4 +50,14 @@ it("does not pass a property whose asymmetry lies beyond the limit", async () =>
 
   expect(sampled.assumptions).toEqual([expect.stringMatching(/properties are symmetric/)]);
   expect(fastest).toMatchObject({ verdict: "budget-exceeded", stopped: "states", fastest: [] });
+});
+
+it("gives up a symmetry whose verification costs more than it saves, unless it is declared", async () => {
+  const given = { ...FASTEST_SEARCH, parameters: { ballots: 3 }, maxStates: 9_000 };
+  const { fallbacks } = await check(voting, given);
+  expect(fallbacks!.at(-1)).toMatchObject({ reason: "verifying it costs more than it saves" });
+
+  const tiny = { parameters: { ballots: 3, values: 2 }, symmetric: true } as const;
+  const declared = await check({ ...voting, scenarios: { tiny } }, given);
+  expect(declared.fastest).toContain("symmetric");
 });

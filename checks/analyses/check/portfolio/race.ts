@@ -17,8 +17,6 @@ import {
   answerInFreedMemory,
   favouriteOf,
   giveShare,
-  isInOpening,
-  mayMove,
   probe,
   rivalMethodsOf,
   stopRivalsAtMemoryLimit,
@@ -103,7 +101,9 @@ export class MethodRace implements PortfolioPolicy {
   }
 
   #shareOf({ method }: Rival): number {
-    const favourite = this.#rivals.some(isInOpening) ? "simulation" : this.#favourite;
+    const favourite = this.#rivals.some(({ isInOpening }) => isInOpening)
+      ? "simulation"
+      : this.#favourite;
     return method === favourite ? SHARES.favourite : SHARES.other;
   }
 
@@ -115,7 +115,7 @@ export class MethodRace implements PortfolioPolicy {
     const { checkBeside } = this.#services;
     if (checkBeside === undefined || this.#search.options.workers === 1) return;
 
-    for (const rival of this.#rivals.filter(mayMove))
+    for (const rival of this.#rivals.filter(({ mayMove }) => mayMove))
       rival.move((options) => checkBeside(options, rival.method === this.#favourite));
   }
 

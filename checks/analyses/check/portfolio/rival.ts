@@ -65,6 +65,17 @@ export class Rival {
     return this.#checkBeside !== null;
   }
 
+  /** Whether this is a simulation that has not yet had the time in which most bugs are found. */
+  get isInOpening(): boolean {
+    const isEarly = this.seconds < this.#search.tuning.opening;
+    return this.method === "simulation" && isEarly && !this.hasEnded && !this.isBeside;
+  }
+
+  /** Whether the method is ready to get a process of its own, which it does at most once. */
+  get mayMove(): boolean {
+    return !this.hasMoved && !this.isInOpening;
+  }
+
   /** The units of work that the method has done since it last started from the beginning. */
   get work(): number {
     return this.report?.generated ?? this.progress?.generated ?? 0;

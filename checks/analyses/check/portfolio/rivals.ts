@@ -8,13 +8,7 @@ import type { CheckTask } from "../task.ts";
 import { isRefutableBySimulation } from "./refutable.ts";
 import { Rival } from "./rival.ts";
 import type { TimedSearch } from "./timed-search.ts";
-import {
-  ADVANCE_SECONDS,
-  MAX_TURN_SECONDS,
-  OPENING_SECONDS,
-  type RivalMethod,
-  SHARES,
-} from "./tuning.ts";
+import { ADVANCE_SECONDS, MAX_TURN_SECONDS, type RivalMethod, SHARES } from "./tuning.ts";
 
 /** Lists the methods that may decide some property of a search's check. */
 export const rivalMethodsOf = ({ task, tuning, options }: TimedSearch): readonly RivalMethod[] => {
@@ -57,13 +51,6 @@ export const favouriteOf = ({ instance, properties }: CheckTask): RivalMethod | 
   if (instance.bug !== null) return "simulation";
   return properties.every(isDecidableByLemmas) ? "lemmas" : null;
 };
-
-/** Whether a rival is a simulation that has not yet had the time in which most bugs are found. */
-export const isInOpening = ({ method, seconds, hasEnded, isBeside }: Rival): boolean =>
-  method === "simulation" && seconds < OPENING_SECONDS && !hasEnded && !isBeside;
-
-/** Whether a rival is ready to get a process of its own, which it does at most once. */
-export const mayMove = (rival: Rival): boolean => !rival.hasMoved && !isInOpening(rival);
 
 /** Runs a rival in the search's process until it has had `share()` times as long as the search. */
 export const giveShare = (rival: Rival, search: TimedSearch, share: () => number): Promise<void> =>

@@ -15,8 +15,6 @@ import {
   answerInFreedMemory,
   favouriteOf,
   giveShare,
-  isInOpening,
-  mayMove,
   probe,
   rivalForOneTurn,
   rivalMethodsOf,
@@ -93,7 +91,7 @@ export class ShortTurn implements PortfolioPolicy {
     const hasFreeCore = options.workers !== 1;
     // Lemmas get a process even on one thread, so that they cannot fill the search's heap. The search
     // then waits for that process, for at most as long as it has run itself.
-    if (checkBeside && mayMove(rival) && (hasFreeCore || rival.method === "lemmas")) {
+    if (checkBeside && rival.mayMove && (hasFreeCore || rival.method === "lemmas")) {
       rival.move(({ timeout = Infinity, ...beside }) =>
         checkBeside({ ...beside, timeout: Math.min(timeout, MAX_TURN_SECONDS) }, true),
       );
@@ -102,7 +100,7 @@ export class ShortTurn implements PortfolioPolicy {
     }
 
     const isUrgent = () =>
-      seconds >= tuning.shortTurnAfter || isInOpening(rival) || favouriteOf(task) === rival.method;
+      seconds >= tuning.shortTurnAfter || rival.isInOpening || favouriteOf(task) === rival.method;
     await giveShare(rival, this.#search, () => (isUrgent() ? SHARES.favourite : SHARES.other));
     if (rival.seconds >= MAX_TURN_SECONDS) rival.stop();
   }

@@ -5,11 +5,6 @@ export type RivalMethod = MethodRequest["method"];
 
 /** The seconds that a rival gets on the search's thread, for each second of the search. */
 export const SHARES = { probe: 3, favourite: 0.9, other: 0.15 };
-/**
- * Simulation is treated as the favourite until it has run for these seconds. Until then it also stays
- * in the search's process, since it would have to start again in another.
- */
-export const OPENING_SECONDS = 1;
 /** A rival may run without a pause for its share of the search's time, as if the search had run this much longer. */
 export const ADVANCE_SECONDS = 2;
 /** The time limit of a short turn. */
@@ -23,6 +18,11 @@ export interface PortfolioTuning {
   readonly headStart: number;
   /** The *probe* is a brief simulation in the search's process, which ends at either of these limits. */
   readonly probe: { readonly seconds: number; readonly work: number };
+  /**
+   * Simulation is treated as the favourite until it has run for these seconds. Until then it also stays
+   * in the search's process, since it would have to start again in another.
+   */
+  readonly opening: number;
   /** The seconds of search after which a plain check gives lemmas their short turn. */
   readonly shortTurnAfter: number;
   /** The units of work of a short turn. */
@@ -37,6 +37,7 @@ export const PORTFOLIO_TUNING: PortfolioTuning = {
   methods: ["simulation", "lemmas"],
   headStart: 0.15,
   probe: { seconds: 0.8, work: 64 },
+  opening: 1,
   shortTurnAfter: 3,
   shortTurnWork: { simulation: 800, lemmas: 1_500 },
   minStateLimit: { race: 1_000, shortTurn: 2 ** 20 },
