@@ -4,7 +4,8 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { inject, vi } from "vitest";
+import { inject, onTestFailed, vi } from "vitest";
+import { orNull } from "../../checks/base/values.ts";
 import { run } from "../../checks/cli/run.ts";
 import { OPTIMISE_LATE } from "../support/node-flags.mjs";
 import { ended, start, type Ended } from "../support/processes.ts";
@@ -81,6 +82,7 @@ export const strategosHere = async (
   process.chdir(cwd);
   try {
     const status = await run(args);
+    showErrorOnFailure(args, { status, out, err });
     return { status, out, err };
   } finally {
     process.chdir(before);
@@ -91,6 +93,13 @@ export const strategosHere = async (
       if (TEMPORARY.some((folder) => file.startsWith(folder)) && !file.startsWith(root))
         delete modules[file];
   }
+};
+
+/** A test that expects another exit status would otherwise fail without the command's reason. */
+const showErrorOnFailure = (args: readonly string[], { status, err }: Ended): void => {
+  if (status === 0 || err === "") return;
+  // Vitest refuses the hook outside a test, as in the laws.
+  orNull(() => onTestFailed(() => console.error(`strategos ${args.join(" ")}: ${status}\n${err}`)));
 };
 
 /** On macOS the temporary folder is behind a symbolic link. */

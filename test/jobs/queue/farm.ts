@@ -105,6 +105,11 @@ export class Farm {
     rmSync(join(this.folder, "hold"));
   }
 
+  /** What all processes have printed so far. */
+  outputs(): string {
+    return this.#all.map(({ output }) => output()).join("\n---\n");
+  }
+
   async end(): Promise<void> {
     await Promise.all(this.#all.map((running) => running.kill()));
   }
@@ -137,9 +142,9 @@ export class Farm {
 
 /** A test with a farm, whose processes end with it. */
 export const it = test.extend<{ farm: Farm }>({
-  // oxlint-disable-next-line no-empty-pattern
-  farm: async ({}, use) => {
+  farm: async ({ onTestFailed }, use) => {
     const farm = new Farm();
+    onTestFailed(() => console.error(farm.outputs()));
     await use(farm);
     await farm.end();
   },
