@@ -5,7 +5,6 @@
  */
 import { match } from "ts-pattern";
 import type { Model } from "../../models/language/protocol.ts";
-import { check } from "../analyses/check/check.ts";
 import { diagnose } from "../analyses/check/diagnosis/diagnose.ts";
 import { UsageError } from "../base/errors.ts";
 import { fileOf } from "../base/host/locate-model.ts";
@@ -20,8 +19,9 @@ import {
   TABLE,
   TEXT,
 } from "../base/options.ts";
-import { commandLine, counted, grouped, listed, sanitize } from "../base/text.ts";
+import { commandLine, counted, grouped, listed, nonEmptyTexts, sanitize } from "../base/text.ts";
 import { isCompound, withoutUndefined } from "../base/values.ts";
+import { checkAndMutate } from "../mutate.ts";
 import { withGivenFaults } from "../model/faults/given-faults.ts";
 import { assertNotWitness, assertWitness } from "../model/properties/witnesses.ts";
 import { adviceText, warnOfUnboundedChannel } from "../reports/check/advice-text.ts";
@@ -36,6 +36,7 @@ import {
 } from "../reports/check/caveats.ts";
 import { causeLines } from "../reports/check/diagnosis-text.ts";
 import { failingRunLines } from "../reports/check/failure-text.ts";
+import { mutationWarnings } from "../reports/check/mutation-text.ts";
 import { HEAP_LIMIT_TEXT, limitWords, problemLine } from "../reports/check/stop-text.ts";
 import { refusalText } from "../reports/check/strict-ending.ts";
 import { unexercisedNotes } from "../reports/check/unexercised-text.ts";
@@ -167,6 +168,7 @@ const OPTIONS = {
   parameters: TABLE,
   faults: TABLE,
   strict: BOOLEAN,
+  mutate: BOOLEAN,
   maxStates: NUMBER,
   maxDepth: NUMBER,
   maxMemory: NUMBER,
@@ -201,13 +203,15 @@ const TRACE_OPTIONS = { ...OPTIONS, within: ["anything", () => true] satisfies R
  */
 const runCheck = async (model: Model, options: AssertionOptions) => {
   const { verbose: _, ...checkOptions } = options;
-  const checked = await check(model, {
+  const checked = await checkAndMutate(model, {
     onPile: (channel) => warnOfUnboundedChannel(model.name, channel),
     probeProperties: true,
     ...checkOptions,
   });
   const report = await diagnose(model, checkOptions, checked);
   warnOfCaveats(report);
+  for (const warning of report.mutation ? mutationWarnings(report.mutation) : [])
+    printSubjectWarning(model.name, `warning: ${warning}`);
   return { model, options, report };
 };
 
@@ -414,7 +418,7 @@ const rerunCommand = ({ model, options, report }: CompletedCheck): string | null
   if (seek !== undefined) return commandLine("witness", file, seek, ...choiceWords(chosen, limits));
   const selected = { ...chosen, ...(properties !== undefined && { property: properties }) };
   if (path !== null) return commandLine("replay", file, "--path", path, ...choiceWords(selected));
-  const strict = options.strict ? ["--strict"] : [];
+  const switches = nonEmptyTexts([options.strict && "--strict", options.mutate && "--mutate"]);
   const method = options.method === undefined ? [] : ["--method", options.method];
-  return commandLine("check", file, ...choiceWords(selected, [...method, ...strict, ...limits]));
+  return commandLine("check", file, ...choiceWords(selected, [...method, ...switches, ...limits]));
 };

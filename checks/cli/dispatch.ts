@@ -31,6 +31,18 @@ type Action<F> =
 
 const dispatchCheck = async (names: readonly string[], flags: Flags<"check">): Promise<number> => {
   assertCheckpointFlags(flags);
+  if (flags.mutate)
+    refuseOptions(
+      flags,
+      CONFLICTS_OF_MUTATE,
+      (option) => `--mutate cannot be combined with ${option}`,
+    );
+  if (flags.mutant !== undefined)
+    refuseOptions(
+      flags,
+      { bug: 0, checkpoint: 0 },
+      (option) => `--mutant cannot be combined with ${option}`,
+    );
   // In Strategos' own repository, a search for models would also find the faulty ones of its tests.
   if (names.length === 0 && !flags.all && process.cwd() === packageRoot)
     throw new UsageError("check: name a MODEL, or give --all");
@@ -45,7 +57,7 @@ const dispatchCheck = async (names: readonly string[], flags: Flags<"check">): P
     (option) => `${option} is for a check of all scenarios; add --all`,
   );
   const { format = "text" } = flags;
-  if (format !== "text" && format !== "json")
+  if (format !== "text" && format !== "json" && !(format === "github" && flags.mutate))
     throw new UsageError(`--format ${format} is for a check of all scenarios; add --all`);
 
   return (await import("./actions/check.ts")).runCheck(model, flags);
@@ -73,6 +85,9 @@ const singleModelOf = async (operands: readonly string[], flags: Flags<"check">)
   if (choices.length === 1) return choices[0]!;
   return refuse((option) => `${option} is for one model; name ${listed(choices, "or")}`);
 };
+
+/** `--mutate` needs a pass of the correct rules from their initial states. Only the keys matter. */
+const CONFLICTS_OF_MUTATE = { bug: 0, mutant: 0, from: 0, expect: 0 };
 
 /** The options that need `--checkpoint`. Only the keys matter. */
 const CHECKPOINT_OPTIONS = { resume: 0, checkpointEvery: 0 };

@@ -71,6 +71,8 @@ interface OutcomeFields {
    * another headline, such as one with a further warning, it is printed whole.
    */
   readonly printedHeadline?: string;
+  /** Workflow commands for GitHub Actions, which `--format github` prints before the text. */
+  readonly annotations?: string;
   /** Renderers for the values of `--format` other than text and JSON, such as `junit`. */
   readonly formats?: Readonly<Record<string, () => string>>;
   /**
@@ -133,12 +135,18 @@ export const execute = async (
 
 /** Renders an outcome in the chosen format. Only text has an ending. */
 const outputOf = async (
-  { conclusion, document, text, ending, formats, printedHeadline }: CommandOutcome,
+  outcome: CommandOutcome,
   format: string,
   saved: { readonly file: string | null; readonly text: string } | undefined,
 ): Promise<readonly [body: string, ending?: string]> => {
+  const { conclusion, document, text, ending, formats, printedHeadline } = outcome;
   if (format === "json" && document !== undefined)
     return [jsonText(withConclusion(document, conclusion))];
+  if (format === "github" && text !== undefined) {
+    const { escapeCommands } = await import("../reports/suite/github.ts");
+    const parts = await outputOf(outcome, "text", saved);
+    return [(outcome.annotations ?? "") + escapeCommands(parts.join(""))];
+  }
   if (format !== "text" || text === undefined) return [formats?.[format]?.() ?? ""];
 
   const file = saved?.file ?? null;

@@ -41,6 +41,11 @@ export interface CheckOptions extends LimitOptions {
    * lists in `accepts`. An assertion then fails, and a report has the field `refused`.
    */
   readonly strict?: boolean;
+  /**
+   * After a pass, checks the model again with one slip in its rules at a time, and reports in the
+   * field `mutation` which property needs each line. The model must be an export of its own file.
+   */
+  readonly mutate?: boolean;
   /** Skips the search if the Byzantine adversary has more strategies than this. */
   readonly maxStrategies?: number;
   /**

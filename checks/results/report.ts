@@ -3,6 +3,7 @@ import { Schema as S } from "@effect/schema";
 import { ASSUMPTION_KINDS, VERIFICATION_KINDS } from "./assumptions.ts";
 import { PARTIAL_ORDER, REDUCTIONS, STATUSES } from "./constants.ts";
 import { DiagnosisSchema } from "./diagnosis-report.ts";
+import { faultyRulesFields } from "./faulty-step-report.ts";
 import {
   recordOf,
   count,
@@ -15,6 +16,7 @@ import {
   Text,
   Texts,
 } from "./fields.ts";
+import { MutationSchema } from "./mutation-report.ts";
 import { CounterexampleSchema } from "./trace.ts";
 
 export type { Counterexample, Json, Message, Read, Sent, Step, Why } from "./trace.ts";
@@ -547,6 +549,12 @@ export const reportFields = {
     S.Struct({ method: MethodSchema, property: Text, assumptions: caveatFields.assumptions }),
     "What another method had found before an interrupt: the violated property, or null for a pass.",
   ),
+  /** With the option `mutate`, after a pass: what needs each line of the rules. */
+  mutation: optional(MutationSchema, "With --mutate: what needs each line of the rules."),
+  /** The id of the mutant that `--mutant` has checked in place of the model. */
+  mutant: faultyRulesFields.mutant,
+  /** For a declared bug or a mutant, the first step that differs from the correct rules. */
+  faultyStep: faultyRulesFields.faultyStep,
   /** Coverage statistics of the search; null if no search was run. */
   coverage: defaulted(S.NullOr(struct<Coverage>(coverageFields, "Coverage")), null),
   /** Why the check has not finished. The command `check` adds it, and in the library `diagnose`. */

@@ -3,6 +3,7 @@
  */
 import { Schema as S } from "@effect/schema";
 import { NOT_CHECKED_REASONS } from "./constants.ts";
+import { faultyRulesFields } from "./faulty-step-report.ts";
 import {
   count,
   type Decoded,
@@ -190,6 +191,7 @@ export const followedFields = {
    * (reachability property) satisfied there.
    */
   property: Text,
+  ...faultyRulesFields,
   /** The run that the path describes. */
   trace: CounterexampleSchema,
   /**

@@ -63,7 +63,7 @@ export interface Read extends Decoded<typeof readFields> {}
 const sentFields = { to: S.String, tag: S.String, payload: JsonValue, restarts };
 /** A message sent in a step; the sender is the step's node. */
 export interface Sent extends Decoded<typeof sentFields> {}
-const SentSchema = struct<Sent>(sentFields);
+export const SentSchema = struct<Sent>(sentFields);
 
 const vanishedFields = {
   from: S.String,

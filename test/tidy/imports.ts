@@ -56,11 +56,11 @@ const LAYERS = `
   sim/kernel sim/builtins sim/disk sim/net sim/modules sim/guards sim sim/servers sim/postgres
   sim/redis sim/redis/real sim/app sim/serial sim/world sim/consensus sim/redis/imitation
   sim/trace sim/secrets sim/search sim/library.ts
-  analyses analyses/diagram analyses/cover analyses/scenes analyses/play analyses/suite analyses/compare
+  analyses analyses/diagram analyses/cover analyses/scenes analyses/play analyses/suite analyses/compare analyses/mutation
   conform validate
   proofs/solver proofs/prove proofs/synthesize proofs/quorums bounds
   harness/processes harness/nemesis harness/run harness/workloads harness/maelstrom
-  reports replay.ts cover.ts io jobs cluster assertions simulate.ts index.ts sim.ts harness.ts vitest vitest.ts cli
+  reports replay.ts cover.ts io mutate.ts jobs cluster assertions simulate.ts index.ts sim.ts harness.ts vitest vitest.ts cli
 `
   .trim()
   .split(/\s+/);

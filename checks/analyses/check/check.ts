@@ -23,6 +23,7 @@ import { runPlan } from "./attempt.ts";
 import { verifyConnections } from "./connections.ts";
 import { checkLiftingEventCap } from "./event-cap/lift.ts";
 import { traceCheckFailure } from "./failing-run.ts";
+import { faultyRulesFieldsOf } from "./faulty-rules.ts";
 import { recordFallbacks } from "./fallback.ts";
 import { planFastest, planSymmetryVerification } from "./fastest.ts";
 import { withEvidence } from "./evidence/evidenced-report.ts";
@@ -38,21 +39,7 @@ import { blamingSigners, confirmWithDistinctVotes } from "./size-meanings.ts";
 import { type CheckContext, type CheckTask, createCheckTask } from "./task.ts";
 import { withFailingRun } from "./traced-defect.ts";
 
-/**
- * Explores every behaviour of a model within the bounds of a scenario, and checks its properties.
- *
- * @throws UsageError for an unknown scenario, bug or property, or an invalid parameter.
- * @example
- * ```ts
- * import { check } from "strategos";
- * import commit from "strategos/models/two-phase-commit";
- *
- * const report = await check(commit, { scenario: "coordinator-crashes" });
- * report.verdict; // => "violated"
- * report.property; // => "nobody-blocked"
- * ```
- * @category Checking a model
- */
+/** Like the library's `check`, but ignores the option `mutate`. */
 export const check = async (model: Model, given: CheckOptions = {}): Promise<CheckReport> => {
   const { faults, strict, ...others } = given;
   const checked =
@@ -65,6 +52,12 @@ export const check = async (model: Model, given: CheckOptions = {}): Promise<Che
     // A replay applies the faults again, to the model as it is written.
     ...(checked !== model && { digest: modelDigest(model), ...faultsField(faults) }),
     ...refusedField(model, report, strict),
+    ...faultyRulesFieldsOf(
+      checked,
+      report,
+      given,
+      given.seek === undefined ? report.counterexample : null,
+    ),
   };
 };
 

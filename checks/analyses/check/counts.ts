@@ -36,7 +36,7 @@ export interface Counts {
  */
 export const counts = async (
   model: Model,
-  options: Omit<CheckOptions, "seek" | "from"> = {},
+  options: Omit<CheckOptions, "seek" | "from" | "mutate"> = {},
 ): Promise<Counts> => {
   const report = await check(model, options);
   const why = whyNotReproducible(report);

@@ -46,6 +46,7 @@ export const minimise = async (
     return { ...(await minimise(unreduced.task, unreduced.explored, decision)), rules };
   }
 
+  observers.onSearched?.(search);
   if (search.found.size <= MAX_DRAWN) observers.onGraph?.(graphOf(search));
   const isComparable = search instanceof ReducedSearch || hasComparablePaths(search, options);
   const plain = isComparable ? search : await searchWithout(["symmetric"]);

@@ -7,6 +7,7 @@
 import { Deadline } from "../../base/deadline.ts";
 import { host } from "../../base/host/host.ts";
 import { picked } from "../../base/values.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { type SearchLimits, limitsOf } from "../../engine/search/limits.ts";
 import type { SearchRunOptions, SearchTuning } from "../../engine/search/settings.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -45,6 +46,8 @@ export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOption
   /** Skips the search for the counterexample with the fewest lies, for a caller that shows no trace. */
   readonly anyLies?: true;
   readonly request?: MethodRequest;
+  /** Called with the search of the scenario itself once it has ended, but not with those that verify it. */
+  readonly onSearched?: (search: CheckingSearch) => void;
   /** Adds the standings of the check's ledger to its report, for `splitEvidence`. */
   readonly withEvidence?: true;
   /** Called when other methods join the search, so that a short check loads nothing for them. */
@@ -64,10 +67,7 @@ export interface PortfolioServices {
    * Checks the same model in another process. Resolves to null if that gives no report.
    * @param isUrgent if false, the process gets a lower priority than the search.
    */
-  readonly checkBeside?: (
-    options: CheckOptions,
-    isUrgent: boolean,
-  ) => Promise<CheckReport | null>;
+  readonly checkBeside?: (options: CheckOptions, isUrgent: boolean) => Promise<CheckReport | null>;
   /** Called once with the report of another method, if that has ended and the search goes on. */
   readonly onAnswer?: (report: CheckReport) => void;
 }
@@ -92,7 +92,14 @@ export interface EarlyLivenessTuning {
   readonly divisor: number;
 }
 
-const OBSERVERS = ["onProgress", "onGraph", "onPile", "checkpoints", "samples"] as const;
+const OBSERVERS = [
+  "onProgress",
+  "onGraph",
+  "onSearched",
+  "onPile",
+  "checkpoints",
+  "samples",
+] as const;
 const CONTROLS = ["signal", "workers", "workersAfter", "onSlice"] as const;
 const SETTINGS = [
   ...([
@@ -120,7 +127,7 @@ export interface CheckQuestion {
   readonly options: CheckSettings;
 }
 
-export type CheckObservers = Pick<CheckOptions, (typeof OBSERVERS)[number]>;
+export type CheckObservers = Pick<InternalCheckOptions, (typeof OBSERVERS)[number]>;
 
 export interface CheckResources extends Pick<InternalCheckOptions, (typeof CONTROLS)[number]> {
   readonly deadline: Deadline;
@@ -152,7 +159,7 @@ export const resolveOptions = (
 
 /** The observers of a search that replaces another, whose checkpoints hold other states. */
 export const observersOfRepetition = (observers: CheckObservers): CheckObservers =>
-  picked(observers, "onProgress", "onGraph", "onPile", "samples");
+  picked(observers, "onProgress", "onGraph", "onSearched", "onPile", "samples");
 
 /** Whether only a method that stores global states can serve these options. */
 export const needsGlobalStates = (options: CheckSettings & CheckObservers): boolean => {

@@ -17,6 +17,7 @@ import {
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { Followed } from "../../results/simulate-report.ts";
+import { faultyRulesFieldsOf } from "../check/faulty-rules.ts";
 import { reportIdentityOf } from "../check/identity.ts";
 import { isLivenessProperty, LivenessChecker } from "./liveness.ts";
 import { migratePath } from "./released-path.ts";
@@ -66,6 +67,15 @@ export type FollowOptions = Pick<
  * @category Traces
  */
 export const follow = (model: Model, path: string, options: FollowOptions = {}): Followed => {
+  const followed = followPath(model, path, options);
+  const trace = followed.outcome === "violates" ? followed.trace : null;
+  return {
+    ...followed,
+    ...faultyRulesFieldsOf(withGivenFaults(model, options), followed, options, trace),
+  };
+};
+
+const followPath = (model: Model, path: string, options: FollowOptions): Followed => {
   const { properties, faults, ...choice } = options;
   const [initial = 0, ...given] = parsePath(path);
   const instance = withoutDefaultEventCap(

@@ -17,7 +17,8 @@ import { UsageError } from "../../base/errors.ts";
 import { commandLine, counted, nonEmptyTexts } from "../../base/text.ts";
 import { picked, withoutUndefined } from "../../base/values.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
-import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
+import type { Loaded } from "../../io/loaders/load-model.ts";
+import { loadModelOrMutant } from "../../io/loaders/load-mutant.ts";
 import { canForkWorkers, withThreads } from "../../jobs/cores.ts";
 import { withGivenFaults } from "../../model/faults/given-faults.ts";
 import { beyondBounds } from "../../reports/check/beyond-bounds.ts";
@@ -69,7 +70,7 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
   if (flags.diagram !== undefined && flags.out === undefined)
     throw new UsageError("--diagram needs --out, the folder to write the diagrams to");
 
-  const loaded = await loadModel(name);
+  const loaded = await loadModelOrMutant(name, flags.mutant);
   const { faults, ...given } = await optionsOf(loaded.model, name, flags);
   // Texts, trials and diagnoses read the budgets from the scenario of this copy.
   const model = withGivenFaults(loaded.model, { ...given, faults });
@@ -102,7 +103,7 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
         ...threaded,
         ...faultOption,
         ...diagnoses.observers,
-        ...portfolioOptionsOf(loaded, name, flags, faults === undefined),
+        ...portfolioOptionsOf(loaded, name, flags, (faults ?? flags.mutant) === undefined),
         probeProperties: true,
         strict: flags.strict === true,
       },
@@ -114,8 +115,17 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     const diagnosed = await diagnoses.addTo(checked);
 
     const expected = expectationOf(model, options, diagnosed.scenario, flags.expect);
-    const report = withPinWarnings(expected, diagnosed);
-    const differences = unmetExpectations(expected, report);
+    const plain = withPinWarnings(expected, diagnosed);
+    const differences = unmetExpectations(expected, plain);
+    const mutants = flags.mutate && (await import("./check-mutants.ts"));
+    const strict = flags.strict === true;
+    const report = await (mutants?.checkMutants(
+      session,
+      loaded,
+      { ...given, ...faultOption, strict },
+      plain,
+    ) ?? plain);
+    const mutation = mutants?.outputOfMutants(name, flags, model, report);
     // If simulation or lemmas gave the verdict after a limit had stopped the search, the commands that
     // repeat the check need `--fastest`: they have no limits, so their search might never end.
     const again = report.answeredAfter === undefined ? flags : { ...flags, fastest: true as const };
@@ -145,9 +155,16 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     return {
       conclusion: conclusionOfCheck(report, differences),
       document: withModule(report, loaded),
-      text: async (saved) => checkText(report, await optionsFor(saved)),
+      text: async (saved) => {
+        const text = checkText(report, await optionsFor(saved));
+        return mutation ? beforeEnding(text) + mutation.text : text;
+      },
       ending: async (saved) =>
-        withRefusals(checkEnding(report, await optionsFor(saved), further), refusalsOf(result)),
+        withRefusals(
+          checkEnding(report, await optionsFor(saved), mutation?.ending ?? further),
+          refusalsOf(result),
+        ),
+      ...(mutation && { annotations: mutation.annotations }),
       ...(printed && { printedHeadline: printed }),
       files: (folder) => drawn?.ownFiles ?? traceFiles(folder),
       errors: errorsOf(result, session.isText),
@@ -162,7 +179,7 @@ const refusalsOf = ({ report, differences }: CheckRun): readonly StrictRefusal[]
 
 /**
  * Lets simulation and lemmas join a long search, and prints their answer while it goes on.
- * @param isAsWritten false if `--fault` has changed the model, which a second process cannot load.
+ * @param isAsWritten false if `--fault` or `--mutant` has changed the model, which a second process cannot load.
  */
 const portfolioOptionsOf = (
   loaded: Loaded,
@@ -193,11 +210,17 @@ const lemmaCommandOf = (name: string, given: Flags<"check">): LemmaCommand => {
 /**
  * Whether short checks with wider bounds may follow. They follow only a pass, and not with `--bug`,
  * `--expect`, `--from` or `--checkpoint`, with which the user asks about exactly the given bounds.
+ * `--mutate` runs its own.
  */
 const mayHaveTrials = ({ flags, report, differences }: CheckRun): boolean =>
   report.verdict === "holds-within-bounds" &&
   differences.length === 0 &&
-  (report.refused ?? flags.bug ?? flags.expect ?? flags.from ?? flags.checkpoint) === undefined;
+  (report.refused ??
+    flags.mutate ??
+    flags.bug ??
+    flags.expect ??
+    flags.from ??
+    flags.checkpoint) === undefined;
 
 /** Prints the report of a pass up to its headline, so that it does not wait for the trials. Returns that headline. */
 const printPass = async (session: CommandSession, run: CheckRun): Promise<string> => {
@@ -301,9 +324,9 @@ const textOptionsOf = async (
       ...(!hasChosenSearch && { fastestCommand: commandOf(name, { ...flags, fastest: true }) }),
       lemmaCommand: lemmaCommandOf(name, flags),
       // Do not suggest `simulate` for a check that continues a saved trace (`--from`), since a
-      // simulation can start only from an initial state. Nor does it take `--fault` for a model.
+      // simulation can start only from an initial state. Nor does it take `--fault` or `--mutant`.
       simulateCommand:
-        (flags.from ?? flags.fault) === undefined
+        (flags.from ?? flags.fault ?? flags.mutant) === undefined
           ? commandLine("simulate", name, ...choiceWords(flags))
           : null,
     },

@@ -8,7 +8,7 @@ import { type Assignment, choiceWords, faultTextsOf } from "../../reports/render
 
 export const replayContextOf = (
   { model, module }: Loaded,
-  { scenario, bug, parameters, faults }: CheckSubject,
+  { scenario, bug, parameters, faults, mutant }: CheckSubject,
 ) => {
   const declared = withDefaults(model, {
     ...model.scenarios[scenario]?.parameters,
@@ -22,7 +22,13 @@ export const replayContextOf = (
   const param = isDeclared ? [] : recorded.map(([name, value]): Assignment => [name, print(value)]);
 
   const fault = faultTextsOf(faults);
-  const choices = choiceWords({ scenario, ...(bug !== null && { bug }), param, fault });
+  const choices = choiceWords({
+    scenario,
+    ...(bug !== null && { bug }),
+    ...(mutant && { mutant }),
+    param,
+    fault,
+  });
   return {
     inRounds: model.vocabulary.synchronous === true,
     checkCommand: commandLine("check", module ?? model.name, ...choices),

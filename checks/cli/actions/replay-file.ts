@@ -9,6 +9,7 @@ import { commandLine } from "../../base/text.ts";
 import { decodeJsonFile, readJson } from "../../io/files/json-file.ts";
 import { failureIn, isOfWorld, type TraceFile, traceIn } from "../../io/files/trace-file.ts";
 import { type Loaded, loadModel, recordedModule } from "../../io/loaders/load-model.ts";
+import { loadModelOrMutant } from "../../io/loaders/load-mutant.ts";
 import { replay, type Replay } from "../../replay.ts";
 import { savedTraceEnding } from "../../reports/check/replay-ending.ts";
 import { savedTraceText } from "../../reports/check/replay-text.ts";
@@ -135,13 +136,13 @@ const replayedFiles = (
 /** Loads the model that `--model` names, or else the model that the trace file refers to. */
 const loadRecordedModel = async (
   file: string,
-  trace: Pick<TraceFile, "model" | "module">,
+  trace: Pick<TraceFile, "model" | "module" | "mutant">,
   name?: string,
 ): Promise<Loaded> => {
   if (name !== undefined) return loadModel(name);
   const recorded =
     trace.module === undefined ? trace.model : recordedModule(file, trace.module, "model");
-  return loadModel(recorded).catch((error: unknown) => {
+  return loadModelOrMutant(recorded, trace.mutant).catch((error: unknown) => {
     throw error instanceof UsageError ? new UsageError(`${file}: ${error.message}`) : error;
   });
 };

@@ -10,6 +10,7 @@ import { misusedOptionOf, optionError, UsageError } from "../../base/errors.ts";
 import { commandLine, optionWords } from "../../base/text.ts";
 import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
+import { loadModelOrMutant } from "../../io/loaders/load-mutant.ts";
 import { withGivenFaults } from "../../model/faults/given-faults.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
@@ -31,7 +32,7 @@ export const runReplayPath = async (
   path: string,
   flags: Flags<"replay">,
 ): Promise<ExitStatus> => {
-  const loaded = await loadModel(name);
+  const loaded = await loadModelOrMutant(name, flags.mutant);
   const { model } = loaded;
   const options = {
     ...(await configurationFromFlags(model, flags)),

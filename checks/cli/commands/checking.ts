@@ -53,6 +53,11 @@ const CHOICE_OPTIONS = underHeading("Options for one check:", {
   bug: withHelpNote(shared.bug, ", and expect it to violate its property"),
   fault: shared.modelFault,
   property: shared.property,
+  mutate: flag(
+    "--mutate",
+    "after a pass, try one slip in the rules at a time, and show which property needs each line",
+  ),
+  mutant: shared.mutant,
   from: textOption("--from <FILE>", "start from the last state of a saved trace"),
   continue: flag("--continue", "continue after the first violation, to check every property"),
   expect: option(
@@ -161,7 +166,7 @@ bug of each model. A check without pinned counts then gets 5 s of search and 10 
 --all or --timeout lifts that limit. Limits apply to each check.
 
 If a check is slow, add --fastest. One that hits a limit has no verdict, and says what may help.
-Formats other than text and json are not for a single check.
+Formats other than text and json are not for a single check, except github with --mutate.
 `,
   examples: ["check two-phase-commit --bug decides-on-first-vote --out trace"],
 } satisfies DeclaredCommand;

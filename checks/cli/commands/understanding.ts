@@ -44,6 +44,7 @@ page shows the same run under the changed rules. The server listens on 127.0.0.1
  */
 export const PATH_REPLAY_OPTIONS = {
   ...shared.configuration,
+  mutant: shared.mutant,
   fault: shared.modelFault,
   property: shared.property,
 };

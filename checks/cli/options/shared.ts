@@ -39,6 +39,10 @@ export const scenario = textOption(
   "the scenario to use (default: the bug's, or else the model's first)",
 );
 export const bug = textOption("--bug <B>", "enable this bug in the model");
+export const mutant = textOption(
+  "--mutant <ID>",
+  "use this mutant of the rules, which --mutate lists",
+);
 export const property = repeatableOption("--property <P>", "check only this property", asItem);
 export const param = repeatableOption("--param <NAME=VALUE>", "override a parameter", assignment);
 export const traitors = option("--traitors <T>", "short for --param traitors=T", size);

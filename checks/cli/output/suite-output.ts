@@ -117,7 +117,7 @@ const folderFrom = (root: string): string => {
  * The current folder relative to `GITHUB_WORKSPACE`, against which GitHub Actions resolves
  * annotations, wherever the repository was checked out.
  */
-const folderInWorkspace = (): string => folderFrom(process.env["GITHUB_WORKSPACE"] ?? "");
+export const folderInWorkspace = (): string => folderFrom(process.env["GITHUB_WORKSPACE"] ?? "");
 
 /**
  * The current folder relative to the root of its Git repository. The `.git` that marks the root may

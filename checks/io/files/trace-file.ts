@@ -15,6 +15,7 @@ export interface TraceFile extends ReportedViolation {
   readonly counterexample: Counterexample;
   readonly property: string;
   readonly module?: string | undefined;
+  readonly mutant?: string;
   /** The trace file's original JSON document, and the name of its schema. */
   readonly published: { readonly document: object; readonly schema: string };
 }

@@ -6,19 +6,65 @@
 import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Jiti, JitiOptions } from "jiti";
+import type { Jiti, JitiOptions, ModuleCache } from "jiti";
+import { getOrCreate } from "../../base/collections.ts";
 import { recordCompiledScripts } from "../../base/host/compiled-scripts.ts";
 import { createJiti } from "../../base/host/jiti.ts";
 import { cacheFolder, providedFiles } from "../../base/host/paths.ts";
 import * as used from "../../effect.ts";
 
-export const importModule = async (file: string): Promise<unknown> => {
-  let options: JitiOptions = { ...providedPackages(), fsCache: cacheFolder, interopDefault: false };
+export const importModule = (file: string): Promise<unknown> =>
+  withLoader(file, loaderOptions(), (jiti) => jiti.import(file));
+
+/**
+ * Compiles modules from the given texts in place of their files, and returns a function that evaluates
+ * them afresh and gives the exports of the last. No cache keeps their code or their exports.
+ * @param sources the text of each module by its file, after those of the modules that it imports.
+ */
+export const evaluatorOf = (sources: ReadonlyMap<string, string>) => {
+  const files = [...sources.keys()];
+  const [uncached, cached] = [false, cacheFolder].map((fsCache) =>
+    createJiti(import.meta.url, { fsCache, interopDefault: false }),
+  );
+  const compiled = new Map<string, string>();
+  const transform: JitiOptions["transform"] = (given) => {
+    const { filename = "", async } = given;
+    const source = sources.get(filename);
+    if (source === undefined) return { code: cached!.transform(given) };
+    const compile = () => uncached!.transform({ ...given, source });
+    return { code: getOrCreate(compiled, `${async} ${filename}`, compile) };
+  };
+
+  /** The modules that those of `sources` import, which all evaluations share. */
+  let others: ModuleCache = {};
+  const evaluateAll = async (jiti: Jiti): Promise<unknown> => {
+    const cache = { ...others };
+    for (const filename of files)
+      if (!(filename in cache))
+        await jiti.evalModule("", { filename, cache, async: true, forceTranspile: true });
+    others = Object.fromEntries(Object.entries(cache).filter(([file]) => !sources.has(file)));
+    return cache[files.at(-1)!]!.exports;
+  };
+
+  /** @param provided further modules that the sources can import, by name. */
+  return (provided: Readonly<Record<string, unknown>>): Promise<unknown> => {
+    const options = { ...loaderOptions(provided), fsCache: false, moduleCache: false, transform };
+    return withLoader(files.at(-1)!, options, evaluateAll);
+  };
+};
+
+/** Calls `load`, and repeats it with further features of the loader if the module needs them. */
+const withLoader = async (
+  file: string,
+  firstOptions: JitiOptions,
+  load: (jiti: Jiti) => Promise<unknown>,
+): Promise<unknown> => {
+  let options = firstOptions;
   let jiti = createJiti(import.meta.url, options);
   for (;;) {
     const stopRecording = recordCompiledScripts();
     try {
-      return await jiti.import(file);
+      return await load(jiti);
     } catch (error) {
       const nextOptions = retryOptions(options, error, file);
       if (nextOptions === null) throw error;
@@ -63,13 +109,19 @@ const retryOptions = (options: JitiOptions, error: unknown, file: string): JitiO
 let packageAliases: Record<string, string> | undefined;
 
 /** Options that make the module loader `jiti` resolve `strategos` and its bundled libraries. */
-const providedPackages = (): JitiOptions => ({
+const loaderOptions = (provided: Readonly<Record<string, unknown>> = {}): JitiOptions => ({
+  fsCache: cacheFolder,
+  interopDefault: false,
   alias: (packageAliases ??= normaliseAliases({
     ...providedFiles(),
-    "ts-pattern": fileURLToPath(import.meta.resolve("ts-pattern")),
+    "ts-pattern": esmFileOf("ts-pattern"),
   })),
-  virtualModules: schemaModules(schemaLibrary()),
+  virtualModules: virtualModulesOf(schemaLibrary(), provided),
 });
+
+/** Like `import.meta.resolve`, which the CommonJS build lacks. */
+const esmFileOf = (name: string): string =>
+  fileURLToPath(createJiti(import.meta.url, { fsCache: false }).esmResolve(name));
 
 /**
  * Sorts import aliases with the longest paths first, and marks them as normalised. Otherwise `jiti`
@@ -83,9 +135,13 @@ const normaliseAliases = (aliases: Readonly<Record<string, string>>): Record<str
 
 const SCHEMA = "@effect/schema";
 
-/** Resolves the schema library, and its submodules such as `@effect/schema/Schema`. */
-const schemaModules = (library: Readonly<Record<string, unknown>>): Record<string, unknown> => {
+/** Resolves the schema library, its submodules such as `@effect/schema/Schema`, and `provided`. */
+const virtualModulesOf = (
+  library: Readonly<Record<string, unknown>>,
+  provided: Readonly<Record<string, unknown>>,
+): Record<string, unknown> => {
   const moduleAt = (id: string): unknown => {
+    if (Object.hasOwn(provided, id)) return provided[id];
     if (id === SCHEMA) return library;
     return id.startsWith(`${SCHEMA}/`) ? library[id.slice(SCHEMA.length + 1)] : undefined;
   };

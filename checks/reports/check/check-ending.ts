@@ -59,7 +59,13 @@ const verdictEnding = (report: CheckReport, options: CheckTextOptions): Ending =
       };
     case "violated":
       return extendEnding(
-        violationEnding(subject, report.property!, report.counterexample, options.inRounds),
+        violationEnding(
+          subject,
+          report.property!,
+          report.counterexample,
+          options.inRounds,
+          report.faultyStep,
+        ),
         { details: nonEmptyTexts([minimalityText(report, options)]), next: options.next },
       );
     case "budget-exceeded": {

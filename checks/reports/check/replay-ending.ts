@@ -98,11 +98,14 @@ export const followedPathEnding = (followed: Followed, context: PathContext): En
 
   switch (outcome) {
     case "violates":
-      return extendEnding(violationEnding(subject, property!, trace, inRounds), {
-        kind: "replay",
-        notCovered,
-        next,
-      });
+      return extendEnding(
+        violationEnding(subject, property!, trace, inRounds, followed.faultyStep),
+        {
+          kind: "replay",
+          notCovered,
+          next,
+        },
+      );
     case "meets":
       return { subject, result: `this run meets ${property} after ${steps}`, notCovered };
     case "holds": {

@@ -19,7 +19,7 @@ export const instanceTitle = (instance: Instance): string => {
 
 export type CheckSubject = Pick<
   CheckReport,
-  "model" | "scenario" | "bug" | "parameters" | "faults"
+  "model" | "scenario" | "bug" | "parameters" | "faults" | "mutant"
 >;
 
 /** Returns the title, subtitle and bounds that open a report on one scenario of a model. */
@@ -40,8 +40,9 @@ export const subjectOfCheck = ({
   model,
   scenario,
   bug,
-}: Pick<CheckSubject, "model" | "scenario" | "bug">): string =>
-  `${model} > ${scenario}${bugText(bug)}`;
+  mutant,
+}: Pick<CheckSubject, "model" | "scenario" | "bug" | "mutant">): string =>
+  `${model} > ${scenario}${bugText(bug)}${mutant === undefined ? "" : `, as the mutant ${mutant}`}`;
 
 /**
  * Renders the top of a report on a scenario.

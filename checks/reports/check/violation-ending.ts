@@ -1,9 +1,11 @@
 /** Words a violated property for the ending of any report that shows a counterexample. */
 import { counted, listed, nonEmptyTexts } from "../../base/text.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
+import type { FaultyStep } from "../../results/faulty-step-report.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { Ending } from "../render/ending.ts";
 import { lengthUnit, liesText } from "../render/numbers.ts";
+import { faultyStepText } from "../trace/faulty-step-text.ts";
 import { violationDetails } from "../trace/violation-details.ts";
 
 export const violationEnding = (
@@ -11,10 +13,18 @@ export const violationEnding = (
   property: string,
   trace: Counterexample | null,
   inRounds: boolean,
+  faultyStep?: FaultyStep,
 ): Ending => ({
   subject,
   result: `${property} is violated${trace === null ? "" : ` ${whenText(trace, inRounds)}`}`,
-  details: trace === null ? [] : [...outOfReachTexts(trace), ...violationDetails(trace)],
+  details:
+    trace === null
+      ? []
+      : [
+          ...outOfReachTexts(trace),
+          ...violationDetails(trace),
+          ...(faultyStep ? [faultyStepText(faultyStep, trace)] : []),
+        ],
 });
 
 /** A witness is normally good news, so its violation needs a reason. */

@@ -1,6 +1,6 @@
 /** Builds the command lines and options that a report prints so that users can repeat a result. */
 import { commandLine, optionWords } from "../../base/text.ts";
-import { isRecord } from "../../base/values.ts";
+import { isRecord, picked } from "../../base/values.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import type { WorldOptions } from "../../results/world-report.ts";
 
@@ -62,6 +62,7 @@ export const assignmentWords = (assignments: readonly Assignment[]): readonly st
 export interface Choices extends ParameterFlags {
   readonly scenario?: string;
   readonly bug?: string;
+  readonly mutant?: string;
   readonly property?: readonly string[];
   readonly fault?: readonly string[];
 }
@@ -71,7 +72,7 @@ export interface Choices extends ParameterFlags {
  * @param more command-specific options, inserted before the properties.
  */
 export const choiceWords = (flags: Choices, more: readonly string[] = []): readonly string[] => [
-  ...optionWords({ scenario: flags.scenario, bug: flags.bug, fault: flags.fault }),
+  ...optionWords(picked(flags, "scenario", "bug", "mutant", "fault")),
   ...more,
   ...optionWords({ property: flags.property }),
   ...assignmentWords(assignmentsOf(flags)),

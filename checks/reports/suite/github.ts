@@ -7,6 +7,8 @@ import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import type { Frame } from "../../base/host/stack.ts";
 import { sanitize } from "../../base/text.ts";
 import type { CheckResult, NotRun, SilentRule } from "../../results/check-all-report.ts";
+import { unacceptedMutants } from "../../results/mutants.ts";
+import type { CheckReport } from "../../results/report.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { stripColours } from "../render/terminal.ts";
 import type { Reporter, RerunCommand } from "./reporter.ts";
@@ -63,10 +65,28 @@ const failureCommand = (result: CheckResult, again: string, folder: string): str
   );
 };
 
-const errorCommand = (title: string, message: string, place: Frame | null): string => {
+/** Annotates each line of a model whose mutant no property notices. They are errors under `--strict`. */
+export const mutantAnnotations = (report: CheckReport, folder: string): string => {
+  const { mutation, refused } = sanitizeReport(report);
+  return (mutation ? unacceptedMutants(mutation, "unnoticed") : [])
+    .map(({ id, source, change, reason }) =>
+      annotation(
+        refused === undefined ? "warning" : "error",
+        `mutant ${id}`,
+        `No property notices if ${change}: ${reason}`,
+        parseRepositoryLocation(source, folder),
+      ),
+    )
+    .join("");
+};
+
+const errorCommand = (title: string, message: string, place: Frame | null): string =>
+  annotation("error", title, message, place);
+
+const annotation = (level: string, title: string, message: string, place: Frame | null): string => {
   const properties = Object.entries({ ...place, title });
   const pairs = properties.map(([name, value]) => `${name}=${escapeProperty(String(value))}`);
-  return `::error ${pairs.join(",")}::${escapeData(message)}\n`;
+  return `::${level} ${pairs.join(",")}::${escapeData(message)}\n`;
 };
 
 const escapeData = (text: string): string =>
@@ -79,7 +99,7 @@ const escapeProperty = (text: string): string =>
  * Keeps printed text from acting as a workflow command. GitHub Actions executes every output line
  * that begins with two colons, even after white space.
  */
-const escapeCommands = (text: string): string =>
+export const escapeCommands = (text: string): string =>
   escapeLegacyCommands(stripColours(text)).replaceAll(/^(\s*):(?=:)/gm, "$1\\u{3a}");
 
 /** Escapes GitHub's legacy `##[command]` syntax, which the runner executes even mid-line. */

@@ -32,36 +32,13 @@ import {
 export const followRounds = (
   instance: Instance,
   property: CheckedProperty,
-  { steps, initial, sent = [], traitors: traitorIds = [] }: Recorded,
-): ReplayedRun<StrategyPrefix> => {
-  const traitors = traitorsIn(instance, traitorIds);
-  const traitorMessages = steps.flatMap((step, index) =>
-    atStep(index + 1, () => traitorMessagesIn(instance, traitors, step)),
-  );
-
-  // A node may have several ways to start in its saved state, each sending different messages. So
-  // there may be several combinations to try.
-  const starts = [...combinations(matchingOutcomes(instance, initial))];
-  const sentAt = (outcomes: Strategy["outcomes"]): readonly Message[] => {
-    const run = new RoundRun(instance, {
-      traitors,
-      outcomes,
-      said: traitorMessages,
-      isInOrder: true,
-    });
-    return run.initialMessages.map((envelope) => messageOf(run, envelope));
-  };
-  return followFromAny(starts, sent, sentAt, (outcomes) => {
-    const run = new RoundRun(instance, {
-      traitors,
-      outcomes,
-      said: traitorMessages,
-      isInOrder: true,
-    });
+  recorded: Recorded,
+): ReplayedRun<StrategyPrefix> =>
+  withRecordedRun(instance, recorded, (run) => {
     let before: Snapshot | undefined;
     const isSettled = () =>
       propertyScope(property) !== "run" && settles(run.snapshot, property, before);
-    for (const [index, step] of steps.entries()) {
+    for (const [index, step] of recorded.steps.entries()) {
       // Stop once the state violates the property or, for a `sometimes` goal, satisfies it.
       if (isSettled()) break;
       before = run.snapshot;
@@ -73,6 +50,31 @@ export const followRounds = (
       isViolated: isSettled(),
     };
   });
+
+/**
+ * Starts the run in which the traitors act as in a saved trace, and passes it to `follow`. If several
+ * starts match the trace, they are tried until `follow` does not throw.
+ */
+export const withRecordedRun = <T>(
+  instance: Instance,
+  { steps, initial, sent = [], traitors: traitorIds = [] }: Recorded,
+  follow: (run: RoundRun) => T,
+): T => {
+  const traitors = traitorsIn(instance, traitorIds);
+  const said = steps.flatMap((step, index) =>
+    atStep(index + 1, () => traitorMessagesIn(instance, traitors, step)),
+  );
+  const runFrom = (outcomes: Strategy["outcomes"]): RoundRun =>
+    new RoundRun(instance, { traitors, outcomes, said, isInOrder: true });
+
+  // A node may have several ways to start in its saved state, each sending different messages. So
+  // there may be several combinations to try.
+  const starts = [...combinations(matchingOutcomes(instance, initial))];
+  const sentAt = (outcomes: Strategy["outcomes"]): readonly Message[] => {
+    const run = runFrom(outcomes);
+    return run.initialMessages.map((envelope) => messageOf(run, envelope));
+  };
+  return followFromAny(starts, sent, sentAt, (outcomes) => follow(runFrom(outcomes)));
 };
 
 /**

@@ -1,0 +1,47 @@
+/** Adds to the report of a declared bug or a mutant what the correct rules would have done. */
+import type { Model } from "../../../models/language/protocol.ts";
+import { InvalidModel, unlessThrows, UsageError } from "../../base/errors.ts";
+import { withoutDefaultEventCap } from "../../model/default-event-cap.ts";
+import { instanceOf } from "../../model/instance.ts";
+import { originOf } from "../../model/mutant.ts";
+import type { CheckOptions } from "../../results/check-options.ts";
+import type { CheckReport, Counterexample } from "../../results/report.ts";
+import { faultyStepOf } from "../../semantics/traces/faulty-step.ts";
+
+type Subject = Pick<CheckReport, "scenario" | "bug">;
+
+/** @param trace the run that violates a property; null if there is none. */
+export const faultyRulesFieldsOf = (
+  model: Model,
+  subject: Subject,
+  options: Pick<CheckOptions, "parameters">,
+  trace: Counterexample | null,
+): Pick<CheckReport, "mutant" | "faultyStep"> => {
+  const origin = originOf(model);
+  const correct = origin
+    ? { model: { ...origin.correct, scenarios: model.scenarios }, parameters: {} }
+    : withoutBug(model, subject);
+
+  const find = () => {
+    const parameters = { ...correct!.parameters, ...options.parameters };
+    const instance = instanceOf(correct!.model, { scenario: subject.scenario, parameters }, trace!);
+    return faultyStepOf(withoutDefaultEventCap(instance), trace!);
+  };
+  // A scenario may exist only for its bug, so the correct rules need not work in it.
+  const faultyStep =
+    correct && trace && unlessThrows(UsageError, () => unlessThrows(InvalidModel, find));
+  return { ...(origin && { mutant: origin.id }), ...(faultyStep && { faultyStep }) };
+};
+
+/** Returns the correct counterpart of a bug; null without a bug, or if the bug is in the signatures. */
+const withoutBug = (model: Model, { bug: name }: Subject) => {
+  const bug = name === null ? undefined : model.bugs[name];
+  if (bug === undefined || bug.signatures !== undefined) return null;
+
+  // A bug may consist only of parameters, such as a small quorum, which the correct run must not get.
+  // Beside faulty rules, parameters are bounds, such as a third ballot, which that run needs too.
+  const hasFaultyRules = (bug.rules ?? bug.joint ?? bug.durable ?? bug.quorum) !== undefined;
+  // The replay must keep the messages that the bug's run has kept.
+  const obsolete = bug.obsolete && { obsolete: { ...model.obsolete, ...bug.obsolete } };
+  return { model: { ...model, ...obsolete }, parameters: hasFaultyRules ? bug.parameters : {} };
+};

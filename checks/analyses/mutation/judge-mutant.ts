@@ -1,0 +1,154 @@
+/** Decides what needs one site of a model's rules, by checking its mutant against each baseline. */
+import type { Model } from "../../../models/language/protocol.ts";
+import type { Deadline } from "../../base/deadline.ts";
+import type { MutationSite } from "../../model/mutant.ts";
+import type { MutantReport } from "../../results/mutation-report.ts";
+import type { CheckReport } from "../../results/report.ts";
+import {
+  type MutationBaseline,
+  type Baselines,
+  type BoundedCheck,
+  checkWithin,
+} from "./baselines.ts";
+import { lostValueIn, newMoveIn, newStateIn } from "./behaviour.ts";
+
+export type MutantFinding = Pick<
+  MutantReport,
+  "outcome" | "scenario" | "property" | "length" | "beyond" | "reason"
+>;
+
+/** A mutant's search gets this many times the states of its baseline, and `EXTRA_STATES` more. */
+const MAX_GROWTH = 4;
+const EXTRA_STATES = 5_000;
+/** The units of work of the simulation that follows an unfinished search of the user's scenario. */
+const SIMULATION_WORK = 32;
+
+const OUTGROWN =
+  "it has far more states than the correct rules; if a request or timer can now repeat for ever, " +
+  "add limits to the scenario";
+
+/** The outcomes of a mutant that no scenario refutes. If scenarios differ, the earliest one counts. */
+const SURVIVALS: readonly MutantFinding["outcome"][] = [
+  "unnoticed",
+  "undecided",
+  "progress",
+  "unneeded",
+];
+
+export const stateLimitOf = ({ report, behaviour }: MutationBaseline): number =>
+  behaviour === null ? report.states : MAX_GROWTH * report.states + EXTRA_STATES;
+
+/**
+ * Whether a site's mutant may behave differently within a baseline's bounds. If it would have computed
+ * the correct value in every rule call of a complete search, then it has the same runs.
+ */
+const mayDiffer = (
+  { report, behaviour, reached }: MutationBaseline,
+  site: MutationSite,
+): boolean => {
+  if (behaviour === null) return true;
+  if (site.kind !== "durable") return reached.get(site) === true;
+  return report.coverage!.actions.some(({ action, times }) => action === "restart" && times > 0);
+};
+
+/** @param mutant builds the site's mutant. It is not called if no baseline needs that. */
+export const judgeMutant = async (
+  site: MutationSite,
+  mutant: () => Promise<Model | null>,
+  { scenarios, trials }: Baselines,
+  deadline: Deadline,
+): Promise<MutantFinding> => {
+  const own = scenarios[0]!;
+  const checkAgainst = async (baseline: MutationBaseline) =>
+    checkWithin(await mutant(), baseline, deadline, { maxStates: stateLimitOf(baseline) });
+
+  // A search that cannot finish is the costliest, so it comes after the other scenarios.
+  const ordered = own.behaviour === null ? [...scenarios.slice(1), own] : scenarios;
+  const survivals: MutantFinding[] = [{ outcome: "unneeded", scenario: own.scenario }];
+  for (const baseline of ordered.filter((candidate) => mayDiffer(candidate, site))) {
+    const finding = findingOf(await checkAgainst(baseline), baseline, site);
+    if (!SURVIVALS.includes(finding.outcome)) return finding;
+    survivals.push(finding);
+  }
+
+  if (survivals.some(({ outcome }) => outcome === "undecided")) {
+    const request = { method: "simulation", maxWork: SIMULATION_WORK } as const;
+    const simulated = await checkWithin(await mutant(), own, deadline, { request });
+    if (simulated?.report.verdict === "violated") return violationOf(simulated.report);
+  }
+
+  for (const trial of trials.filter((candidate) => mayDiffer(candidate, site))) {
+    const { report } = (await checkAgainst(trial)) ?? {};
+    if (report?.verdict === "violated")
+      return { ...violationOf(report), outcome: "violated-beyond", beyond: trial.beyond! };
+  }
+  const rankOf = ({ outcome }: MutantFinding): number => SURVIVALS.indexOf(outcome);
+  return survivals.toSorted((a, b) => rankOf(a) - rankOf(b))[0]!;
+};
+
+const violationOf = ({ scenario, property, counterexample }: CheckReport): MutantFinding => ({
+  outcome: "violated",
+  scenario,
+  property: property!,
+  ...(counterexample && { length: counterexample.length }),
+});
+
+const findingOf = (
+  checked: BoundedCheck | null,
+  baseline: MutationBaseline,
+  site: MutationSite,
+): MutantFinding => {
+  const { scenario } = baseline;
+  if (checked === null) return { outcome: "invalid", scenario };
+
+  const { report } = checked;
+  switch (report.verdict) {
+    case "violated":
+      return violationOf(report);
+    case "vacuous":
+      return { outcome: "vacuous", scenario, reason: report.vacuity[0]! };
+    case "invalid-model":
+      return { outcome: "invalid", scenario, reason: report.problem!.message };
+    case "budget-exceeded": {
+      const hasGrown = baseline.behaviour !== null && report.stopped === "states";
+      return { outcome: "undecided", scenario, ...(hasGrown && { reason: OUTGROWN }) };
+    }
+    case "holds-within-bounds":
+      return { ...survivalOf(checked, baseline, site), scenario };
+  }
+};
+
+/** Classifies a mutant that passes, by how its states differ from those of the correct rules. */
+const survivalOf = (
+  checked: BoundedCheck,
+  { behaviour: correct, report }: MutationBaseline,
+  { kind, field, isReset }: MutationSite,
+): Pick<MutantFinding, "outcome" | "reason"> => {
+  const mutated = checked.behaviour();
+  if (correct === null || mutated === null) return { outcome: "undecided" };
+  const reaches = (ignored?: string): string | null => {
+    const state = newStateIn(mutated, correct, ignored);
+    if (state !== null) return `it reaches a state with ${state}`;
+    const move = newMoveIn(mutated, correct, ignored);
+    return move === null ? null : `a step goes ${move}`;
+  };
+
+  const silenced = report.rules.find(
+    ({ rule, fired }) =>
+      fired && checked.report.rules.some((other) => other.rule === rule && !other.fired),
+  );
+  // A forgotten update always changes its own field, so its effects on other fields tell more. If it
+  // only emptied a collection, and has no such effects, then it merely saves memory.
+  const updated = kind === "update" ? field : undefined;
+  const reason =
+    (silenced && `${silenced.rule} never fires`) ??
+    reaches(updated) ??
+    lostValueIn(mutated, correct) ??
+    (updated === undefined || isReset === true ? null : reaches());
+  if (reason !== null) return { outcome: "unnoticed", reason };
+
+  // If something is forgotten, a run may get stuck although other runs still reach every state.
+  const forgets = kind === "send" || kind === "durable" || kind === "update";
+  const mayStall = forgets || newStateIn(correct, mutated) !== null;
+  return { outcome: mayStall ? "progress" : "unneeded" };
+};

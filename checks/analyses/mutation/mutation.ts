@@ -1,0 +1,181 @@
+/**
+ * The option `mutate` doubts a pass: it checks the model again with one slip in its rules at a time.
+ * A slip that violates a property shows why its line is needed. A slip that changes what happens
+ * while the check still passes shows a property that is missing or too weak.
+ */
+import type { Model } from "../../../models/language/protocol.ts";
+import { getOrCreate } from "../../base/collections.ts";
+import { Deadline } from "../../base/deadline.ts";
+import { UsageError } from "../../base/errors.ts";
+import { isAborted } from "../../base/pacer.ts";
+import { picked } from "../../base/values.ts";
+import { withGivenFaults } from "../../model/faults/given-faults.ts";
+import { instanceOf } from "../../model/instance.ts";
+import { declaredName } from "../../model/instance/for-each.ts";
+import { isWitnessKind } from "../../model/kinds.ts";
+import { type MutableSource, type MutationSite, withRulesOf } from "../../model/mutant.ts";
+import type { Shape } from "../../model/schema/shape.ts";
+import type { CheckOptions } from "../../results/check-options.ts";
+import { refusalsOfMutation } from "../../results/mutants.ts";
+import type { MutantReport, MutationReport } from "../../results/mutation-report.ts";
+import type { CheckReport } from "../../results/report.ts";
+import { selectionOf } from "../check/identity.ts";
+import { type Baselines, baselinesOf, checkWithin } from "./baselines.ts";
+import { type MutantFinding, judgeMutant, stateLimitOf } from "./judge-mutant.ts";
+
+/** @throws UsageError unless the options check the correct rules, from their initial states. */
+export const assertMutable = (options: CheckOptions): void => {
+  const conflict = (["bug", "from", "seek"] as const).find((name) => options[name] !== undefined);
+  if (conflict !== undefined) throw new UsageError(`mutate cannot be combined with ${conflict}`);
+};
+
+/**
+ * Adds the field `mutation` to the report of a pass, and what `strict` refuses of it. Any other report
+ * is returned unchanged.
+ * @param report the result of `check(model, options)`.
+ * @param onMutant called before each mutant, with the number of those that are done.
+ */
+export const withMutation = async (
+  model: Model,
+  source: MutableSource,
+  { options, report }: { readonly options: CheckOptions; readonly report: CheckReport },
+  onMutant: (done: number, total: number) => void = () => {},
+): Promise<CheckReport> => {
+  if (report.verdict !== "holds-within-bounds") return report;
+  const checked = withGivenFaults(model, options);
+  const mutation = await new Mutation(checked, source, options, report).run(onMutant);
+
+  const refusals = options.strict === true ? refusalsOfMutation(mutation) : [];
+  const refused = [...(report.refused ?? []), ...refusals];
+  return { ...report, mutation, ...(refused.length > 0 && { refused }) };
+};
+
+class Mutation {
+  readonly #model: Model;
+  readonly #source: MutableSource;
+  readonly #options: CheckOptions;
+  readonly #pass: CheckReport;
+  readonly #deadline: Deadline;
+  readonly #mutants = new Map<MutationSite, Promise<Model | null>>();
+
+  constructor(model: Model, source: MutableSource, options: CheckOptions, pass: CheckReport) {
+    this.#model = model;
+    this.#source = source;
+    this.#options = options;
+    this.#pass = pass;
+    this.#deadline = new Deadline((options.timeout ?? Infinity) - pass.seconds);
+  }
+
+  async run(onMutant: (done: number, total: number) => void): Promise<MutationReport> {
+    const subject = { options: this.#options, pass: this.#pass };
+    const baselines = await baselinesOf(this.#model, this.#source, subject, this.#deadline);
+    if (typeof baselines === "string") return skipped(baselines);
+    const sites = await this.#sitesOfRules(baselines);
+    if (this.#isOver) return skipped("the time was up, or the check was interrupted");
+    if (sites.length === 0)
+      return skipped("the model's own files have no rule that can be mutated");
+
+    const findings = new Map<MutationSite, MutantFinding>();
+    for (const site of sites) {
+      onMutant(findings.size, sites.length);
+      findings.set(site, await this.#judge(site, baselines));
+    }
+    return {
+      mutants: [...findings].map(([site, finding]) => reportOf(site, finding)),
+      scenarios: baselines.scenarios.map(({ scenario }) => scenario),
+      tooLarge: baselines.tooLarge,
+      unviolated: await this.#unviolatedProperties(findings, baselines),
+    };
+  }
+
+  get #isOver(): boolean {
+    return this.#deadline.isPast || isAborted(this.#options.signal);
+  }
+
+  /** Resolves to null if the model's files throw while they load with the slip. */
+  #mutantOf(site: MutationSite): Promise<Model | null> {
+    return getOrCreate(this.#mutants, site, () =>
+      this.#source.withSlip(site).then(
+        (changed) => withRulesOf(this.#model, changed),
+        () => null,
+      ),
+    );
+  }
+
+  /** If the time runs out meanwhile, a trial may have missed a violation, so no survivor is decided. */
+  async #judge(site: MutationSite, baselines: Baselines): Promise<MutantFinding> {
+    const undecided: MutantFinding = { outcome: "undecided", scenario: this.#pass.scenario };
+    if (this.#isOver) return undecided;
+    const finding = await judgeMutant(site, () => this.#mutantOf(site), baselines, this.#deadline);
+    return this.#isOver && finding.property === undefined ? undecided : finding;
+  }
+
+  /**
+   * Selects the sites of the functions that rules have called, in the order of the source. Other
+   * functions belong to properties, declared bugs or other models.
+   */
+  async #sitesOfRules({ scenarios, trials }: Baselines): Promise<readonly MutationSite[]> {
+    const reached = [...scenarios, ...trials].flatMap((baseline) => [...baseline.reached.keys()]);
+    const called = new Set(reached.map(({ owner }) => owner));
+    const { nodes } = instanceOf(this.#model, selectionOf(this.#options));
+    const fields = new Set(nodes.flatMap(({ shape }) => fieldNamesOf(shape)));
+
+    const sites: MutationSite[] = [];
+    for (const site of this.#source.sites) {
+      const isOfRule =
+        site.kind === "durable"
+          ? durableTextOf((await this.#mutantOf(site)) ?? this.#model) !==
+            durableTextOf(this.#model)
+          : called.has(site.owner) && (site.field === undefined || fields.has(site.field));
+      if (isOfRule) sites.push(site);
+    }
+    return sites.toSorted((a, b) => a.id.localeCompare(b.id, "en", { numeric: true }));
+  }
+
+  /** A search ends at its first violation, so the refuted mutants are searched again for the others. */
+  async #unviolatedProperties(
+    findings: ReadonlyMap<MutationSite, MutantFinding>,
+    { scenarios, trials }: Baselines,
+  ): Promise<readonly string[]> {
+    const declared = (name: string): string => declaredName(this.#model, name);
+    const checked = this.#pass.properties.filter(({ kind }) => !isWitnessKind(kind));
+    const left = new Set(checked.map(({ name }) => declared(name)));
+    const refuted = [...findings].filter(([, { property }]) => property !== undefined);
+    for (const [, { property }] of refuted) left.delete(declared(property!));
+
+    for (const [site, { scenario, beyond }] of refuted) {
+      if (left.size === 0 || this.#isOver) break;
+      const baseline = [...scenarios, ...trials].find(
+        (candidate) => candidate.scenario === scenario && candidate.beyond === beyond,
+      )!;
+      const more = { properties: [...left], goOn: true, maxStates: stateLimitOf(baseline) };
+      const result = await checkWithin(await this.#mutantOf(site), baseline, this.#deadline, more);
+      for (const { name, status } of result?.report.properties ?? [])
+        if (status === "violated") left.delete(declared(name));
+    }
+    return this.#isOver ? [] : [...left];
+  }
+}
+
+const skipped = (reason: string): MutationReport => ({
+  mutants: [],
+  scenarios: [],
+  tooLarge: [],
+  unviolated: [],
+  skipped: reason,
+});
+
+const reportOf = (site: MutationSite, finding: MutantFinding): MutantReport => {
+  const { id, source, rule, kind, change } = site;
+  const isOpen = finding.outcome === "unnoticed" || finding.outcome === "undecided";
+  return { id, source, rule, kind, change, ...finding, ...(isOpen && picked(site, "accepted")) };
+};
+
+const durableTextOf = ({ vocabulary }: Model): string =>
+  JSON.stringify(Object.values(vocabulary.roles).map(({ durable }) => durable));
+
+const fieldNamesOf = (shape: Shape): readonly string[] => {
+  if (shape.kind === "refined") return fieldNamesOf(shape.of);
+  if (shape.kind === "union") return shape.members.flatMap(fieldNamesOf);
+  return shape.kind === "struct" ? shape.fields.map(({ name }) => name) : [];
+};

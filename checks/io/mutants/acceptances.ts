@@ -1,0 +1,33 @@
+/** Reads the comments by which a user accepts mutants, such as `// accepted mutant b: only frees memory`. */
+import type { BabelNode, ParsedModule } from "../../base/host/syntax.ts";
+import { ACCEPTANCE } from "../../results/mutants.ts";
+
+/** The groups are the letters of the mutants, if the comment names any, and the reason. */
+const COMMENT = new RegExp(`^[\\s*]*${ACCEPTANCE}s?\\b([a-z, ]*):\\s*(\\S.*)`, "i");
+
+/**
+ * Returns a function that gives the reason with which a comment accepts the mutant of a node that has
+ * some letters. A comment after code covers its line, and any other covers the code that begins below it.
+ */
+export const acceptancesIn = ({ text, comments, nodes }: ParsedModule) => {
+  const acceptances = comments.flatMap(({ value, start, end, loc }) => {
+    const [, named = "", reason] = COMMENT.exec(value) ?? [];
+    if (reason === undefined) return [];
+    const accepted = { reason: reason.trim(), letters: named.split(/[ ,]+/).filter(Boolean) };
+
+    const lineStart: number = start - loc.start.column;
+    if (text.slice(lineStart, start).trim() !== "") return { ...accepted, start: lineStart, end };
+    const [below] = nodes
+      .filter((node) => node.start >= end && node.type !== "Program")
+      .toSorted((a, b) => a.start - b.start);
+    return { ...accepted, start: end, end: below?.end ?? end };
+  });
+
+  return (node: BabelNode, letter: string): string | undefined =>
+    acceptances.findLast(
+      ({ start, end, letters }) =>
+        start <= node.start &&
+        node.start < end &&
+        (letters.length === 0 || letters.includes(letter)),
+    )?.reason;
+};

@@ -1,0 +1,60 @@
+/**
+ * Rewrites a module so that one compilation serves all its mutants. Each expression that has a slip
+ * becomes a call of the function that `SWITCH_MODULE` exports, on the same line:
+ *
+ *     if (held) return null;
+ *     if (__site(7, (value) => value, () => false, held)) return null;
+ */
+import type { BabelNode } from "../../base/host/syntax.ts";
+import { type Slip, STATE_ARGUMENT } from "./slips.ts";
+
+export const SWITCH_MODULE = "strategos:mutation";
+
+type Evaluation = (...operands: readonly unknown[]) => unknown;
+
+/** Gives the value of a rewritten expression: it calls `mutated` if the slip `index` is on, else `correct`. */
+export type SiteSwitch = (
+  index: number,
+  correct: Evaluation,
+  mutated: Evaluation,
+  ...operands: readonly unknown[]
+) => unknown;
+
+/** Text to put before and after a node. */
+type Wrapping = readonly [node: BabelNode, before: string, after: string];
+
+/** @param firstIndex the index of the first slip among those of all the model's files. */
+export const instrumented = (text: string, slips: readonly Slip[], firstIndex: number): string => {
+  const arrows = new Set(slips.flatMap(({ needsStateOf }) => needsStateOf ?? []));
+  const wrappings = [
+    ...Array.from(arrows, withNamedState),
+    ...slips.map((slip, at) => callOfSwitch(slip, firstIndex + at)),
+  ];
+
+  // An enclosing node must be wrapped around its parts. The sort is stable, so the wrappings of one
+  // node nest in the order of their slips.
+  const outerFirst = wrappings.toSorted(([a], [b]) => a.start - b.start || b.end - a.end);
+  // Each character has a slot, so that an edit moves no other.
+  const slots = [...text.replace(/^#!/, "//").split(""), ""];
+  for (const { node } of slips.filter(({ takesOperands }) => takesOperands)) {
+    const at = text.indexOf(node.operator, node.left.end);
+    slots.fill("", at, at + node.operator.length)[at] = ",";
+  }
+  for (const [{ start, end }, before, after] of outerFirst.toReversed()) {
+    slots[start] = before + slots[start]!;
+    slots[end - 1] += after;
+  }
+  return `import { site as __site } from "${SWITCH_MODULE}"; ${slots.join("")}`;
+};
+
+const withNamedState = (arrow: BabelNode): Wrapping => [
+  arrow,
+  `(${STATE_ARGUMENT}, ...__rest) => (`,
+  `)(${STATE_ARGUMENT}, ...__rest)`,
+];
+
+const callOfSwitch = (slip: Slip, index: number): Wrapping => {
+  const { node, correct = "(value) => value", mutated, isShorthand } = slip;
+  const key = isShorthand === true ? `${node.name}:` : "";
+  return [node, `${key} __site(${index}, (${correct}), (${mutated}), `, ")"];
+};

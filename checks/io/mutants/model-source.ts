@@ -1,0 +1,78 @@
+/** Finds the source of a model, for the option `mutate` and for `--mutant`. */
+import { readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import type { Model } from "../../../models/language/protocol.ts";
+import { areEqual } from "../../base/collections.ts";
+import { UsageError } from "../../base/errors.ts";
+import { splitReference } from "../../base/export-reference.ts";
+import { fileOf } from "../../base/host/locate-model.ts";
+import { locateRules } from "../../base/host/locate.ts";
+import { fileNamed, packageRoot } from "../../base/host/paths.ts";
+import { parseModule } from "../../base/host/syntax.ts";
+import { commandLine } from "../../base/text.ts";
+import { type MutableSource, mutantOf } from "../../model/mutant.ts";
+import { isModel } from "../../model/validation/validate.ts";
+import { exportOf, isPath, type Loaded } from "../loaders/load-model.ts";
+import { mutableSourceOf, valueImportsOf } from "./mutable-source.ts";
+
+const catalogueFileOf = (name: string): string =>
+  fileNamed(`${name}.ts`, join(packageRoot, "models"));
+
+export const sourceOfLoaded = ({ model, module }: Loaded): Promise<MutableSource> => {
+  const { file, exported } = splitReference(module ?? catalogueFileOf(model.name));
+  return mutableSourceOf(model, resolve(file), (exports) => exportOf(exports, exported) as Model);
+};
+
+/** Replaces a loaded model by its mutant with an id. @throws UsageError if it has no such mutant. */
+export const withMutant = async (loaded: Loaded, id: string): Promise<Loaded> => {
+  const source = await sourceOfLoaded(loaded);
+  const site = source.sites.find((candidate) => candidate.id === id);
+  if (site !== undefined) return { ...loaded, model: await mutantOf(loaded.model, source, site) };
+
+  const name = loaded.module ?? loaded.model.name;
+  const list = commandLine("check", name, "--mutate", "--verbose");
+  throw new UsageError(`${name} has no mutant ${id}; this lists its mutants: ${list}`);
+};
+
+/** A file that imports one of these runs checks or tests while it loads. */
+const RUNNERS = new Set(["strategos", "vitest", "node:test", "@jest/globals"]);
+
+/**
+ * Finds the source of a model that a program has imported. Its functions reject with a `UsageError`
+ * if the file exports no such model.
+ * @throws UsageError if the model's file is unknown, or cannot be evaluated again.
+ */
+export const sourceOfModel = (model: Model): Promise<MutableSource> => {
+  const refuse = (): never => {
+    throw new UsageError(
+      `mutate evaluates the file of ${model.name} again for each mutant, so export the model ` +
+        "unchanged from a file that runs no checks or tests",
+    );
+  };
+  const name = fileOf(model) ?? refuse();
+  const file = isPath(name) ? resolve(name) : catalogueFileOf(name);
+  const module = parseModule(readFileSync(file, "utf8")) ?? refuse();
+  if (valueImportsOf(module).some((specifier) => RUNNERS.has(specifier))) refuse();
+
+  // A variant such as `{ ...base, rules }` seems to come from the file of its base. So an export counts
+  // only if its rules are written at the same lines as the model's.
+  let exported: string | undefined;
+  const isSame = (other: unknown): boolean =>
+    isModel(other) && other.name === model.name && areEqual(outlineOf(other), outlineOf(model));
+  return mutableSourceOf(model, file, (exports) => {
+    exported ??= ["default", ...Object.keys(Object(exports))].find((key) =>
+      isSame(exportOf(exports, key)),
+    );
+    return exportOf(exports, exported ?? refuse()) as Model;
+  });
+};
+
+/** Lists where a model's rules are written, and which of its fields are durable. */
+const outlineOf = ({ rules, joint = {}, vocabulary }: Model): readonly string[] => {
+  const functions = [
+    ...Object.values(rules).flatMap(Object.values),
+    ...Object.values(joint).map(({ rule }) => rule),
+  ];
+  const places = locateRules(functions).filter((place) => !place?.includes("models/language/"));
+  return [...places, ...Object.values(vocabulary.roles).map(({ durable }) => durable)].map(String);
+};

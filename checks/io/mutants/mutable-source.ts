@@ -1,0 +1,134 @@
+/** Reads the files of a model, and evaluates them again with a slip. No file is changed or cached. */
+import { readFileSync } from "node:fs";
+import { dirname, join, relative, sep } from "node:path";
+import type { Model } from "../../../models/language/protocol.ts";
+import { increase } from "../../base/collections.ts";
+import { UsageError } from "../../base/errors.ts";
+import { packageRoot, shownPath, withSlashes } from "../../base/host/paths.ts";
+import { isOurs } from "../../base/host/stack.ts";
+import { importsIn, type ParsedModule, parseModule } from "../../base/host/syntax.ts";
+import { picked, withoutUndefined } from "../../base/values.ts";
+import type { MutableSource, MutationSite } from "../../model/mutant.ts";
+import { isModule } from "../loaders/load-model.ts";
+import { resolverOf } from "../modules/resolve-imports.ts";
+import { acceptancesIn } from "./acceptances.ts";
+import { instrumented, type SiteSwitch, SWITCH_MODULE } from "./instrument.ts";
+import { type Slip, slipsIn } from "./slips.ts";
+import { Ancestry } from "./tree.ts";
+
+/**
+ * @param file the absolute path of the module that exports the model.
+ * @param modelIn picks the model from the exports of that module.
+ */
+export const mutableSourceOf = async (
+  { rules }: Model,
+  file: string,
+  modelIn: (exports: unknown) => Model,
+): Promise<MutableSource> => {
+  const tags = Object.values(rules).flatMap((table) => Object.keys(table));
+  const sites: MutationSite[] = [];
+  const sources = new Map<string, string>();
+  for (const [path, module] of ownModulesOf(file)) {
+    const ancestry = new Ancestry(module, tags);
+    const slips = slipsIn(module, ancestry);
+    sources.set(path, instrumented(module.text, slips, sites.length));
+    const prefix = path === file ? "" : `${withSlashes(relative(dirname(file), path))}:`;
+    sites.push(...sitesOf(slips, { path, prefix, module, ancestry }));
+  }
+
+  const { evaluatorOf } = await import("../modules/module-loader.ts");
+  const evaluate = evaluatorOf(sources);
+  const modelWith = async (site: SiteSwitch): Promise<Model> =>
+    modelIn(await evaluate({ [SWITCH_MODULE]: { site } }));
+  return {
+    sites,
+    withSlip: (site) => {
+      const active = sites.indexOf(site);
+      return modelWith((index, correct, mutated, ...operands) =>
+        (index === active ? mutated : correct)(...operands),
+      );
+    },
+    withProbes: (onSite) =>
+      modelWith((index, correct, mutated, ...operands) => {
+        const value = correct(...operands);
+        onSite(sites[index]!, mutated(...operands) !== value);
+        return value;
+      }),
+  };
+};
+
+interface SourceFile {
+  readonly path: string;
+  /** What the ids of its mutants begin with. */
+  readonly prefix: string;
+  readonly module: ParsedModule;
+  readonly ancestry: Ancestry;
+}
+
+const sitesOf = (
+  slips: readonly Slip[],
+  { path, prefix, module, ancestry }: SourceFile,
+): readonly MutationSite[] => {
+  const acceptanceOf = acceptancesIn(module);
+  const counts = new Map<number, number>();
+  const letters = new Map<Slip, string>();
+  for (const slip of slips.toSorted((a, b) => a.node.start - b.node.start)) {
+    const { line } = slip.node.loc.start;
+    letters.set(slip, lettersOf(counts.get(line) ?? 0));
+    increase(counts, line);
+  }
+
+  return slips.map((slip) => ({
+    id: `${prefix}${slip.node.loc.start.line}${letters.get(slip)!}`,
+    source: `${shownPath(path)}:${slip.node.loc.start.line}`,
+    rule: ancestry.nameAround(slip.node),
+    kind: slip.kind,
+    change: slip.change,
+    ...picked(slip, "field", "isReset"),
+    ...withoutUndefined({ accepted: acceptanceOf(slip.node, letters.get(slip)!) }),
+    owner: `${path}:${ancestry.ownerOf(slip.node)?.start}`,
+  }));
+};
+
+/** Numbers from 0 as a, b, ..., z, za, zb, and so on. */
+const lettersOf = (number: number): string =>
+  "z".repeat(Math.floor(number / 26)) + String.fromCodePoint(97 + (number % 26));
+
+const MODELS = join(packageRoot, "models") + sep;
+
+/** Whether a file belongs to the user or the catalogue, and not to a package or the model language. */
+const isOwn = (file: string): boolean =>
+  file.startsWith(MODELS)
+    ? !file.startsWith(join(MODELS, "language") + sep)
+    : !isOurs(file) && !file.split(sep).includes("node_modules");
+
+/** Parses a module and the user's modules that it imports. Each follows those that it imports. */
+const ownModulesOf = (entry: string): ReadonlyMap<string, ParsedModule> => {
+  const modules = new Map<string, ParsedModule>();
+  const visited = new Set<string>();
+  const visit = (file: string): void => {
+    if (visited.has(file)) return;
+    visited.add(file);
+    const module = parseModule(readFileSync(file, "utf8").replace(/^\uFEFF/, ""));
+    if (module === null) throw new UsageError(`${shownPath(file)}: mutate cannot parse this file`);
+    // The rewriting makes a file an ES module, which would change what a CommonJS helper exports.
+    if (file !== entry && module.program.sourceType === "script") return;
+
+    const resolve = resolverOf(file, dirname(entry));
+    for (const specifier of valueImportsOf(module)) {
+      const [imported] = /^strategos(?:\/|$)/.test(specifier) ? [] : resolve(specifier);
+      if (imported !== undefined && isModule(imported) && isOwn(imported)) visit(imported);
+    }
+    modules.set(file, module);
+  };
+  visit(entry);
+  return modules;
+};
+
+/** Lists the modules that a module needs at run time while it loads. */
+export const valueImportsOf = (module: ParsedModule): readonly string[] =>
+  importsIn(module)
+    .filter(
+      ({ kind, node }) => kind !== "dynamic" && (node.importKind ?? node.exportKind) !== "type",
+    )
+    .map(({ specifier }) => specifier);

@@ -1,0 +1,224 @@
+/**
+ * Finds the slips that a person could make in a module's rules: a dropped guard, a comparison that is
+ * off by one, a quorum that is one short, a forgotten send or update, and a field that is not durable.
+ */
+import {
+  type BabelNode,
+  constantStringOf,
+  memberKeyOf,
+  type ParsedModule,
+} from "../../base/host/syntax.ts";
+import { truncated } from "../../base/text.ts";
+import type { MutationSite } from "../../model/mutant.ts";
+import { conditionsOf, isPredicate, weakeningsOf } from "./guards.ts";
+import { type Ancestry, withoutTypes } from "./tree.ts";
+
+/** A change to the value of one expression. */
+export interface Slip extends Pick<MutationSite, "kind" | "change" | "field" | "isReset"> {
+  readonly node: BabelNode;
+  /** The source of the function that gives the correct value. By default it returns its argument. */
+  readonly correct?: string;
+  /** The source of the function that gives the mutant's value, from the expression or its operands. */
+  readonly mutated: string;
+  /** Set if the two functions take the operands of a binary expression. */
+  readonly takesOperands?: true;
+  /** Set if the expression is a shorthand member, such as `votes` in `{ ...node, votes }`. */
+  readonly isShorthand?: boolean;
+  /** The arrow function whose first argument `mutated` reads under the name `STATE_ARGUMENT`. */
+  readonly needsStateOf?: BabelNode;
+}
+
+export const STATE_ARGUMENT = "__state";
+
+const MAX_CODE_LENGTH = 60;
+
+/** Lists a module's slips, those of an expression before those of its parts. */
+export const slipsIn = (module: ParsedModule, ancestry: Ancestry): readonly Slip[] => {
+  const finder = new SlipFinder(module.text, ancestry);
+  return module.nodes.flatMap((node) => finder.slipsAt(node));
+};
+
+const OFF_BY_ONE: Readonly<Record<string, string>> = { "<": "<=", "<=": "<", ">": ">=", ">=": ">" };
+/**
+ * The comparisons of a count that get a mutant which counts one vote more, by the side of the count.
+ * `votes.size > half` needs none, since `OFF_BY_ONE` already makes it accept one vote less.
+ */
+const QUORUM_TESTS = { left: [">=", "<", "===", "!=="], right: ["<=", ">", "===", "!=="] };
+
+/** Accepts a set of nodes if one more node would make it a quorum. */
+const SHORT_QUORUM =
+  "(isQuorum) => (members, all) => { const held = [...members]; " +
+  "return [held, ...all.map((other) => [...held, other])].some((set) => isQuorum(set, all)); }";
+
+const isCount = ({ property }: BabelNode): boolean => ["size", "length"].includes(property?.name);
+
+class SlipFinder {
+  readonly #text: string;
+  readonly #ancestry: Ancestry;
+
+  constructor(text: string, ancestry: Ancestry) {
+    this.#text = text;
+    this.#ancestry = ancestry;
+  }
+
+  slipsAt(node: BabelNode): readonly Slip[] {
+    if (node.type === "ObjectProperty" && memberKeyOf(node) === "durable")
+      return this.#volatileFields(node);
+    if (node.type === "ObjectProperty" && memberKeyOf(node) === "when")
+      return this.#jointGuard(node);
+    if (this.#ancestry.ownerOf(node) === undefined || this.#ancestry.mayEndLoop(node)) return [];
+
+    switch (node.type) {
+      case "IfStatement":
+      case "ConditionalExpression":
+        return this.#guards(node);
+      case "LogicalExpression":
+        return this.#ancestry.isPartOfCondition(node) || !isPredicate(node)
+          ? []
+          : this.#droppedConditions(node);
+      case "BinaryExpression":
+        return this.#comparisons(node);
+      case "CallExpression":
+        return this.#calls(node);
+      case "ObjectExpression":
+        return this.#updates(node);
+      default:
+        return [];
+    }
+  }
+
+  #guards(branching: BabelNode): readonly Slip[] {
+    const { test } = branching;
+    const whole = weakeningsOf(branching).map((value) => this.#constant(test, value));
+    return [...whole, ...this.#droppedConditions(test)];
+  }
+
+  #jointGuard({ value }: BabelNode): readonly Slip[] {
+    const isExpression =
+      value.type === "ArrowFunctionExpression" && value.body.type !== "BlockStatement";
+    return isExpression ? [this.#constant(value.body, true)] : [];
+  }
+
+  #droppedConditions(test: BabelNode): readonly Slip[] {
+    return conditionsOf(test).map(({ node, neutral }) => this.#constant(node, neutral));
+  }
+
+  #constant(node: BabelNode, value: boolean): Slip {
+    const change = `${this.#codeOf(node)} is always ${value}`;
+    // An operand of `&&` or `||` may be used as a value, so it changes only if it has the other truth.
+    const mutated = `(value) => (Boolean(value) === ${value} ? value : ${value})`;
+    return { node, kind: "guard", change, mutated };
+  }
+
+  #comparisons(node: BabelNode): readonly Slip[] {
+    const { operator, left, right } = node;
+    const slips: Slip[] = [];
+    const other = OFF_BY_ONE[operator];
+    if (other !== undefined)
+      slips.push({
+        node,
+        kind: "comparison",
+        change: `${this.#codeOf(node)} has ${other} for ${operator}`,
+        correct: `(left, right) => left ${operator} right`,
+        mutated: `(left, right) => left ${other} right`,
+        takesOperands: true,
+      });
+
+    const side = (["left", "right"] as const).find((name) => isCount(node[name]));
+    // A comparison with 0 or 1 only asks whether a collection is empty.
+    const isEmptinessTest = [left, right].some(({ value }) => value === 0 || value === 1);
+    if (side !== undefined && QUORUM_TESTS[side].includes(operator) && !isEmptinessTest)
+      slips.push(this.#shortQuorum(node, node[side], "(count) => count + 1"));
+    return slips;
+  }
+
+  #calls(call: BabelNode): readonly Slip[] {
+    const { callee, arguments: given } = call;
+    const name = callee.name ?? callee.property?.name;
+    if (name === "quorum" && given.length === 2)
+      return [this.#shortQuorum(call, callee, SHORT_QUORUM)];
+    if (name === "atLeast" && given.length >= 2)
+      return [this.#shortQuorum(call, given[0], "(size) => size - 1")];
+    if (name === "to" && given.length >= 2) return [this.#forgottenSend(call)];
+    if (name !== "become") return [];
+
+    // Further arguments of `become` are messages too, such as requests to a store.
+    const sends: readonly BabelNode[] = given.slice(1);
+    return sends
+      .filter((send) => send.type === "CallExpression" && send.callee.type === "MemberExpression")
+      .filter((send) => send.callee.property.name !== "to")
+      .map((send) => this.#forgottenSend(send));
+  }
+
+  #shortQuorum(test: BabelNode, node: BabelNode, mutated: string): Slip {
+    return { node, kind: "quorum", change: `${this.#codeOf(test)} is one short`, mutated };
+  }
+
+  #forgottenSend(node: BabelNode): Slip {
+    const tag = node.callee.name === "to" ? constantStringOf(node.arguments[1]) : null;
+    const change = `${tag ?? this.#codeOf(node)} is not sent`;
+    const mutated = "(send) => (send.to?.length > 0 ? { ...send, to: [] } : send)";
+    return { node, kind: "send", change, mutated };
+  }
+
+  #updates(object: BabelNode): readonly Slip[] {
+    const previous = this.#previousStateOf(object);
+    if (previous === null) return [];
+
+    const members: readonly BabelNode[] = object.properties;
+    return members.flatMap((member): readonly Slip[] => {
+      const field = member.type === "ObjectProperty" ? memberKeyOf(member) : null;
+      if (field === null) return [];
+      const { value, shorthand } = member;
+      if (value.property?.name === field && this.#codeOf(value.object) === previous.code) return [];
+
+      const key = JSON.stringify(field);
+      return [
+        {
+          node: value,
+          kind: "update",
+          change: `${this.#codeOf(member)} is left out`,
+          field,
+          isReset: /^(?:empty|\[\]|new (?:Set|Map)\b.*\(\))$/.test(this.#codeOf(value)),
+          mutated: `(value) => (${key} in Object(${previous.code}) ? (${previous.code})[${key}] : value)`,
+          isShorthand: shorthand,
+          ...(previous.arrow && { needsStateOf: previous.arrow }),
+        },
+      ];
+    });
+  }
+
+  /** Returns the code for the record that an object literal updates; null if it updates none. */
+  #previousStateOf(object: BabelNode): { code: string; arrow?: BabelNode } | null {
+    const [first] = object.properties;
+    if (first?.type === "SpreadElement") {
+      const code = this.#text.slice(first.argument.start, first.argument.end);
+      // The spread of a constant, such as `INITIAL`, starts a state afresh.
+      if (!/^[A-Z]/.test(code)) return /\n|\/\//.test(code) ? null : { code };
+    }
+
+    const rule = this.#ancestry.isNextState(object) ? this.#ancestry.ruleFunctionOf(object) : null;
+    if (rule === null) return null;
+    const name: string | undefined = rule.params[0]?.name;
+    if (name !== undefined) return { code: name };
+    const isArrow = rule.type === "ArrowFunctionExpression";
+    return isArrow ? { code: STATE_ARGUMENT, arrow: rule } : { code: "arguments[0]" };
+  }
+
+  #volatileFields(member: BabelNode): readonly Slip[] {
+    const fields: readonly BabelNode[] = withoutTypes(member.value).elements ?? [];
+    return fields
+      .flatMap((element) => constantStringOf(element) ?? [])
+      .map((field) => ({
+        node: member.value,
+        kind: "durable",
+        change: `${field} is not durable`,
+        field,
+        mutated: `(fields) => fields.filter((name) => name !== ${JSON.stringify(field)})`,
+      }));
+  }
+
+  #codeOf({ start, end }: BabelNode): string {
+    return truncated(this.#text.slice(start, end).replaceAll(/\s+/g, " "), MAX_CODE_LENGTH);
+  }
+}

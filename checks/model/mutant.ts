@@ -1,0 +1,85 @@
+/** Builds a *mutant*: a model with one slip in its rules, such as a dropped guard. */
+import type { Model, Scenario } from "../../models/language/protocol.ts";
+import { inheritFile } from "../base/host/host.ts";
+import { picked } from "../base/values.ts";
+import type { MutantReport } from "../results/mutation-report.ts";
+
+/** A place in a model's source, and the slip that its mutant makes there. */
+export interface MutationSite extends Pick<
+  MutantReport,
+  "id" | "source" | "rule" | "kind" | "change" | "accepted"
+> {
+  /** Identifies the innermost function around the site. */
+  readonly owner: string;
+  /** The field of an update, or the durable field. */
+  readonly field?: string;
+  /** Whether an update only clears its field, as `votes: empty` does. */
+  readonly isReset?: boolean;
+}
+
+/** The source of a model, which can be evaluated again with a slip. */
+export interface MutableSource {
+  /** The sites of all functions in the model's files, including those that no rule calls. */
+  readonly sites: readonly MutationSite[];
+  readonly withSlip: (site: MutationSite) => Promise<Model>;
+  /**
+   * Returns the correct model, whose functions report each site that they evaluate.
+   * @param onSite `differs` is false if the site's mutant would have computed the same value.
+   */
+  readonly withProbes: (onSite: (site: MutationSite, differs: boolean) => void) => Promise<Model>;
+}
+
+/**
+ * Returns a model with the rules and the durable fields of `changed`. Its properties stay, so that a
+ * slip in a helper which they share with the rules cannot hide itself. Its hints for the engines and
+ * its expected results go, since they are true only of the correct rules.
+ */
+export const withRulesOf = (model: Model, changed: Model): Model => {
+  const { obsolete: _o, votes: _v, recursion: _r, scenes: _s, vocabulary, ...kept } = model;
+  const roles = Object.entries(vocabulary.roles).map(([name, role]) => [
+    name,
+    { ...role, ...picked(changed.vocabulary.roles[name]!, "durable") },
+  ]);
+  const scenarios = Object.entries(model.scenarios).map(([name, scenario]) => [
+    name,
+    withoutHints(scenario),
+  ]);
+  return inheritFile(
+    {
+      ...kept,
+      ...picked(changed, "rules", "joint", "quorum"),
+      vocabulary: { ...vocabulary, roles: Object.fromEntries(roles) },
+      scenarios: Object.fromEntries(scenarios),
+      bugs: {},
+    },
+    model,
+  );
+};
+
+const withoutHints = (scenario: Scenario): Scenario => {
+  const { expect: _e, symmetric: _s, countsVotes: _c, reduce: _r, ...unreduced } = scenario;
+  const { method: _m, skip: _k, ...searched } = unreduced;
+  return searched;
+};
+
+interface Origin {
+  readonly id: string;
+  readonly correct: Model;
+}
+
+/** Keyed by a mutant's rules, which copies of it with other scenarios share. */
+const ORIGINS = new WeakMap<Model["rules"], Origin>();
+
+/** Builds the mutant of a site, and remembers the correct rules for `originOf`. */
+export const mutantOf = async (
+  model: Model,
+  source: MutableSource,
+  site: MutationSite,
+): Promise<Model> => {
+  const mutant = withRulesOf(model, await source.withSlip(site));
+  ORIGINS.set(mutant.rules, { id: site.id, correct: withRulesOf(model, model) });
+  return mutant;
+};
+
+/** Returns a mutant's id and its correct model; undefined for any other model. */
+export const originOf = ({ rules }: Model): Origin | undefined => ORIGINS.get(rules);

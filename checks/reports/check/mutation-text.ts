@@ -1,0 +1,127 @@
+/** Words the results of `--mutate`: what needs each line of the rules, and the lines that nothing needs. */
+import { groupedBy } from "../../base/collections.ts";
+import { counted, listed, nonEmptyTexts } from "../../base/text.ts";
+import { ACCEPTANCE, placesText, unacceptedMutants } from "../../results/mutants.ts";
+import type { MutantReport, MutationReport } from "../../results/mutation-report.ts";
+import type { Ending } from "../render/ending.ts";
+import { lengthUnit } from "../render/numbers.ts";
+import { sanitizeDeep } from "../render/sanitize-report.ts";
+import { alignLeadingColumns, paint, paragraphs, wrapText } from "../render/terminal.ts";
+
+export interface MutationContext {
+  readonly inRounds: boolean;
+  readonly verbose: boolean;
+  /** Returns the command that checks one mutant. */
+  readonly commandOf: (mutant: MutantReport) => string;
+}
+
+/** The headings of the outcomes that are no news, and get one paragraph each unless it is verbose. */
+const FOLDED: Partial<Record<MutantReport["outcome"], string>> = {
+  vacuous: "Needed for anything to happen, since the check is vacuous without them",
+  invalid: "Needed to keep the model within its schemas, or a rule from throwing",
+  progress: "Needed at most for progress, which atQuiescence or a liveness property would check",
+  unneeded: "No run needs them, since the nodes reach the same states",
+};
+
+export const mutationText = (raw: MutationReport, context: MutationContext): string => {
+  const mutation = sanitizeDeep(raw);
+  const { mutants } = mutation;
+  const withOutcome = (outcome: string) => mutants.filter((mutant) => mutant.outcome === outcome);
+  const section = (heading: string, members: readonly MutantReport[], isFolded = false) => {
+    if (members.length === 0) return [];
+    if (isFolded && !context.verbose)
+      return [wrapText("", `${heading}: ${members.map(({ id }) => id).join(", ")}`, 2)];
+    return [paint("strong", `${heading}:`), ...rowsOf(members, mutation, context)];
+  };
+
+  const violated = withOutcome("violated");
+  const beyond = groupedBy(withOutcome("violated-beyond"), (mutant) => mutant.beyond);
+  const undecided = unacceptedMutants(mutation, "undecided");
+  const accepted = [...withOutcome("unnoticed"), ...withOutcome("undecided")].filter(
+    (mutant) => mutant.accepted !== undefined,
+  );
+  return paragraphs([
+    section("Needed by a property", violated),
+    violated
+      .slice(0, 1)
+      .map((first) => `This shows one of those runs: ${context.commandOf(first)}`),
+    [
+      ...[...beyond].flatMap(([change, members]) =>
+        section(`Needed only with ${change}`, members, true),
+      ),
+      ...Object.entries(FOLDED).flatMap(([outcome, heading]) =>
+        section(heading, withOutcome(outcome), true),
+      ),
+      ...section("Accepted by a comment", accepted, true),
+    ],
+    section(
+      "Undecided, since a check has reached its limit",
+      undecided,
+      undecided.some(({ reason }) => !reason),
+    ),
+    section("No property notices", unacceptedMutants(mutation, "unnoticed")),
+  ]);
+};
+
+const rowsOf = (
+  members: readonly MutantReport[],
+  { scenarios }: MutationReport,
+  { inRounds }: MutationContext,
+): readonly string[] => {
+  const heads = alignLeadingColumns(
+    members.map(({ source, id, rule }) => [`  ${source} ${/[a-z]+$/.exec(id)![0]}`, rule ?? ""]),
+  );
+  return members.map((mutant, at) => {
+    const where = mutant.scenario === scenarios[0] ? "" : ` (scenario ${mutant.scenario})`;
+    const result = resultText(mutant, inRounds);
+    return wrapText(heads[at]!, `${mutant.change}${result && `: ${result}`}${where}`, 6);
+  });
+};
+
+const resultText = ({ property, length, reason, accepted }: MutantReport, inRounds: boolean) => {
+  if (property === undefined) return accepted ?? reason ?? "";
+  const after = length === undefined ? "" : ` after ${counted(length, lengthUnit(inRounds))}`;
+  return `${property} is violated${after}`;
+};
+
+export const mutationWarnings = (mutation: MutationReport): readonly string[] => {
+  const { unviolated, skipped } = mutation;
+  const unnoticed = unacceptedMutants(mutation, "unnoticed");
+  return nonEmptyTexts([
+    skipped !== undefined && `no mutant was checked: ${skipped}`,
+    unnoticed.length > 0 && `no property notices a slip at ${placesText(unnoticed)}`,
+    unviolated.length > 0 && `no mutant violates ${listed(unviolated, "or")}`,
+  ]);
+};
+
+/** Returns what the mutants add to the ending of a pass. */
+export const mutationParts = (
+  mutation: MutationReport,
+  { commandOf }: MutationContext,
+): Partial<Ending> => {
+  const { mutants, scenarios, tooLarge, skipped } = mutation;
+  const warnings = mutationWarnings(mutation);
+  if (skipped !== undefined) return { warnings };
+
+  const undecided = mutants.filter(({ outcome }) => outcome === "undecided");
+  const violated = mutants.filter(({ outcome }) => outcome === "violated");
+  const faults = new Set(mutants.flatMap(({ beyond }) => beyond ?? []));
+  const unnoticed = mutants.filter(({ outcome }) => outcome === "unnoticed");
+  const [first] = unacceptedMutants(mutation, "unnoticed");
+  return {
+    details: nonEmptyTexts([
+      `Of ${counted(mutants.length, "mutant")} in ${counted(scenarios.length, "scenario")}, ` +
+        `${violated.length} violated a property, and ${unnoticed.length} passed unnoticed.`,
+      faults.size > 0 && `Some lines are needed only with ${listed([...faults], "or")}.`,
+    ]),
+    notCovered: nonEmptyTexts([
+      undecided.length > 0 && counted(undecided.length, "undecided mutant"),
+      tooLarge.length > 0 && `mutants in ${listed(tooLarge)} (too large)`,
+    ]),
+    warnings,
+    next: first && {
+      text: `write "// ${ACCEPTANCE}: REASON" above a harmless line, or add a property until this check fails:`,
+      lines: [commandOf(first)],
+    },
+  };
+};

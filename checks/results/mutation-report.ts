@@ -1,0 +1,72 @@
+/** What the option `mutate` adds to the report of a pass. Scripts rely on these JSON fields. */
+import { Schema as S } from "@effect/schema";
+import { count, type Decoded, optional, struct, Text, Texts } from "./fields.ts";
+
+const mutantFields = {
+  /** The value for `--mutant`: a line and a letter, after the file's name unless it is the model's. */
+  id: S.String,
+  /** The place of the change, such as `lock.ts:14`. */
+  source: S.String,
+  /** The rule or helper function that is changed; null if it has no name. */
+  rule: Text,
+  kind: S.Literal("guard", "comparison", "quorum", "send", "update", "durable"),
+  /** The change in words, such as `held is always false`. */
+  change: S.String,
+  /**
+   * What the checks of the mutant have shown:
+   * - `violated`: it violates `property` in `scenario`;
+   * - `violated-beyond`: it violates `property` only with the further fault or bound `beyond`;
+   * - `vacuous`: too little happens in it for a pass;
+   * - `invalid`: it leaves a schema, or a rule throws;
+   * - `unneeded`: it never differs, or only changes a test while the nodes reach the same states;
+   * - `progress`: the nodes reach no new state, and every rule still fires, but a run may get stuck;
+   * - `unnoticed`: it changes what happens, and no property notices;
+   * - `undecided`: a check has reached its limit.
+   */
+  outcome: S.Literal(
+    "violated",
+    "violated-beyond",
+    "vacuous",
+    "invalid",
+    "unneeded",
+    "progress",
+    "unnoticed",
+    "undecided",
+  ),
+  /** The scenario in which the outcome was found. */
+  scenario: S.String,
+  /** The property that the mutant violates. */
+  property: optional(S.String, "The property that the mutant violates."),
+  /** The length of its counterexample. */
+  length: optional(count, "The length of the counterexample."),
+  /** The further fault or bound that the violation needs, such as `duplicate: 1`. */
+  beyond: optional(S.String, "The fault or bound that the violation needs, such as duplicate: 1."),
+  /** What an unnoticed mutant changes, or why another mutant has its outcome. */
+  reason: optional(S.String, "What an unnoticed mutant changes, or why another has its outcome."),
+  /** The reason with which a comment accepts an unnoticed or undecided mutant. */
+  accepted: optional(S.String, "The reason with which a comment in the source accepts the mutant."),
+};
+/**
+ * One slip in the rules of a model, and what its checks have shown.
+ * @category Checking a model
+ */
+export interface MutantReport extends Decoded<typeof mutantFields> {}
+
+const mutationFields = {
+  /** The mutants in the order of the source. */
+  mutants: S.Array(struct<MutantReport>(mutantFields, "Mutant")),
+  /** The scenarios in which mutants were checked. */
+  scenarios: Texts,
+  /** The passing scenarios that are too large for that. */
+  tooLarge: Texts,
+  /** The properties, other than witnesses, that no mutant was found to violate. */
+  unviolated: Texts,
+  /** Why there are no mutants. */
+  skipped: optional(S.String, "Why no mutant was checked."),
+};
+/**
+ * The results of the option `mutate`, which checks a model again with one slip in its rules at a time.
+ * @category Checking a model
+ */
+export interface MutationReport extends Decoded<typeof mutationFields> {}
+export const MutationSchema = struct<MutationReport>(mutationFields, "Mutation");

@@ -1,0 +1,82 @@
+/**
+ * Finds the step of a counterexample at which a bug first acts. The run is replayed with the correct
+ * rules, and up to that step both runs are equal.
+ */
+import { equal } from "../../../models/language/protocol.ts";
+import { unlessThrows, UsageError } from "../../base/errors.ts";
+import { isRecord, orNull } from "../../base/values.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { FaultyStep } from "../../results/faulty-step-report.ts";
+import type { Counterexample, Json, Sent, Step } from "../../results/report.ts";
+import { Interpreter } from "../interpreter/interpreter.ts";
+import { traceOf } from "./counterexample.ts";
+import { endOf, type TraceEnd } from "./replay.ts";
+import { withRecordedRun } from "./replay-rounds.ts";
+import { recordTrace } from "./round-counterexample.ts";
+
+/**
+ * Returns null if the correct rules can take the whole run, as when a bug only declines an event.
+ * @param correct the instance of the trace's scenario with the correct rules.
+ */
+export const faultyStepOf = (correct: Instance, trace: Counterexample): FaultyStep | null => {
+  const replayed = (correct.inRounds ? correctTurnsOf : correctStepsOf)(correct, trace);
+  if (replayed === null) return null;
+
+  for (const [at, actual] of trace.steps.entries()) {
+    const expected = replayed[at];
+    const place = { step: at + 1, node: actual.node, rule: actual.rule, source: actual.source };
+    if (expected === undefined)
+      return { ...place, isDeclined: true, fields: [], missing: [], surplus: [] };
+
+    const fields = fieldDifferencesOf(actual, expected);
+    const missing = without(expected.sends, actual.sends);
+    const surplus = without(actual.sends, expected.sends);
+    if (fields.length + missing.length + surplus.length > 0)
+      return { ...place, isDeclined: false, fields, missing, surplus };
+  }
+  return null;
+};
+
+/** Replays as many of a trace's steps as are possible; null if the trace cannot even begin. */
+const correctStepsOf = (instance: Instance, trace: Counterexample): readonly Step[] | null => {
+  const interpreter = new Interpreter(instance, false);
+  let longest: TraceEnd | null = null;
+  const note = (end: TraceEnd): boolean => {
+    if (longest === null || end.actions.length > longest.actions.length) longest = end;
+    return false;
+  };
+  unlessThrows(UsageError, () => note(endOf(interpreter, trace, note)));
+  return longest === null ? null : traceOf(interpreter, longest).steps;
+};
+
+const correctTurnsOf = (instance: Instance, trace: Counterexample): readonly Step[] | null =>
+  unlessThrows(UsageError, () =>
+    withRecordedRun(instance, trace, (run) => {
+      const recorded = recordTrace(run);
+      // After the first difference, a traitor may lack a signature that it has used in the trace.
+      orNull(() => run.run(trace.steps.length));
+      return recorded().steps;
+    }),
+  );
+
+const fieldDifferencesOf = (actual: Step, expected: Step): FaultyStep["fields"] => {
+  const statesOf = ({ node, state, partners }: Step) =>
+    node === null ? partners : [{ node, state }, ...partners];
+  const fieldsOf = (state: Json | undefined) =>
+    (isRecord(state) ? state : {}) as Record<string, Json>;
+
+  return statesOf(expected).flatMap(({ node, state }) => {
+    const other = statesOf(actual).find((candidate) => candidate.node === node);
+    const [correct, wrong] = [fieldsOf(state), fieldsOf(other?.state ?? state)];
+    return Object.entries(correct)
+      .filter(([name, value]) => !equal(value, wrong[name]))
+      .map(([name, value]) => ({ node, name, correct: value, actual: wrong[name] ?? null }));
+  });
+};
+
+/** Removes one copy of a message for each in `others`. */
+const without = (sends: readonly Sent[], others: readonly Sent[]): readonly Sent[] =>
+  others.reduce((left, other) => {
+    const at = left.findIndex((sent) => equal(sent, other));
+    return at < 0 ? left : left.toSpliced(at, 1);
+  }, sends);

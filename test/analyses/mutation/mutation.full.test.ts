@@ -1,0 +1,242 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { assertHolds, check, type CheckReport, type MutantReport } from "../../../checks/index.ts";
+import { reported, root, strategosHere, temporaryFolder, write } from "../../cli/strategos.ts";
+import { unwrapped } from "../../support/unwrapped.ts";
+import lock from "./lock.ts";
+
+const sourceOf = (name: string): string =>
+  readFileSync(join(root, "test/analyses/mutation", name), "utf8").replace(
+    "../../../models/language/protocol.ts",
+    "strategos/model",
+  );
+
+/** Writes the lock to a new folder, with some of its text replaced. */
+const projectWith = (...edits: readonly (readonly [from: string, to: string])[]) => {
+  const cwd = temporaryFolder();
+  for (const name of ["lock.ts", "phases.ts"])
+    write(
+      cwd,
+      name,
+      edits.reduce((text, edit) => text.replace(...edit), sourceOf(name)),
+    );
+  return { cwd };
+};
+
+const MUTATE = ["check", "lock.ts", "--mutate"];
+
+const mutationOf = async (project: { cwd: string }, ...flags: readonly string[]) =>
+  (await reported<CheckReport>([...MUTATE, ...flags], project)).report.mutation!;
+
+const withChange = (mutants: readonly MutantReport[], change: string): MutantReport =>
+  mutants.find((mutant) => mutant.change === change)!;
+
+describe("the mutants of a lock", async () => {
+  const project = projectWith();
+  const { mutants, unviolated } = await mutationOf(project);
+
+  it.for([
+    ["node.holder !== null is always false", { outcome: "violated", property: "exclusive" }],
+    ["node.holder !== from is always false", { outcome: "unneeded" }],
+    ["holder is not durable", { outcome: "violated-beyond", beyond: "crash: 1 and restart: 1" }],
+    ["Granted is not sent", { outcome: "vacuous", reason: "finishes is never met" }],
+    ["grants: node.grants + 1 is left out", { outcome: "unnoticed", rule: "Acquire" }],
+    ['phase !== "idle" is always true', { outcome: "unneeded", id: "phases.ts:2a" }],
+  ] as const)("%s", ([change, expected]) => {
+    expect(withChange(mutants, change)).toMatchObject(expected);
+  });
+
+  it("names the property that none violates", () => {
+    expect(unviolated).toEqual(["has-clients"]);
+  });
+
+  it("leaves out the code of properties", () => {
+    expect(mutants.filter(({ change }) => change.includes("client."))).toEqual([]);
+  });
+
+  it.for([
+    ["node.holder !== null is always false", "node.holder !== null", "false"],
+    ["holder: from is left out", "holder: from", "holder: node.holder"],
+    ["Release is not sent", ', to(nodes.server, "Release")', ""],
+    ['phase: "done" is left out', 'phase: "done" }', "phase }"],
+    ["holder: null is left out", "...node, holder: null", "...node"],
+  ] as const)("checks the mutant that %s like the same edit by hand", async ([change, ...edit]) => {
+    const outcomeOf = ({ verdict, property, states, generated }: CheckReport) =>
+      [verdict, property, states, generated] as const;
+    const args = ["check", "lock.ts", "--max-states", "2000"];
+    const edited = await reported<CheckReport>(args, projectWith(edit));
+    const { id } = withChange(mutants, change);
+    const mutated = await reported<CheckReport>([...args, "--mutant", id], project);
+    expect(outcomeOf(mutated.report)).toEqual(outcomeOf(edited.report));
+  });
+
+  it("leave the model as it was", async () => {
+    expect(readFileSync(join(project.cwd, "lock.ts"), "utf8")).toBe(`${sourceOf("lock.ts")}\n`);
+    expect((await strategosHere(["check", "lock.ts"], project)).status).toBe(0);
+  });
+
+  it("have a run that replays by its path and from its file", async () => {
+    const { id } = withChange(mutants, "node.holder !== null is always false");
+    const { out, status } = await strategosHere(["check", "lock.ts", "--mutant", id], project);
+    expect(status).toBe(1);
+    expect(unwrapped(out)).toMatch(
+      /faulty step \d: with the correct rules, server would not have taken this step/,
+    );
+
+    const saving = /npx strategos (replay .*)/.exec(out)![1]!.split(" ");
+    expect((await strategosHere(saving, project)).status).toBe(0);
+    expect((await strategosHere(["replay", "trace/trace.json"], project)).status).toBe(0);
+    const onCorrectRules = ["replay", "trace/trace.json", "--model", "lock.ts"];
+    expect((await strategosHere(onCorrectRules, project)).status).toBe(1);
+  });
+
+  it("are the same in the library, and in a file with a BOM and CRLF", async () => {
+    const outcomesOf = (all: readonly MutantReport[]) =>
+      all.map(({ id, outcome }) => [id, outcome]);
+    const { mutation } = await check(lock, { mutate: true });
+    expect(outcomesOf(mutation!.mutants)).toEqual(outcomesOf(mutants));
+
+    const other = projectWith();
+    write(other.cwd, "lock.ts", `\uFEFF${sourceOf("lock.ts").replaceAll("\n", "\r\n")}`);
+    expect(outcomesOf((await mutationOf(other)).mutants)).toEqual(outcomesOf(mutants));
+  });
+});
+
+describe("a mutant that no property notices", () => {
+  const WEAKENED = ["length <= 1", "length <= 2"] as const;
+
+  it("shows the state that a weakened property lets pass, and keeps the exit status", async () => {
+    const { status, out } = await strategosHere(MUTATE, projectWith(WEAKENED));
+    expect(status).toBe(0);
+    expect(unwrapped(out)).toMatch(/node.holder !== null is always false: it reaches a state with/);
+    expect(unwrapped(out)).toMatch(/PASS.*no mutant violates exclusive/);
+  });
+
+  it("is found if it only takes a node back to an earlier state", async () => {
+    const args = ["check", join(root, "checks/templates/models/lock.ts"), "--mutate"];
+    const { mutants } = (await reported<CheckReport>(args)).report.mutation!;
+    expect(withChange(mutants, "lease < node.fence is always false").reason).toMatch(
+      /^a step goes from store.fence = 2 .*to store.fence = 1/,
+    );
+  });
+
+  it("is annotated for GitHub, and refused by --strict unless a comment accepts it", async () => {
+    const refused = await strategosHere(
+      [...MUTATE, "--strict", "--format", "github"],
+      projectWith(),
+    );
+    expect(refused.status).toBe(3);
+    expect(refused.out).toMatch(/^::error file=.*lock.ts,line=32,title=mutant 32.::No property/m);
+
+    const acceptedWith = (reason: string) =>
+      projectWith(
+        ...["      durable:", "const server =", "const client =", "export const isInside"].map(
+          (code) => [code, `// accepted mutant: ${reason}\n${code}`] as const,
+        ),
+      );
+    expect((await strategosHere([...MUTATE, "--strict"], acceptedWith("harmless"))).status).toBe(0);
+    expect((await strategosHere([...MUTATE, "--strict"], acceptedWith(""))).status).toBe(3);
+  });
+
+  it.for([
+    ["a", undefined],
+    ["a, b", "why"],
+  ] as const)(
+    "gets its reason only from a comment that names it: %s",
+    async ([letters, reason]) => {
+      const line = 'to(from, "Granted"));';
+      const project = projectWith([line, `${line} // accepted mutant ${letters}: why`]);
+      const { mutants } = await mutationOf(project);
+      expect(mutants.find(({ id }) => id === "32b")!.accepted).toBe(reason);
+    },
+  );
+
+  it("fails a strict assertion", async () => {
+    await expect(assertHolds(lock, { mutate: true, strict: true })).rejects.toThrow(
+      /lines whose slips no property notices/,
+    );
+  });
+});
+
+it("leaves a mutant undecided if the correct rules outgrow the limit", async () => {
+  const args = ["check", "paxos", "--scenario", "two-ballots", "--mutate", "--max-states", "400"];
+  const { mutants } = (await reported<CheckReport>(args)).report.mutation!;
+  const outcomes = new Set(mutants.map(({ outcome }) => outcome));
+  expect([...outcomes]).toContain("undecided");
+  expect(
+    [...outcomes].filter((name) => !/^(?:undecided|violated|vacuous|invalid)$/.test(name)),
+  ).toEqual([]);
+  expect(withChange(mutants, "atLeast(parameters.prepare, promises) is one short")).toMatchObject({
+    outcome: "violated",
+    property: "agreement",
+  });
+});
+
+it("checks no mutant of a model that fails", async () => {
+  const failing = projectWith(["node.holder !== null", "false"]);
+  const { status, report } = await reported<CheckReport>(MUTATE, failing);
+  expect([status, report.mutation]).toEqual([1, undefined]);
+});
+
+it.for([
+  [["--mutant", "1a"], "lock.ts has no mutant 1a; this lists its mutants: "],
+  [["--mutate", "--expect", "violated"], "--mutate cannot be combined with --expect"],
+  [["--mutate", "--all"], "--all cannot be combined with --mutate"],
+  [["--mutant", "1a", "--checkpoint", "x"], "--mutant cannot be combined with --checkpoint"],
+] as const)("refuses %j", async ([flags, message]) => {
+  const { status, err } = await strategosHere(["check", "lock.ts", ...flags], projectWith());
+  expect([status, err]).toEqual([2, expect.stringContaining(message)]);
+});
+
+it("refuses a variant that its file does not export", async () => {
+  const client = {
+    ...lock.rules["client"],
+    Granted: () => ({ state: { phase: "inside" }, sends: [] }),
+  };
+  const variant = { ...lock, rules: { ...lock.rules, client } };
+  await expect(check(variant, { mutate: true })).rejects.toThrow(/export the model unchanged/);
+});
+
+describe("other ways to write a rule", () => {
+  const GUARD = "if (node.holder !== null) return null;";
+  const mutantsWith = async (...edits: readonly (readonly [string, string])[]) =>
+    (await mutationOf(projectWith(...edits))).mutants;
+
+  it("keeps the value of an operand that is no truth value", async () => {
+    const guard = "if (((node.grants >= 0 && node.holder) || null) !== null) return null;";
+    const holds = 'if (typeof (node.grants >= 0 && node.holder) === "boolean") throw new Error();';
+    const mutants = await mutantsWith([GUARD, guard + holds]);
+    expect(withChange(mutants, "Granted is not sent").outcome).toBe("vacuous");
+  });
+
+  it("makes no slip that could keep a loop from ending", async () => {
+    const loop = "let turns = 0; while (true) { if (++turns > 2) break; }";
+    const mutants = await mutantsWith([GUARD, loop + GUARD]);
+    expect(mutants.filter(({ change }) => change.includes("turns"))).toEqual([]);
+  });
+
+  it("calls a mutant invalid if its file throws while it loads", async () => {
+    const helper =
+      "const positive = (n: number) => { if (n < 1) throw new Error(); }; positive(1);";
+    const mutants = await mutantsWith(
+      ["const server =", `${helper} const server =`],
+      [GUARD, `positive(1); ${GUARD}`],
+    );
+    expect(withChange(mutants, "n < 1 has <= for <").outcome).toBe("invalid");
+  });
+
+  it.for(["[1, 2].length === 3", "3 <= [1, 2].length"])("makes %s one short", async (test) => {
+    const mutants = await mutantsWith([GUARD, `if (${test}) return null; ${GUARD}`]);
+    expect(withChange(mutants, `${test} is one short`).outcome).toBe("vacuous");
+  });
+
+  it("forgets an update of a state that is built in a variable", async () => {
+    const state = "{ holder: from, grants: node.grants + 1 }";
+    const mutants = await mutantsWith([
+      `return become(${state}`,
+      `const next = ${state}; return become(next`,
+    ]);
+    expect(withChange(mutants, "holder: from is left out").outcome).toBe("violated");
+  });
+});

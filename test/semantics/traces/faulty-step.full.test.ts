@@ -1,0 +1,46 @@
+import { expect, it } from "vitest";
+import { check, follow } from "../../../checks/index.ts";
+import { modelNamed } from "../../../checks/io/loaders/catalogue.ts";
+
+const faultyStepOf = async (name: string, bug: string) =>
+  (await check((await modelNamed(name))!, { bug })).faultyStep;
+
+it("names the promise that omits the accepted value, and not the last step", async () => {
+  const paxos = (await modelNamed("paxos"))!;
+  const { faultyStep, counterexample } = await check(paxos, { bug: "promises-in-silence" });
+  expect(faultyStep).toMatchObject({
+    rule: "acceptor.Prepare",
+    missing: [{ tag: "Promise", payload: { accepted: { ballot: 1, value: 1 } } }],
+    surplus: [{ tag: "Promise", payload: { accepted: null } }],
+  });
+  expect(faultyStep!.step).toBeLessThan(counterexample!.length);
+  const replayed = follow(paxos, counterexample!.path!, { bug: "promises-in-silence" });
+  expect(replayed.faultyStep).toEqual(faultyStep);
+});
+
+it("names the restart that forgets a field", async () => {
+  expect(await faultyStepOf("paxos", "forgets-its-promise")).toMatchObject({
+    rule: null,
+    fields: [{ name: "promised", actual: 0 }],
+  });
+});
+
+it("names a step that the correct rule declines", async () => {
+  expect(await faultyStepOf("two-phase-commit", "times-out-after-yes")).toMatchObject({
+    rule: "participant.CoordinatorTimeout",
+    isDeclined: true,
+  });
+});
+
+it("names no step if the bug only declines", async () => {
+  expect(await faultyStepOf("two-phase-commit", "waits-for-every-vote")).toBeUndefined();
+});
+
+it.for([
+  ["redis-sentinel", "quorum-suffices", { action: "joint" }],
+  ["phase-king", "sure-too-early", { action: "turn" }],
+  ["imbs-raynal", "joins-too-early", { counted: expect.any(Array) }],
+] as const)("names a step of %s with the bug %s", async ([name, bug, expected]) => {
+  const { counterexample, faultyStep } = await check((await modelNamed(name))!, { bug });
+  expect(counterexample!.steps[faultyStep!.step - 1]).toMatchObject(expected);
+});
