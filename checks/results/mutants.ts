@@ -34,7 +34,7 @@ export const refusalsOfMutation = (mutation: MutationReport): readonly StrictRef
     },
     mutation.skipped !== undefined && {
       kind: "undecided-mutant",
-      text: `rules that were not mutated (${mutation.skipped})`,
+      text: `mutants that were not checked (${mutation.skipped})`,
       remedy: "remove that cause, or leave out mutate",
     },
   ].filter((refusal) => refusal !== false);

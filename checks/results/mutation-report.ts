@@ -57,12 +57,12 @@ const mutationFields = {
   mutants: S.Array(struct<MutantReport>(mutantFields, "Mutant")),
   /** The scenarios in which mutants were checked. */
   scenarios: Texts,
-  /** The passing scenarios that are too large for that. */
-  tooLarge: Texts,
+  /** The other scenarios and the trials in which they could not be checked, mostly for their size. */
+  leftOut: Texts,
   /** The properties, other than witnesses, that no mutant was found to violate. */
   unviolated: Texts,
-  /** Why there are no mutants. */
-  skipped: optional(S.String, "Why no mutant was checked."),
+  /** Why some or all mutants were not checked. */
+  skipped: optional(S.String, "Why some or all mutants were not checked."),
 };
 /**
  * The results of the option `mutate`, which checks a model again with one slip in its rules at a time.

@@ -5,6 +5,7 @@
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import type { Deadline } from "../../base/deadline.ts";
 import { UsageError } from "../../base/errors.ts";
+import { nonEmptyTexts } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { type MutableSource, type MutationSite, withRulesOf } from "../../model/mutant.ts";
@@ -25,7 +26,7 @@ import { type Behaviour, behaviourOf } from "./behaviour.ts";
 const MAX_STATES = 50_000;
 /** The same for another scenario or a trial, relative to that limit. */
 const SHARE_OF_OTHERS = 1 / 2;
-/** The most seconds of one check. This ends only a mutant whose rule never returns. */
+/** The most seconds of one check. It is meant for a mutant whose rule never returns. */
 const MAX_SECONDS = 60;
 
 interface Bounds {
@@ -81,8 +82,8 @@ export interface Baselines {
   /** The user's scenario, and then the others, the smallest first. */
   readonly scenarios: readonly MutationBaseline[];
   readonly trials: readonly MutationBaseline[];
-  /** The names of the other passing scenarios, whose searches would not finish. */
-  readonly tooLarge: readonly string[];
+  /** The other scenarios and the trials in which mutants cannot be checked, mostly for their size. */
+  readonly leftOut: readonly string[];
 }
 
 /**
@@ -124,28 +125,32 @@ export const baselinesOf = async (
   };
   const first = await baselineOf(own, maxStates);
   if (first === null || (first.behaviour === null && first.report.verdict !== "budget-exceeded"))
-    return `without the hints for the engines, the scenario is ${first?.report.verdict ?? "refused"}${first?.report.problem ? `: ${first.report.problem.message}` : ""}`;
+    return `without the hints for the engines, the scenario is ${failureText(first?.report)}`;
 
   const limit = Math.ceil(SHARE_OF_OTHERS * maxStates);
   const others: MutationBaseline[] = [];
-  const tooLarge: string[] = [];
+  const leftOut: string[] = [];
   for (const [scenario, declared] of otherScenariosOf(model, options, pass)) {
     const baseline = mayFit(declared, limit)
       ? await baselineOf({ scenario, variant: UNCHANGED, options: shared }, limit)
       : null;
     if (baseline?.behaviour) others.push(baseline);
-    else if ((baseline?.report.verdict ?? "budget-exceeded") === "budget-exceeded")
-      tooLarge.push(scenario);
+    else leftOut.push(scenario);
   }
 
   const trials: MutationBaseline[] = [];
-  const variants = first.report.states < limit ? widerVariants(probed, options, first.report) : [];
-  for (const { variant, change } of variants) {
+  const hasTrials = first.report.states < limit;
+  if (!hasTrials) leftOut.push("any trial");
+  for (const { variant, change } of hasTrials ? widerVariants(probed, options, first.report) : []) {
     const baseline = await baselineOf({ ...own, variant, beyond: change }, limit);
     if (baseline?.behaviour) trials.push(baseline);
+    else if (baseline?.report.verdict === "budget-exceeded") leftOut.push(`the trial ${change}`);
   }
-  return { scenarios: [first, ...smallestFirst(others)], trials: smallestFirst(trials), tooLarge };
+  return { scenarios: [first, ...smallestFirst(others)], trials: smallestFirst(trials), leftOut };
 };
+
+const failureText = (report: CheckReport | undefined): string =>
+  nonEmptyTexts([report?.verdict ?? "refused", report?.problem?.message]).join(": ");
 
 /** Lists the scenarios that are meant to pass, unless the user has chosen or changed one. */
 const otherScenariosOf = ({ scenarios }: Model, options: CheckOptions, pass: CheckReport) =>

@@ -27,9 +27,11 @@ const OUTGROWN =
   "it has far more states than the correct rules; if a request or timer can now repeat for ever, " +
   "add limits to the scenario";
 
-/** The outcomes of a mutant that no scenario refutes. If scenarios differ, the earliest one counts. */
-const SURVIVALS: readonly MutantFinding["outcome"][] = [
+/** If a mutant has different outcomes in its scenarios and trials, the first in this list is reported. */
+const PRECEDENCE: readonly MutantFinding["outcome"][] = [
   "unnoticed",
+  "invalid",
+  "vacuous",
   "undecided",
   "progress",
   "unneeded",
@@ -67,7 +69,7 @@ export const judgeMutant = async (
   const survivals: MutantFinding[] = [{ outcome: "unneeded", scenario: own.scenario }];
   for (const baseline of ordered.filter((candidate) => mayDiffer(candidate, site))) {
     const finding = findingOf(await checkAgainst(baseline), baseline, site);
-    if (!SURVIVALS.includes(finding.outcome)) return finding;
+    if (["violated", "vacuous", "invalid"].includes(finding.outcome)) return finding;
     survivals.push(finding);
   }
 
@@ -78,11 +80,14 @@ export const judgeMutant = async (
   }
 
   for (const trial of trials.filter((candidate) => mayDiffer(candidate, site))) {
-    const { report } = (await checkAgainst(trial)) ?? {};
-    if (report?.verdict === "violated")
-      return { ...violationOf(report), outcome: "violated-beyond", beyond: trial.beyond! };
+    const checked = await checkAgainst(trial);
+    // A pass is not compared: what a further fault changes is no news about the user's scenario.
+    if (checked?.report.verdict === "holds-within-bounds") continue;
+    const finding = { ...findingOf(checked, trial, site), beyond: trial.beyond! };
+    if (finding.outcome === "violated") return { ...finding, outcome: "violated-beyond" };
+    survivals.push(finding);
   }
-  const rankOf = ({ outcome }: MutantFinding): number => SURVIVALS.indexOf(outcome);
+  const rankOf = ({ outcome }: MutantFinding): number => PRECEDENCE.indexOf(outcome);
   return survivals.toSorted((a, b) => rankOf(a) - rankOf(b))[0]!;
 };
 
@@ -99,7 +104,8 @@ const findingOf = (
   site: MutationSite,
 ): MutantFinding => {
   const { scenario } = baseline;
-  if (checked === null) return { outcome: "invalid", scenario };
+  if (checked === null)
+    return { outcome: "invalid", scenario, reason: "it does not load, or refuses the scenario" };
 
   const { report } = checked;
   switch (report.verdict) {

@@ -50,6 +50,8 @@ export const withMutation = async (
   return { ...report, mutation, ...(refused.length > 0 && { refused }) };
 };
 
+const STOPPED = "the time was up, or the check was interrupted";
+
 class Mutation {
   readonly #model: Model;
   readonly #source: MutableSource;
@@ -71,7 +73,7 @@ class Mutation {
     const baselines = await baselinesOf(this.#model, this.#source, subject, this.#deadline);
     if (typeof baselines === "string") return skipped(baselines);
     const sites = await this.#sitesOfRules(baselines);
-    if (this.#isOver) return skipped("the time was up, or the check was interrupted");
+    if (this.#isOver) return skipped(STOPPED);
     if (sites.length === 0)
       return skipped("the model's own files have no rule that can be mutated");
 
@@ -83,8 +85,9 @@ class Mutation {
     return {
       mutants: [...findings].map(([site, finding]) => reportOf(site, finding)),
       scenarios: baselines.scenarios.map(({ scenario }) => scenario),
-      tooLarge: baselines.tooLarge,
+      leftOut: baselines.leftOut,
       unviolated: await this.#unviolatedProperties(findings, baselines),
+      ...(this.#isOver && { skipped: STOPPED }),
     };
   }
 
@@ -160,7 +163,7 @@ class Mutation {
 const skipped = (reason: string): MutationReport => ({
   mutants: [],
   scenarios: [],
-  tooLarge: [],
+  leftOut: [],
   unviolated: [],
   skipped: reason,
 });

@@ -6,8 +6,8 @@ import { ACCEPTANCE } from "../../results/mutants.ts";
 const COMMENT = new RegExp(`^[\\s*]*${ACCEPTANCE}s?\\b([a-z, ]*):\\s*(\\S.*)`, "i");
 
 /**
- * Returns a function that gives the reason with which a comment accepts the mutant of a node that has
- * some letters. A comment after code covers its line, and any other covers the code that begins below it.
+ * Returns a function that takes a mutant's expression and the letter of its id, and gives the reason with
+ * which a comment accepts it. A comment after code covers its line, and any other covers the code that begins below it.
  */
 export const acceptancesIn = ({ text, comments, nodes }: ParsedModule) => {
   const acceptances = comments.flatMap(({ value, start, end, loc }) => {

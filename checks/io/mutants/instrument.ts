@@ -3,7 +3,7 @@
  * becomes a call of the function that `SWITCH_MODULE` exports, on the same line:
  *
  *     if (held) return null;
- *     if (__site(7, (value) => value, () => false, held)) return null;
+ *     if (__site(7, CORRECT_FUNCTION, MUTATED_FUNCTION, held)) return null;
  */
 import type { BabelNode } from "../../base/host/syntax.ts";
 import { type Slip, STATE_ARGUMENT } from "./slips.ts";

@@ -39,18 +39,18 @@ export const slipsIn = (module: ParsedModule, ancestry: Ancestry): readonly Slip
 };
 
 const OFF_BY_ONE: Readonly<Record<string, string>> = { "<": "<=", "<=": "<", ">": ">=", ">=": ">" };
-/**
- * The comparisons of a count that get a mutant which counts one vote more, by the side of the count.
- * `votes.size > half` needs none, since `OFF_BY_ONE` already makes it accept one vote less.
- */
-const QUORUM_TESTS = { left: [">=", "<", "===", "!=="], right: ["<=", ">", "===", "!=="] };
-
 /** Accepts a set of nodes if one more node would make it a quorum. */
 const SHORT_QUORUM =
   "(isQuorum) => (members, all) => { const held = [...members]; " +
   "return [held, ...all.map((other) => [...held, other])].some((set) => isQuorum(set, all)); }";
 
-const isCount = ({ property }: BabelNode): boolean => ["size", "length"].includes(property?.name);
+/** Finds the number of votes in one side of a comparison, such as `votes.size` in `2 * votes.size`. */
+const countIn = (side: BabelNode): BabelNode | undefined => {
+  if (side.operator === "*") return countIn(side.left) ?? countIn(side.right);
+  const { object, property } = side;
+  const listsNodes = /^(?:nodes|peers|everyone)$/.test(object?.object?.name ?? object?.name);
+  return ["size", "length"].includes(property?.name) && !listsNodes ? side : undefined;
+};
 
 class SlipFinder {
   readonly #text: string;
@@ -96,7 +96,10 @@ class SlipFinder {
   #jointGuard({ value }: BabelNode): readonly Slip[] {
     const isExpression =
       value.type === "ArrowFunctionExpression" && value.body.type !== "BlockStatement";
-    return isExpression ? [this.#constant(value.body, true)] : [];
+    if (!isExpression) return [];
+    // The conditions of a recognised predicate get their slips when that node is visited.
+    const conditions = isPredicate(value.body) ? [] : this.#droppedConditions(value.body);
+    return [this.#constant(value.body, true), ...conditions];
   }
 
   #droppedConditions(test: BabelNode): readonly Slip[] {
@@ -105,7 +108,7 @@ class SlipFinder {
 
   #constant(node: BabelNode, value: boolean): Slip {
     const change = `${this.#codeOf(node)} is always ${value}`;
-    // An operand of `&&` or `||` may be used as a value, so it changes only if it has the other truth.
+    // An operand of `&&` or `||` may be used as a value, so it is kept if it is truthy or falsy as wanted.
     const mutated = `(value) => (Boolean(value) === ${value} ? value : ${value})`;
     return { node, kind: "guard", change, mutated };
   }
@@ -124,11 +127,12 @@ class SlipFinder {
         takesOperands: true,
       });
 
-    const side = (["left", "right"] as const).find((name) => isCount(node[name]));
+    const isComparison = other !== undefined || operator === "===" || operator === "!==";
+    const count = isComparison ? (countIn(left) ?? countIn(right)) : undefined;
     // A comparison with 0 or 1 only asks whether a collection is empty.
     const isEmptinessTest = [left, right].some(({ value }) => value === 0 || value === 1);
-    if (side !== undefined && QUORUM_TESTS[side].includes(operator) && !isEmptinessTest)
-      slips.push(this.#shortQuorum(node, node[side], "(count) => count + 1"));
+    if (count !== undefined && !isEmptinessTest)
+      slips.push(this.#shortQuorum(node, count, "(count) => count + 1"));
     return slips;
   }
 
@@ -180,7 +184,7 @@ class SlipFinder {
           change: `${this.#codeOf(member)} is left out`,
           field,
           isReset: /^(?:empty|\[\]|new (?:Set|Map)\b.*\(\))$/.test(this.#codeOf(value)),
-          mutated: `(value) => (${key} in Object(${previous.code}) ? (${previous.code})[${key}] : value)`,
+          mutated: `(__value) => (${key} in Object(${previous.code}) ? (${previous.code})[${key}] : __value)`,
           isShorthand: shorthand,
           ...(previous.arrow && { needsStateOf: previous.arrow }),
         },

@@ -19,8 +19,8 @@ export interface MutationContext {
 const FOLDED: Partial<Record<MutantReport["outcome"], string>> = {
   vacuous: "Needed for anything to happen, since the check is vacuous without them",
   invalid: "Needed to keep the model within its schemas, or a rule from throwing",
-  progress: "Needed at most for progress, which atQuiescence or a liveness property would check",
-  unneeded: "No run needs them, since the nodes reach the same states",
+  progress: "Needed at most for progress that no property checks",
+  unneeded: "Not needed here, since the nodes reach the same states without them",
 };
 
 export const mutationText = (raw: MutationReport, context: MutationContext): string => {
@@ -73,8 +73,9 @@ const rowsOf = (
   );
   return members.map((mutant, at) => {
     const where = mutant.scenario === scenarios[0] ? "" : ` (scenario ${mutant.scenario})`;
+    const trial = mutant.beyond === undefined ? "" : ` (with ${mutant.beyond})`;
     const result = resultText(mutant, inRounds);
-    return wrapText(heads[at]!, `${mutant.change}${result && `: ${result}`}${where}`, 6);
+    return wrapText(heads[at]!, `${mutant.change}${result && `: ${result}`}${where}${trial}`, 6);
   });
 };
 
@@ -85,12 +86,13 @@ const resultText = ({ property, length, reason, accepted }: MutantReport, inRoun
 };
 
 export const mutationWarnings = (mutation: MutationReport): readonly string[] => {
-  const { unviolated, skipped } = mutation;
+  const { mutants, unviolated, skipped } = mutation;
   const unnoticed = unacceptedMutants(mutation, "unnoticed");
   return nonEmptyTexts([
-    skipped !== undefined && `no mutant was checked: ${skipped}`,
+    skipped !== undefined &&
+      `${mutants.length > 0 ? "not every" : "no"} mutant was checked: ${skipped}`,
     unnoticed.length > 0 && `no property notices a slip at ${placesText(unnoticed)}`,
-    unviolated.length > 0 && `no mutant violates ${listed(unviolated, "or")}`,
+    unviolated.length > 0 && `no mutant was found to violate ${listed(unviolated, "or")}`,
   ]);
 };
 
@@ -99,13 +101,15 @@ export const mutationParts = (
   mutation: MutationReport,
   { commandOf }: MutationContext,
 ): Partial<Ending> => {
-  const { mutants, scenarios, tooLarge, skipped } = mutation;
+  const { mutants, scenarios, leftOut } = mutation;
   const warnings = mutationWarnings(mutation);
-  if (skipped !== undefined) return { warnings };
+  if (mutants.length === 0) return { warnings };
 
   const undecided = mutants.filter(({ outcome }) => outcome === "undecided");
   const violated = mutants.filter(({ outcome }) => outcome === "violated");
-  const faults = new Set(mutants.flatMap(({ beyond }) => beyond ?? []));
+  const faults = new Set(
+    mutants.flatMap(({ outcome, beyond }) => (outcome === "violated-beyond" ? beyond! : [])),
+  );
   const unnoticed = mutants.filter(({ outcome }) => outcome === "unnoticed");
   const [first] = unacceptedMutants(mutation, "unnoticed");
   return {
@@ -116,7 +120,7 @@ export const mutationParts = (
     ]),
     notCovered: nonEmptyTexts([
       undecided.length > 0 && counted(undecided.length, "undecided mutant"),
-      tooLarge.length > 0 && `mutants in ${listed(tooLarge)} (too large)`,
+      leftOut.length > 0 && `mutants in ${listed(leftOut)}`,
     ]),
     warnings,
     next: first && {

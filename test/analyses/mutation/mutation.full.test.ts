@@ -110,7 +110,7 @@ describe("a mutant that no property notices", () => {
     const { status, out } = await strategosHere(MUTATE, projectWith(WEAKENED));
     expect(status).toBe(0);
     expect(unwrapped(out)).toMatch(/node.holder !== null is always false: it reaches a state with/);
-    expect(unwrapped(out)).toMatch(/PASS.*no mutant violates exclusive/);
+    expect(unwrapped(out)).toMatch(/PASS.*no mutant was found to violate exclusive/);
   });
 
   it("is found if it only takes a node back to an earlier state", async () => {
@@ -173,6 +173,23 @@ it("leaves a mutant undecided if the correct rules outgrow the limit", async () 
   });
 });
 
+it("refuses a strict pass whose mutants were interrupted", async () => {
+  const abort = new AbortController();
+  const { states } = await check(lock);
+  let searches = 0;
+  const onProgress = (progress: { states: number }): void => {
+    if (progress.states === states && ++searches > 1) abort.abort();
+  };
+  const report = await check(lock, {
+    mutate: true,
+    strict: true,
+    signal: abort.signal,
+    onProgress,
+  });
+  expect(report.mutation!.skipped).toMatch(/interrupted/);
+  expect(report.refused!.at(-1)!.text).toMatch(/mutants that were not checked/);
+});
+
 it("checks no mutant of a model that fails", async () => {
   const failing = projectWith(["node.holder !== null", "false"]);
   const { status, report } = await reported<CheckReport>(MUTATE, failing);
@@ -226,9 +243,34 @@ describe("other ways to write a rule", () => {
     expect(withChange(mutants, "n < 1 has <= for <").outcome).toBe("invalid");
   });
 
-  it.for(["[1, 2].length === 3", "3 <= [1, 2].length"])("makes %s one short", async (test) => {
-    const mutants = await mutantsWith([GUARD, `if (${test}) return null; ${GUARD}`]);
-    expect(withChange(mutants, `${test} is one short`).outcome).toBe("vacuous");
+  it.for(["[1, 2].length === 3", "3 <= [1, 2].length", "2 * [1, 2].length > 5"])(
+    "makes %s one short",
+    async (test) => {
+      const mutants = await mutantsWith([GUARD, `if (${test}) return null; ${GUARD}`]);
+      expect(withChange(mutants, `${test} is one short`).outcome).toBe("vacuous");
+    },
+  );
+
+  it("forgets an update of a spread of a variable that is named value", async () => {
+    const edit = "const value = node; return become({ ...value, holder: null });";
+    const mutants = await mutantsWith(["return become({ ...node, holder: null });", edit]);
+    expect(withChange(mutants, "holder: null is left out").outcome).toBe("vacuous");
+  });
+
+  it("is undecided, and not unneeded, if it outgrows a trial", async () => {
+    // Only a duplicate reaches the guard. Without it, the server then sends for ever.
+    const flood = 'if (node.holder !== from) return become(node, to([self, self], "Release"));';
+    const mutants = await mutantsWith(
+      ["Release: (node, { from })", "Release: (node, { from }, { self })"],
+      [
+        "if (node.holder !== from) return become(node);",
+        `if (!(node.holder === from)) return null; ${flood}`,
+      ],
+    );
+    expect(withChange(mutants, "!(node.holder === from) is always false")).toMatchObject({
+      outcome: "undecided",
+      beyond: "duplicate: 1",
+    });
   });
 
   it("forgets an update of a state that is built in a variable", async () => {
