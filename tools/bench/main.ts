@@ -26,6 +26,7 @@
  *     lemmas-survey   only by name: lemmas on each scenario of the catalogue above 100,000 states
  *     lemma-solvers   only by name: the SAT solver of lemmas, against Z3
  *     portfolio       only by name: `--fastest` against the best single method, on 15 models
+ *     mutate          only by name: the time of `check --mutate`, against as many warm checks
  *     simulate        only by name: time that guided simulation takes for each bug
  *     consensus       only by name: time to find and to shrink planted bugs of Raft
  *     stepped         only by name: speed of the starters in Go and Python; give --baseline 03b9b629a
@@ -45,6 +46,7 @@ import { compareWithSpin } from "./comparison.ts";
 import { measureConsensus, soakConsensus } from "./consensus.ts";
 import { measureHistories } from "./histories.ts";
 import { measureLemmas, surveyLemmas } from "./lemmas.ts";
+import { measureMutation } from "./mutate.ts";
 import { printTable, showProgress } from "./output.ts";
 import { measurePortfolio } from "./portfolio.ts";
 import { scriptOf } from "./program.ts";
@@ -84,6 +86,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   "lemmas-survey": surveyLemmas,
   "lemma-solvers": script("lemma-solvers"),
   portfolio: measurePortfolio,
+  mutate: measureMutation,
   simulate: measureSimulation,
   consensus: measureConsensus,
   "consensus-soak": soakConsensus,
@@ -98,6 +101,7 @@ const ONLY_BY_NAME = new Set([
   "lemmas-survey",
   "lemma-solvers",
   "portfolio",
+  "mutate",
   "simulate",
   "consensus",
   "consensus-soak",
