@@ -73,7 +73,7 @@ class Mutation {
     const baselines = await baselinesOf(this.#model, this.#source, subject, this.#deadline);
     if (typeof baselines === "string") return skipped(baselines);
     const sites = await this.#sitesOfRules(baselines);
-    if (this.#isOver) return skipped(STOPPED);
+    if (this.#isOver()) return skipped(STOPPED);
     if (sites.length === 0)
       return skipped("the model's own files have no rule that can be mutated");
 
@@ -87,11 +87,11 @@ class Mutation {
       scenarios: baselines.scenarios.map(({ scenario }) => scenario),
       leftOut: baselines.leftOut,
       unviolated: await this.#unviolatedProperties(findings, baselines),
-      ...(this.#isOver && { skipped: STOPPED }),
+      ...(this.#isOver() && { skipped: STOPPED }),
     };
   }
 
-  get #isOver(): boolean {
+  #isOver(): boolean {
     return this.#deadline.isPast || isAborted(this.#options.signal);
   }
 
@@ -108,9 +108,9 @@ class Mutation {
   /** If the time runs out meanwhile, a trial may have missed a violation, so no survivor is decided. */
   async #judge(site: MutationSite, baselines: Baselines): Promise<MutantFinding> {
     const undecided: MutantFinding = { outcome: "undecided", scenario: this.#pass.scenario };
-    if (this.#isOver) return undecided;
+    if (this.#isOver()) return undecided;
     const finding = await judgeMutant(site, () => this.#mutantOf(site), baselines, this.#deadline);
-    return this.#isOver && finding.property === undefined ? undecided : finding;
+    return this.#isOver() && finding.property === undefined ? undecided : finding;
   }
 
   /**
@@ -147,7 +147,7 @@ class Mutation {
     for (const [, { property }] of refuted) left.delete(declared(property!));
 
     for (const [site, { scenario, beyond }] of refuted) {
-      if (left.size === 0 || this.#isOver) break;
+      if (left.size === 0 || this.#isOver()) break;
       const baseline = [...scenarios, ...trials].find(
         (candidate) => candidate.scenario === scenario && candidate.beyond === beyond,
       )!;
@@ -156,7 +156,7 @@ class Mutation {
       for (const { name, status } of result?.report.properties ?? [])
         if (status === "violated") left.delete(declared(name));
     }
-    return this.#isOver ? [] : [...left];
+    return this.#isOver() ? [] : [...left];
   }
 }
 
