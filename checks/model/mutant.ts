@@ -63,7 +63,8 @@ const withoutHints = (scenario: Scenario): Scenario => {
 };
 
 interface Origin {
-  readonly id: string;
+  /** The id of the mutant; absent if a user has edited the rules. */
+  readonly id?: string;
   readonly correct: Model;
 }
 
@@ -81,5 +82,10 @@ export const mutantOf = async (
   return mutant;
 };
 
-/** Returns a mutant's id and its correct model; undefined for any other model. */
+/** Remembers for `originOf` that a model's rules are a user's edit of those of `correct`. */
+export const markAsEditOf = ({ rules }: Model, correct: Model): void => {
+  ORIGINS.set(rules, { correct });
+};
+
+/** Returns the correct model of a mutant or an edit; undefined for any other model. */
 export const originOf = ({ rules }: Model): Origin | undefined => ORIGINS.get(rules);

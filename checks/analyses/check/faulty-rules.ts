@@ -30,7 +30,10 @@ export const faultyRulesFieldsOf = (
   // A scenario may exist only for its bug, so the correct rules need not work in it.
   const faultyStep =
     correct && trace && unlessThrows(UsageError, () => unlessThrows(InvalidModel, find));
-  return { ...(origin && { mutant: origin.id }), ...(faultyStep && { faultyStep }) };
+  return {
+    ...(origin?.id !== undefined && { mutant: origin.id }),
+    ...(faultyStep && { faultyStep }),
+  };
 };
 
 /** Returns the correct counterpart of a bug; null without a bug, or if the bug is in the signatures. */
