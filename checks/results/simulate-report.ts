@@ -165,6 +165,8 @@ export const simulateReportFields = {
   stopped: S.NullOr(S.Literal("time", "interrupt", "memory", "heap")),
   /** The shrunk counterexample. It is only locally minimal: a shorter one may exist. */
   counterexample: S.NullOr(CounterexampleSchema),
+  /** For a declared bug, where the counterexample first differs from the correct rules. */
+  faultyStep: faultyRulesFields.faultyStep,
   /** The defect found in the model, if any. */
   problem: S.NullOr(ProblemSchema),
   /** Elapsed wall-clock time, in seconds. */

@@ -4,7 +4,7 @@
  * as often as without symmetry, and each call is also compared with its permuted copies.
  */
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
-import type { SearchHooks } from "../../engine/search/hooks.ts";
+import { type SearchHooks, withTestAtDoubling } from "../../engine/search/hooks.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import type { CheckQuestion } from "./options.ts";
 
@@ -22,14 +22,10 @@ export const withSymmetryCostCheck = (
   const { symmetry } = search.tables;
   if (options.hasAddedSymmetry !== true || symmetry === null) return hooks;
 
-  const atDoubling = async (): Promise<boolean> => {
-    if ((await hooks.atDoubling?.()) === true) return true;
-
+  return withTestAtDoubling(hooks, () => {
     const calls = symmetry.verification.work.inputs;
     const cost = COMPARISON_COST * calls * symmetry.generators.length;
     if (calls > MIN_CALLS && cost > symmetry.order * search.generated)
       throw new NotReducible("symmetric", "verifying it costs more than it saves");
-    return false;
-  };
-  return { ...hooks, atDoubling };
+  });
 };

@@ -82,7 +82,7 @@ export interface Baselines {
   /** The user's scenario, and then the others, the smallest first. */
   readonly scenarios: readonly MutationBaseline[];
   readonly trials: readonly MutationBaseline[];
-  /** The other scenarios and the trials in which mutants cannot be checked, mostly for their size. */
+  /** Names the passing scenarios and the trials that have no baseline, mostly since they are too large. */
   readonly leftOut: readonly string[];
 }
 

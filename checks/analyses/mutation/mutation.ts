@@ -95,7 +95,10 @@ class Mutation {
     return this.#deadline.isPast || isAborted(this.#options.signal);
   }
 
-  /** Resolves to null if the model's files throw while they load with the slip. */
+  /**
+   * Resolves to null if the model's files throw while they load with the slip. Unlike `mutantOf`, it
+   * does not record the correct rules, so that no check spends time on a faulty step that nobody sees.
+   */
   #mutantOf(site: MutationSite): Promise<Model | null> {
     return getOrCreate(this.#mutants, site, () =>
       this.#source.withSlip(site).then(

@@ -15,6 +15,7 @@ import { warn } from "../../model/warnings.ts";
 import { withAssumptions } from "../../results/assumptions.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { modelWarning } from "../../results/warnings.ts";
+import { faultyRulesFieldsOf } from "../check/faulty-rules.ts";
 import { catchModelDefects, reportIdentityOf, selectionOf } from "../check/identity.ts";
 import { BEFORE_ANY_RUN } from "../../results/constants.ts";
 import { withFailingRun } from "../check/traced-defect.ts";
@@ -120,6 +121,7 @@ export const simulateModel = async (
       ...simulation.properties.report(violation?.property ?? null, counts),
       ...(isPass && unspent.length > 0 && { unspent }),
       ...violation,
+      ...(violation && faultyRulesFieldsOf(model, emptyReport, options, violation.counterexample)),
       stopped,
       random: { ...random, done: counts.schedules },
       ...withAssumptions({}, [...assumptions, ...observed]),

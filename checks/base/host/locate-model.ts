@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve, sep } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "./locate.ts";
-import { fileNamed, fileShownAs, packageRoot } from "./paths.ts";
+import { catalogueFileOf, fileShownAs, packageRoot } from "./paths.ts";
 import { sourceShownAs } from "./sources.ts";
 
 /**
@@ -72,7 +72,7 @@ export const inheritFile = (copy: Model, model: Model): Model => {
  * variant such as `{ ...base, rules }` for its base.
  */
 export const fileOf = (model: Model): string | null => {
-  const catalogueFile = fileNamed(`${model.name}.ts`, MODELS);
+  const catalogueFile = catalogueFileOf(model.name);
   const loaded = loadedFrom.get(model);
   if (loaded !== undefined) return loaded === catalogueFile ? model.name : relative("", loaded);
 

@@ -105,6 +105,10 @@ export const providedFiles = (): Readonly<Record<string, string>> => ({
 export const fileNamed = (name: string, folder: string): string =>
   filesByName(folder).get(name) ?? join(folder, name);
 
+/** Returns the source file that a model of the catalogue with this name has, or would have. */
+export const catalogueFileOf = (name: string): string =>
+  fileNamed(`${name}.ts`, join(packageRoot, "models"));
+
 /**
  * Indexes the files below a folder by base name. If two files have the same name, the least nested
  * file wins, so that a model is preferred to a helper of that name in a `shared` subfolder.

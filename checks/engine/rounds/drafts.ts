@@ -69,7 +69,7 @@ export const draftKey = ({ local, sends, anyRuleFired, lieCount }: Draft): strin
 export const sendsKey = (sends: readonly number[]): string =>
   sends.length < 2 ? sends.join() : sends.toSorted((a, b) => a - b).join();
 
-/** Returns a draft with the state and the sends that a memoised rule call gives it. */
+/** Applies a memoised rule call to a turn in progress: the node gets its new state and its sends. */
 export const afterStep = ({ steps, everyStep }: MemoSources, draft: Draft, step: number): Draft => {
   everyStep?.onStepInRound(step);
   return {

@@ -38,3 +38,13 @@ export interface SearchHooks {
    */
   readonly requestGracePeriod?: () => boolean;
 }
+
+/** Adds a test that runs after the hook `atDoubling`, and that ends the search by throwing. */
+export const withTestAtDoubling = (hooks: SearchHooks, test: () => void): SearchHooks => ({
+  ...hooks,
+  atDoubling: async () => {
+    if ((await hooks.atDoubling?.()) === true) return true;
+    test();
+    return false;
+  },
+});

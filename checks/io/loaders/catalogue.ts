@@ -4,11 +4,10 @@
  * other.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Model } from "../../../models/language/protocol.ts";
 import { splitReference } from "../../base/export-reference.ts";
-import { builtFile, fileNamed, moduleFile, packageRoot } from "../../base/host/paths.ts";
+import { builtFile, catalogueFileOf, moduleFile } from "../../base/host/paths.ts";
 import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
 import { UNLIMITED } from "../../reports/render/json-text.ts";
 import { readText } from "../files/text.ts";
@@ -48,8 +47,4 @@ export const describe = async (model: Model, module: string | null = null): Prom
 
 /** The source text of a user's module, or else of the catalogue's model of that name. */
 export const modelSourceText = (name: string, module: string | null): string =>
-  readText(
-    module === null
-      ? fileNamed(`${name}.ts`, join(packageRoot, "models"))
-      : splitReference(module).file,
-  );
+  readText(module === null ? catalogueFileOf(name) : splitReference(module).file);

@@ -1,6 +1,6 @@
 /** Prepares the source of a model of the catalogue to be copied, by `init` or into the editor. */
 import { basename, dirname, join, relative, sep } from "node:path";
-import { fileNamed, packageRoot } from "../../base/host/paths.ts";
+import { catalogueFileOf, fileNamed, packageRoot } from "../../base/host/paths.ts";
 import { cached } from "../../base/collections.ts";
 
 const MODELS = join(packageRoot, "models");
@@ -15,6 +15,6 @@ const specifierOfFile = cached((file: string): string => {
 
 /** Makes a model of the catalogue import the package by name, so that it loads from any folder. */
 export const withPackageImports = (name: string, source: string): string => {
-  const folder = dirname(fileNamed(`${name}.ts`, MODELS));
+  const folder = dirname(catalogueFileOf(name));
   return source.replaceAll(RELATIVE_IMPORT, (path) => specifierOfFile(join(folder, path)));
 };

@@ -1,22 +1,19 @@
 /** Finds the source of a model, for the option `mutate` and for `--mutant`. */
 import { readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { areEqual } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { splitReference } from "../../base/export-reference.ts";
 import { fileOf } from "../../base/host/locate-model.ts";
 import { locateRules } from "../../base/host/locate.ts";
-import { fileNamed, packageRoot } from "../../base/host/paths.ts";
+import { catalogueFileOf } from "../../base/host/paths.ts";
 import { parseModule } from "../../base/host/syntax.ts";
 import { commandLine } from "../../base/text.ts";
 import { type MutableSource, mutantOf } from "../../model/mutant.ts";
 import { isModel } from "../../model/validation/validate.ts";
 import { exportOf, isPath, type Loaded } from "../loaders/load-model.ts";
 import { mutableSourceOf, valueImportsOf } from "./mutable-source.ts";
-
-const catalogueFileOf = (name: string): string =>
-  fileNamed(`${name}.ts`, join(packageRoot, "models"));
 
 export const sourceOfLoaded = ({ model, module }: Loaded): Promise<MutableSource> => {
   const { file, exported } = splitReference(module ?? catalogueFileOf(model.name));

@@ -33,12 +33,15 @@ const verdictEnding = (report: SimulateReport, options: SimulateTextOptions): En
   const { verdict, property, counterexample, random, stopped, notChecked } = report;
   const subject = subjectOfCheck(report);
   if (verdict === "violated")
-    return extendEnding(violationEnding(subject, property!, counterexample, options.inRounds), {
-      details: [
-        `The counterexample was shrunk from schedule ${grouped(random.done)}, and may not be the shortest.`,
-      ],
-      next: options.next,
-    });
+    return extendEnding(
+      violationEnding(subject, property!, counterexample, options.inRounds, report.faultyStep),
+      {
+        details: [
+          `The counterexample was shrunk from schedule ${grouped(random.done)}, and may not be the shortest.`,
+        ],
+        next: options.next,
+      },
+    );
 
   const scope = notChecked.length > 0 ? " of a checked property" : "";
   const result = `no violation${scope} in ${counted(random.done, "random schedule")}`;

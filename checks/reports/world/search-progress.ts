@@ -1,6 +1,6 @@
 /**
- * Shows that a search of a world is alive, even while its first run compiles and migrates, and tells of
- * a violation before it is shrunk.
+ * Shows the progress of a world's search, even while its first run compiles and migrates, and announces
+ * a violation before its counterexample is shrunk.
  */
 import timers from "node:timers";
 import { counted, nonEmptyTexts } from "../../base/text.ts";

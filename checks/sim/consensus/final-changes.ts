@@ -142,7 +142,7 @@ export class FinalChanges {
     return spare === undefined ? [] : [additionOf(spare.id)];
   }
 
-  /** Returns a change in a form that the nodes offer; null if they offer none. */
+  /** Expresses a membership change as an operation that the nodes implement; null if none fits. */
   #offered(change: MemberChange): MemberChange | null {
     const { operations } = this.#cluster.members;
     const isSingle = operations.has(change.operation);

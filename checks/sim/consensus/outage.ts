@@ -32,7 +32,7 @@ export class LastingOutage {
   /** The identities that the outage has hit. */
   victims: readonly string[] = [];
   readonly #run: Run;
-  /** `from` or `to` for a one-way partition. */
+  /** The word `from` or `to` if a partition blocks only the messages from, or to, its victim. */
   readonly #direction: string;
   readonly #first: string;
   #hasHitLeader = false;

@@ -1,7 +1,7 @@
 /** Ends a search without the default cap on watch events, once it turns out to need the cap. */
 import { range } from "../../../base/collections.ts";
 import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
-import type { SearchHooks } from "../../../engine/search/hooks.ts";
+import { type SearchHooks, withTestAtDoubling } from "../../../engine/search/hooks.ts";
 import { eventCapOf } from "../../../model/faults/store.ts";
 import type { CheckQuestion } from "../options.ts";
 
@@ -17,12 +17,9 @@ export const withPileUpCheck = (
 ): SearchHooks => {
   if (maxUncappedStates === undefined) return hooks;
 
-  const atDoubling = async (): Promise<boolean> => {
-    if ((await hooks.atDoubling?.()) === true) return true;
+  return withTestAtDoubling(hooks, () => {
     if (search.states > maxUncappedStates && exceedsDefaultCap(search)) throw new EventsPileUp();
-    return false;
-  };
-  return { ...hooks, atDoubling };
+  });
 };
 
 const exceedsDefaultCap = ({ tables: { cells, envelopes } }: CheckingSearch): boolean => {
