@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { check, follow } from "../../../checks/index.ts";
+import { check, follow, simulate } from "../../../checks/index.ts";
 import { modelNamed } from "../../../checks/io/loaders/catalogue.ts";
 
 const faultyStepOf = async (name: string, bug: string) =>
@@ -16,6 +16,12 @@ it("names the promise that omits the accepted value, and not the last step", asy
   expect(faultyStep!.step).toBeLessThan(counterexample!.length);
   const replayed = follow(paxos, counterexample!.path!, { bug: "promises-in-silence" });
   expect(replayed.faultyStep).toEqual(faultyStep);
+});
+
+it("names the same kind of step in a run that a simulation has found", async () => {
+  const commit = (await modelNamed("two-phase-commit"))!;
+  const { faultyStep } = await simulate(commit, { bug: "times-out-after-yes" });
+  expect(faultyStep).toMatchObject({ rule: "participant.CoordinatorTimeout", isDeclined: true });
 });
 
 it("names the restart that forgets a field", async () => {
