@@ -114,8 +114,10 @@ describe("a mutant that no property notices", () => {
   });
 
   it("is found if it only takes a node back to an earlier state", async () => {
-    const args = ["check", join(root, "checks/templates/models/lock.ts"), "--mutate"];
-    const { mutants } = (await reported<CheckReport>(args)).report.mutation!;
+    const starter = readFileSync(join(root, "checks/templates/models/lock.ts"), "utf8");
+    const cwd = temporaryFolder();
+    write(cwd, "lock.ts", starter.replace("Math.max(...old.store)", "1"));
+    const { mutants } = await mutationOf({ cwd });
     expect(withChange(mutants, "lease < node.fence is always false").reason).toMatch(
       /^a step goes from store.fence = 2 .*to store.fence = 1/,
     );

@@ -171,11 +171,17 @@ export const LEASE = savedFrom("docs/start/tutorial.md", "models/lease.ts");
 /** The election of the agents' guide, whose vote is not durable. */
 export const ELECTION = savedFrom("SKILL.md", "election.ts");
 
-/** The lock that `init` writes, without its fence. */
+/** The lock that `init` writes, without its fence, and with an invariant that notices this. */
 export const LOCK = edited(
   readFileSync(join(root, "checks/templates/models/lock.ts"), "utf8"),
   ["rules: { server, client, store },", "rules: { server, client, store: unfenced },"],
   ["      expect: {", "      // expect: {"],
+  ["{ alwaysStep,", "{ always,"],
+  ["const saves =", "const stores = observe({ store: (node) => node });\nconst saves ="],
+  [
+    "alwaysStep(saves, (old, now) => Math.max(...now.store) >= Math.max(...old.store))",
+    "always(stores, ({ store }) => store.every(({ fence, saved }) => saved === fence))",
+  ],
 );
 
 /** Only its bug deletes, and the bug's search ends before the reply arrives. */
