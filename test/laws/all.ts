@@ -10,6 +10,7 @@ import { OF_LANGUAGE } from "./of-language.ts";
 import { OF_LEMMAS } from "./of-lemmas.ts";
 import { OF_LIVENESS } from "./of-liveness.ts";
 import { OF_METHODS } from "./of-methods.ts";
+import { OF_MUTANTS } from "./of-mutants.ts";
 import { OF_PROOFS } from "./of-proofs.ts";
 import { OF_REDUCTIONS } from "./of-reductions.ts";
 import { OF_REFINEMENT } from "./of-refinement.ts";
@@ -23,6 +24,7 @@ import { OF_TRAITORS } from "./of-traitors.ts";
 
 export const LAWS: readonly Law[] = [
   ...OF_METHODS,
+  ...OF_MUTANTS,
   ...OF_REDUCTIONS,
   ...OF_DEFERRAL,
   ...OF_CHOICES,

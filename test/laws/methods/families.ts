@@ -86,7 +86,8 @@ const firstVoteWins = (scenario: object = {}): Model =>
     scenario: { parameters: { traitors: 0 }, ...scenario },
   });
 
-const SMALL_SCENARIOS = catalogue.flatMap((model) =>
+/** Each small scenario of the catalogue that passes, as a model with no other scenario. */
+export const SMALL_SCENARIOS = catalogue.flatMap((model) =>
   Object.entries(model.scenarios)
     .filter(([, { expect }]) => expect?.verdict === "holds-within-bounds" && expect.states! <= 300)
     .map(([name, scenario]): Model => ({ ...model, scenarios: { [name]: scenario } })),

@@ -26,7 +26,7 @@ type Kinds = readonly DrawnProperty["kind"][];
 /** The kinds that need some run, without which the verdict is vacuous. */
 const NEEDING_RUNS: Kinds = ["leadsTo", "refines", "atQuiescence", "temporal", "budget"];
 
-const appliesTo = (model: Model, name: VariantName): boolean =>
+export const appliesTo = (model: Model, name: VariantName): boolean =>
   (name !== "obsolete" || model.obsolete !== undefined) &&
   (name !== "countsVotes" || model.votes !== undefined);
 

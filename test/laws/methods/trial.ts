@@ -15,6 +15,7 @@ import { type VariantName, VARIANTS } from "./variants.ts";
 
 export interface Trial {
   readonly variants: readonly VariantName[];
+  /** If there are none, the model's own properties are checked. */
   readonly properties: readonly DrawnProperty[];
   readonly options: CheckOptions;
 }
@@ -111,7 +112,7 @@ export class TrialRunner {
     if (!this.#baselines.has(key)) {
       const model = changing.reduce(
         (changed, name) => VARIANTS[name].baseline!(changed),
-        withVariants(withProperties(this.#model, properties), []),
+        withVariants(this.#modelWith(properties), []),
       );
       const report = await unlessRefused(
         check(model, { method: "search", goOn: true, maxStates: this.#maxStates, probeProperties }),
@@ -121,8 +122,12 @@ export class TrialRunner {
     return this.#baselines.get(key)!;
   }
 
+  #modelWith(properties: readonly DrawnProperty[]): Model {
+    return properties.length === 0 ? this.#model : withProperties(this.#model, properties);
+  }
+
   async #decide({ variants, properties, options }: Trial): Promise<Claims | null> {
-    const model = withVariants(withProperties(this.#model, properties), variants);
+    const model = withVariants(this.#modelWith(properties), variants);
     const chosen = variants.map((name) => VARIANTS[name]);
     const command = chosen.find((variant) => variant.command)?.command ?? check;
     const allOptions = { maxStates: this.#maxStates, ...options };
