@@ -15,6 +15,7 @@ import {
   become,
   cite,
   eventually,
+  eventuallyAlways,
   int,
   Schema as S,
   sometimes,
@@ -68,6 +69,7 @@ const price = observe({
   cache: ({ values }) => values.get("price") ?? null,
 });
 const ended = observe({ writer: ({ done }, { up }) => done || !up });
+const idle = observe({ reader: ({ lease }, { up }) => lease === null || !up });
 
 export default model({
   name: "cache-invalidation",
@@ -86,6 +88,8 @@ export default model({
     fresh: always(price, ({ writer, cache }) => !writer[0] || cache[0] !== "old"),
     /** Readers cannot keep the writer from finishing: only its crash can. */
     updates: eventually(ended, ({ writer }) => writer[0]!),
+    /** Every reader uses its lease or gives it up, and does not refill the cache forever. */
+    "reads-end": eventuallyAlways(idle, ({ reader }) => reader.every(Boolean)),
   },
   scenarios: {
     /** Two readers race with the writer, and with each other. */

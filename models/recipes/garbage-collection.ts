@@ -52,6 +52,7 @@ const writer = rules.writer({
   TableFound: cite("upload", ({ blob }, { version }) =>
     become({ blob: blob + 1, version }, bucket.write(blob + 1, "data")),
   ),
+  // accepted mutant b: each attempt reads a new version, so clearing this one only saves states
   BucketWritten: cite("upload", ({ blob, version }) =>
     become({ blob, version: null }, table.compareAndSwap("manifest", version!, new Set([blob]))),
   ),
@@ -92,6 +93,7 @@ const blobs = observe({
   bucket: ({ values }) => [...values.keys()],
   table: ({ values }) => [...values.get("manifest")!],
 });
+const listing = observe({ collector: ({ blobs, busy }) => ({ size: blobs.size, busy: !!busy }) });
 
 /** At first, the bucket holds one blob that a failed writer left, and the manifest is empty. */
 const ORPHAN = 1;
@@ -117,6 +119,8 @@ export default model({
     intact: always(blobs, ({ bucket, table }) =>
       table[0]!.every((blob) => bucket[0]!.includes(blob)),
     ),
+    /** The collector holds a listing only while it is busy, so collections cannot overlap. */
+    "one-at-a-time": always(listing, ({ collector: [held] }) => held!.busy || held!.size === 0),
     /** The fence only delays the writer. */
     commits: eventually(blobs, ({ table }) => table[0]!.length > 0),
     /** A collection deletes the garbage that was there before it. */
@@ -144,6 +148,13 @@ export default model({
       limits: { Collect: 1 },
       expect: { verdict: "holds-within-bounds", states: 4_351, generated: 10_576, depth: 39 },
     },
+    /** A second collection is requested, perhaps during the first. One listing comes in pages. */
+    "two-collections": {
+      parameters: {},
+      faults: { pagedList: { bucket: 1 } },
+      limits: { Collect: 2 },
+      expect: { verdict: "holds-within-bounds", states: 14_604, generated: 43_153, depth: 40 },
+    },
   },
   bugs: {
     /** The collector only reads the manifest, and deletes a blob that is about to be committed. */
@@ -164,8 +175,8 @@ export default model({
       length: 13,
       rules: {
         collector: {
-          Collect: (node) => become(node, readManifest),
-          TableWritten: (_, { value }) => become({ blobs: value }, bucket.list()),
+          Collect: (node) => become({ ...node, busy: true }, readManifest),
+          TableWritten: (node, { value }) => become({ ...node, blobs: value }, bucket.list()),
           BucketListed: ({ blobs }, { values }) =>
             become({ blobs: empty }, ...sweep(values.keys(), blobs)),
         },

@@ -59,6 +59,7 @@ const server = rules.server({
   // The condition is a unique constraint: of two concurrent attempts, only one commits.
   Pay: cite("key", ({ nextCharge }, { key }) =>
     become(
+      // accepted mutant: only one charge commits, but a second one would need an id of its own
       { nextCharge: nextCharge + 1 },
       db.transact({
         if: [{ key: keyRow(key), absent: true }],
