@@ -74,12 +74,12 @@ const coordinator = rules.coordinator({
   Yes: cite("7.4, step 3", (node, { from }, { nodes, quorum }) => {
     if (node.phase !== "collecting") return null;
     const yes = add(node.yes, from);
-    return quorum(yes, nodes.participant)
-      ? become({ ...node, yes, phase: "committed" }, to(nodes.participant, "Commit"))
-      : become({ ...node, yes });
+    if (!quorum(yes, nodes.participant)) return become({ ...node, yes });
+    // accepted mutant a: no rule reads the votes after the decision
+    return become({ ...node, yes, phase: "committed" }, to(nodes.participant, "Commit"));
   }),
   No: cite("7.4, step 3", (node, _, { nodes }) =>
-    node.phase === "collecting"
+    node.phase === "collecting" // accepted mutant: a later No would only repeat the abort
       ? become({ ...node, phase: "aborted" }, to(nodes.participant, "Abort"))
       : null,
   ),
@@ -88,6 +88,7 @@ const coordinator = rules.coordinator({
       ? become({ ...node, phase: "aborted" }, to(nodes.participant, "Abort"))
       : null,
   ),
+  // accepted mutant: acknowledgements only let the coordinator free its log, which is left out
   Ack: cite("7.4, garbage collection", (node, { from }) =>
     become({ ...node, acknowledged: add(node.acknowledged, from) }),
   ),
@@ -102,6 +103,7 @@ const participant = rules.participant({
       ? become({ phase: "prepared", vote: "yes" }, to(nodes.coordinator, "Yes"))
       : null,
   ),
+  // accepted mutant b, c: a no vote only saves time, since a missing vote also ends in an abort
   VoteNo: cite("7.4, step 2", (node, _, { nodes }) =>
     node.phase === "asked"
       ? become({ phase: "aborted", vote: "no" }, to(nodes.coordinator, "No"))
@@ -163,6 +165,14 @@ export default model({
       const refused = participant.some(({ vote }) => vote !== "yes");
       return !aborted || refused || coordinator.some(({ gaveUp }) => gaveUp);
     }),
+    /** A participant that votes no aborts, and one that votes yes follows the coordinator. */
+    "votes-bind": always(reasons, ({ coordinator, participant }) =>
+      participant.every(({ phase, vote }) => {
+        if (vote === "no") return phase === "aborted";
+        const follows = coordinator.some((decided) => decided.phase === phase);
+        return vote === "none" || phase === "prepared" || follows;
+      }),
+    ),
     commits: sometimes(phases, ({ coordinator, participant }) =>
       [...coordinator, ...participant].every((phase) => phase === "committed"),
     ),

@@ -102,6 +102,7 @@ const { model, observe, rules, to } = vocabulary({
 /** Phase 2 (a): sends the accept request. A ballot is only ever used with one value. */
 const propose = (node: Proposer, value: number, acceptors: readonly NodeId[]) =>
   become<Proposer>(
+    // accepted mutant b: old promises only take up memory, since the next ballot clears them
     { ...node, phase: "proposing", promises: empty },
     to(acceptors, "Accept", { ballot: node.ballot, value }),
   );
@@ -120,6 +121,7 @@ const client = rules.client({
 });
 
 const proposer = rules.proposer({
+  // accepted mutant a: the value of a later request would do as well
   Request: cite("2.1", (node, { value }) =>
     node.value === NONE ? become({ ...node, value }) : null,
   ),
@@ -152,6 +154,7 @@ const proposer = rules.proposer({
 const acceptor = rules.acceptor({
   // A promise reports what the acceptor has accepted, since that value may have been chosen.
   Prepare: cite("2.2, phase 1 (b)", (node, { from, ballot }) =>
+    // accepted mutant b: to repeat a promise is safe, as long as no two proposers share a ballot
     ballot > node.promised
       ? become(
           { ...node, promised: ballot },
@@ -175,6 +178,7 @@ const acceptor = rules.acceptor({
 
 const learner = rules.learner({
   Accepted: cite("2.3", (node, { from, ballot, value }, { nodes, parameters }) => {
+    // accepted mutant: a learner that went on counting would only learn the same value again
     if (node.learned !== null) return null;
     const votes = add(node.votes, { by: from, ballot, value });
     // Only votes of one ballot add up: a value with a quorum across ballots can still be replaced.
@@ -203,6 +207,15 @@ export const chosen = observe({
 const chooses = (wanted: number) =>
   provable(sometimes(chosen, ({ history }) => history.includes(wanted)));
 const ballots = observe({ acceptor: ({ promised }) => promised });
+const accepts = observe({
+  acceptor: ({ promised, accepted }) => ({ promised, accepted: accepted?.ballot ?? NONE }),
+});
+const used = observe({ proposer: ({ ballot }) => ballot });
+/** Without a distinguished learner, nobody is meant to learn the value. */
+const informed = observe({
+  learner: ({ learned }, { parameters }) => learned !== null || parameters.distinguished === 0,
+  client: ({ answer }, { parameters }) => answer !== null || parameters.distinguished === 0,
+});
 
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
 
@@ -307,8 +320,21 @@ export default model({
     "promises-last": alwaysStep(ballots, (before, after) =>
       before.acceptor.every((ballot, at) => ballot <= after.acceptor[at]!),
     ),
+    /** To accept a proposal is also to promise its ballot. */
+    "accepting-promises": always(accepts, ({ acceptor }) =>
+      acceptor.every(({ promised, accepted }) => accepted <= promised),
+    ),
+    /** No two proposers use the same ballot. */
+    "ballots-differ": always(used, ({ proposer }) => {
+      const started = proposer.filter((ballot) => ballot !== NONE);
+      return new Set(started).size === started.length;
+    }),
     "chooses-the-first": chooses(1),
     "chooses-the-second": chooses(2),
+    /** All learners and clients, if there are any, hear of the value. */
+    "everybody-learns": sometimes(informed, ({ learner, client }) =>
+      [...learner, ...client].every(Boolean),
+    ),
   },
   scenarios: {
     "three-ballots": { ...three, parameters: { proposers: 3, nodes: 3 }, expect: holds(8_156) },

@@ -68,13 +68,14 @@ const isSame = (a: Path, b: Path): boolean =>
 
 /** All relay paths that consist of `relays` distinct lieutenants. */
 const pathsOf = (lieutenants: Path, relays: number): readonly Path[] =>
-  relays === 0
+  relays === 0 // accepted mutant a: needed only if m > 1, as in five-generals-two-relays
     ? [[]]
     : lieutenants.flatMap((first) => {
         const rest = lieutenants.filter((id) => id !== first);
         return pathsOf(rest, relays - 1).map((path) => [first, ...path]);
       });
 
+// accepted mutant: readers take the first order of a path, and also default a missing one
 const withDefault = (heard: Reports, path: Path): Reports =>
   receivedOrder(heard, path) === undefined ? add(heard, { path, order: DEFAULT_ORDER }) : heard;
 
@@ -102,7 +103,7 @@ const obtain = (heard: Reports, path: Path, peers: Path, relays: number): Order 
 
 const commander = rules.commander({
   Round: cite("3, OM(m), step 1", (node, { round }, { nodes }) =>
-    round === 0
+    round === 0 // accepted mutant: lieutenants would ignore a repeated order
       ? become(node, to(nodes.lieutenant, "Report", { path: [], order: node.order }))
       : null,
   ),
@@ -110,10 +111,13 @@ const commander = rules.commander({
 
 const lieutenant = rules.lieutenant({
   Report: cite("3, OM(m), step 2", (node, { from, round, path, order }, { self, nodes }) => {
+    // accepted mutant: a late report finds its path filled, and an early one could be sent on time
     if (round !== path.length + 1) return null;
     // A general speaks only in its own name, or one liar could cast the votes of all the others.
     if (from !== senderOf(path, nodes.commander)) return null;
+    // accepted mutant: no majority reads such a path
     if (path.some((id) => id === self || nodes.commander.includes(id))) return null;
+    // accepted mutant: of two orders on a path one is read, which a traitor could have sent alone
     if (node.decision !== null || receivedOrder(node.heard, path) !== undefined) return null;
     return become({ ...node, heard: add(node.heard, { path, order }) });
   }),
@@ -126,6 +130,7 @@ const lieutenant = rules.lieutenant({
 
     // The longest paths now have m relays after the commander. With at most m traitors, one of
     // these generals is loyal, and has passed the same order to everyone. So the relays can end.
+    // accepted mutant d: no rule reads the reports after the decision
     if (round > m) return become({ heard, decision: obtain(heard, [], peers, m) });
 
     const sends = paths.map((path) => {
@@ -133,6 +138,7 @@ const lieutenant = rules.lieutenant({
       const order = receivedOrder(heard, path) ?? DEFAULT_ORDER;
       return to(rest, "Report", { path: [...path, self], order });
     });
+    // accepted mutant: readers also default a missing order
     return become({ ...node, heard }, ...sends);
   }),
 });
@@ -213,6 +219,11 @@ export default model({
     "five-generals-one-traitor": {
       parameters: { nodes: 5, traitors: 1 },
       expect: { verdict: "holds-within-bounds", states: 611, generated: 611, depth: 17 },
+    },
+    /** OM(2) needs five generals for one traitor. Only from m = 2 on is a relay relayed again. */
+    "five-generals-two-relays": {
+      parameters: { nodes: 5, traitors: 1, m: 2 },
+      expect: { verdict: "holds-within-bounds", states: 22_243, generated: 22_243, depth: 21 },
     },
     "five-generals-two-traitors": {
       parameters: { nodes: 5, traitors: 2 },

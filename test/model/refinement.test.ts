@@ -155,7 +155,7 @@ describe("a refinement", () => {
     const options = { bug: "bug", parameters: { participants: 2 } };
     const { properties } = await check({ ...twoPhaseCommit, bugs: { bug } }, options);
     const invariants = properties.filter(({ kind }) => kind === "always");
-    expect(invariants.map(({ status }) => status)).toEqual(["holds", "holds", "holds"]);
+    expect(new Set(invariants.map(({ status }) => status))).toEqual(new Set(["holds"]));
   });
 
   it("is shown on the page beside the trace", async () => {

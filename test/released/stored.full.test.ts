@@ -59,7 +59,16 @@ describe("the files of commit 1d6136cc", () => {
 
   it("a proof and its flow automaton keep every field", async () => {
     expect((await run("prove paxos --param ballots=2 --bounded --out new-proof")).status).toBe(0);
-    for (const file of ["proof.json", "proof.automaton.json"])
-      expect(read(`new-proof/${file}`)).toMatchObject(read(`proof/${file}`));
+    // The model has gained two properties, which its proof leaves out too.
+    const leftOut = [
+      "learns-what-is-chosen",
+      "promises-last",
+      "accepting-promises",
+      "ballots-differ",
+    ];
+    expect(read("new-proof/proof.json")).toMatchObject({ ...read("proof/proof.json"), leftOut });
+    expect(read("new-proof/proof.automaton.json")).toMatchObject(
+      read("proof/proof.automaton.json"),
+    );
   });
 });
