@@ -15,7 +15,7 @@ const asOpened = async (): Promise<void> => {};
 
 /**
  * A trace needs no audit as it is opened: expanding "Details" hides nothing, so the first audit
- * covers that view too. It opens at its last step, so the second interaction steps back.
+ * covers that view too. It never opens at its start, so the second interaction steps back.
  */
 const TRACE: Interactions = [
   (page) => page.getByText("Details", { exact: true }).click(),

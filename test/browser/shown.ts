@@ -30,7 +30,7 @@ export const shownBy = (page: Page): Promise<Shown> =>
     );
     return {
       count: texts(".count").join(),
-      said: texts("[aria-live]").join(),
+      said: texts(".player [aria-live]").join(),
       step: texts(".step :is(h2, p, li)"),
       row: texts("[aria-current=step]")[0] ?? null,
       arrows: texts(".diagram.over .arrow > title"),
@@ -60,7 +60,7 @@ export const toEnd = async (page: Page): Promise<Page> => {
   return page;
 };
 
-/** Pages open at their last step. Goes to step 0. */
+/** Goes to step 0. */
 export const toStart = async (page: Page): Promise<Page> => {
   await page.keyboard.press("Home");
   return page;

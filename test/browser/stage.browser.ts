@@ -52,6 +52,8 @@ describe.each([
 
   it("shows the violation, its step and the final values, but no parameters", async () => {
     const page = await open(html);
+    // A trace with a faulty step opens there, and not at the violation.
+    if ((await page.locator(".faulty-row").count()) > 0) await toEnd(page);
     expect(await stepOf(page)).toBe(await page.locator(".sentences li").count());
     for (const part of [".why", ".play", ".lanes", ".cursor", ".run-end", ".final-values"]) {
       const { y, height } = (await page.locator(part).boundingBox())!;

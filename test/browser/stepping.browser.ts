@@ -65,7 +65,7 @@ describe("a page of a trace", () => {
         "coordinator phase collecting → committed",
         "coordinator yes + participant1",
       ],
-      row: `4 ${FOURTH}`,
+      row: `4 ${FOURTH} faulty step`,
       arrows: [
         "Yes: participant1 to coordinator",
         "Commit (in flight): coordinator to participant1",
@@ -230,7 +230,7 @@ describe("the current step changes", () => {
 });
 
 describe("several traces", () => {
-  it("can be selected, and each opens at its last step", async () => {
+  it("can be selected, and each opens at its faulty or its last step", async () => {
     const choice = ["--bug", "sends-its-own-id-last", "--counterexamples", "2"];
     const page = await open(await written("check", "le-lann", ...choice));
     const shown = page.getByLabel("shown");
@@ -248,6 +248,6 @@ describe("several traces", () => {
     // While the trace selector has the focus, arrow keys change the trace, not the step.
     await shown.press("ArrowUp");
     expect(await page.locator(".sentences").textContent()).toBe(first);
-    expect(await stepOf(page)).toBe(lengths[0]);
+    expect(await stepOf(page)).toBe(4);
   });
 });

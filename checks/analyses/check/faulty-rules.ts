@@ -1,6 +1,7 @@
-/** Adds to the report of a declared bug or a mutant what the correct rules would have done. */
+/** Adds to the report of a declared bug, a mutant or an edit what the correct rules would have done. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel, unlessThrows, UsageError } from "../../base/errors.ts";
+import { picked } from "../../base/values.ts";
 import { withoutDefaultEventCap } from "../../model/default-event-cap.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { originOf } from "../../model/mutant.ts";
@@ -18,9 +19,12 @@ export const faultyRulesFieldsOf = (
   trace: Counterexample | null,
 ): Pick<CheckReport, "mutant" | "faultyStep"> => {
   const origin = originOf(model);
-  const correct = origin
-    ? { model: { ...origin.correct, scenarios: model.scenarios }, parameters: {} }
-    : withoutBug(model, subject);
+  // The replay must have the bounds of the run, and keep the messages that it has kept.
+  const unchanged = origin && { ...origin.correct, ...picked(model, "scenarios", "obsolete") };
+  const correct =
+    unchanged && subject.bug === null
+      ? { model: unchanged, parameters: {} }
+      : withoutBug(unchanged ?? model, subject);
 
   const find = () => {
     const parameters = { ...correct!.parameters, ...options.parameters };

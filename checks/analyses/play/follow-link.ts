@@ -4,6 +4,7 @@ import { CannotHappen } from "../../base/errors.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import type { Followed } from "../../results/simulate-report.ts";
 import { MAX_FOLLOWING } from "../../semantics/traces/lasso-check.ts";
+import { faultyRulesFieldsOf } from "../check/faulty-rules.ts";
 import { reportIdentityOf } from "../check/identity.ts";
 import { notCheckedFieldsOf } from "../simulate/follow.ts";
 import { Game } from "./game.ts";
@@ -32,12 +33,15 @@ export const followLink = (model: Model, link: PlayLink): Followed => {
   const end = [position, ...others].find((result) => result.end !== null)?.end ?? null;
   const untried = game.notChecked.filter((name) => !names.includes(name));
   const undecided = [position, ...others].flatMap((result) => result.undecided);
+  const identity = reportIdentityOf(model, game.options);
+  const counterexample = end === null || game.seeks ? null : end.trace;
   return {
-    ...reportIdentityOf(model, game.options),
+    ...identity,
     parameters: toJsonRecord(game.instance.parameters),
     ...(end === null && notCheckedFieldsOf(model, untried, undecided)),
     outcome: end === null ? "holds" : game.seeks ? "meets" : "violates",
     property: end?.property.name ?? null,
     trace: end?.trace ?? run.trace,
+    ...faultyRulesFieldsOf(model, identity, game.options, counterexample),
   };
 };

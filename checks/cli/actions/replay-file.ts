@@ -2,7 +2,8 @@
  * `strategos replay FILE`: runs a saved counterexample on the current version of its model, and
  * reports whether the violation still occurs.
  */
-import type { Model } from "../../../models/language/protocol.ts";
+import { equal, type Model } from "../../../models/language/protocol.ts";
+import { faultyRulesFieldsOf } from "../../analyses/check/faulty-rules.ts";
 import { modelDigest } from "../../analyses/check/identity.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/text.ts";
@@ -10,6 +11,8 @@ import { decodeJsonFile, readJson } from "../../io/files/json-file.ts";
 import { failureIn, isOfWorld, type TraceFile, traceIn } from "../../io/files/trace-file.ts";
 import { type Loaded, loadModel, recordedModule } from "../../io/loaders/load-model.ts";
 import { loadModelOrMutant } from "../../io/loaders/load-mutant.ts";
+import { withGivenFaults } from "../../model/faults/given-faults.ts";
+import { parametersFromJson, withDefaults } from "../../model/instance/parameters.ts";
 import { replay, type Replay } from "../../replay.ts";
 import { savedTraceEnding } from "../../reports/check/replay-ending.ts";
 import { savedTraceText } from "../../reports/check/replay-text.ts";
@@ -122,15 +125,34 @@ const replayedFiles = (
   // Otherwise it would get the conclusion of the replay, and a reproduced violation would be saved
   // as "passed".
   const { conclusion } = recorded as { readonly conclusion?: Conclusion };
+  // The recorded faulty step may be out of date. A file without one stays so.
+  const faultyStep =
+    "faultyStep" in recorded ? faultyStepIn(loaded.model, trace, replayedTrace) : undefined;
   const document = {
     ...recorded,
     $schema: undefined,
     digest,
     [traceField]: counterexample,
+    faultyStep,
     conclusion,
   };
   const command = commandLine("replay", file);
-  return violationFiles({ ...trace, counterexample }, loaded, { schema, document }, command);
+  const report = { ...trace, counterexample, faultyStep };
+  return violationFiles(report, loaded, { schema, document }, command);
+};
+
+const faultyStepIn = (written: Model, trace: TraceFile, replayed: Counterexample) => {
+  const model = withGivenFaults(written, trace);
+  // A file has all parameters. The correct rules get those that the user has set, but not the bug's.
+  const usual = withDefaults(model, {
+    ...model.scenarios[trace.scenario]?.parameters,
+    ...model.bugs[trace.bug ?? ""]?.parameters,
+  });
+  const overrides = Object.entries(parametersFromJson(model, trace.parameters)).filter(
+    ([name, value]) => !equal(value, usual[name]),
+  );
+  const parameters = Object.fromEntries(overrides);
+  return faultyRulesFieldsOf(model, trace, { parameters }, replayed).faultyStep;
 };
 
 /** Loads the model that `--model` names, or else the model that the trace file refers to. */

@@ -51,12 +51,12 @@ export const serve = (provided: ProvidedPackages): void => {
   const linked = Reflect.get(self, LINKED_MODULES_GLOBAL) as readonly LinkedModule[] | undefined;
   const draft = Reflect.get(self, DRAFT_GLOBAL) as DraftFile | undefined;
   let userModule: Promise<object> | undefined;
+  const fromCatalogue = (name: string) => provided[`strategos/models/${name}`]?.();
   const load = async (name: string) => {
     if (draft !== undefined) userModule ??= loadDraft(draft, linked ?? [], provided);
     else if (linked !== undefined) userModule ??= evaluate(linked, provided);
-    const exports = await (userModule ?? provided[`strategos/models/${name}`]?.());
-    const model: unknown = Object(exports).default ?? exports;
-    if (isModel(model)) return model;
+    const model = modelIn(await (userModule ?? fromCatalogue(name)));
+    if (model !== undefined) return model;
     throw new UsageError(
       draft
         ? "the default export must be the result of model({ ... })"
@@ -85,11 +85,13 @@ export const serve = (provided: ProvidedPackages): void => {
         validateParts(model);
         return { scenarios: Object.keys(model.scenarios), bugs: Object.keys(model.bugs) };
       }
-      case "check":
-        return checkDraft(await load(link.model), draft!, link, {
-          signal,
-          onProgress: progressSender(id),
-        });
+      case "check": {
+        const model = await load(link.model);
+        // The edit of a user's own model may be its fix, so only the catalogue counts as correct.
+        const original = linked ? undefined : modelIn(await fromCatalogue(link.model));
+        const observers = { signal, onProgress: progressSender(id) };
+        return checkDraft(model, draft!, link, observers, original);
+      }
     }
   };
 
@@ -114,6 +116,11 @@ export const serve = (provided: ProvidedPackages): void => {
   // Send the page a heartbeat every second. The heartbeat stops if a rule of the model loops
   // forever, and the page then restarts this worker.
   setInterval(() => postMessage(null), 1_000);
+};
+
+const modelIn = (exports: object | undefined) => {
+  const model: unknown = Object(exports).default ?? exports;
+  return isModel(model) ? model : undefined;
 };
 
 const PROGRESS_SECONDS = 0.2;

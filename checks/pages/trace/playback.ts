@@ -9,12 +9,12 @@ import type { StepUpdate } from "../parts/keys.ts";
 const STEP_MS = 1800;
 const IDLE_STEP_MS = 400;
 
-export const usePlayback = ({ trace: { loop }, steps }: TraceView) => {
+export const usePlayback = ({ trace: { loop }, steps, faultyStep }: TraceView) => {
   const last = steps.length;
   const repeats = loop !== undefined && loop < last;
-  // A trace opens at its last step, which is the one that shows the violation.
+  // A trace opens at its faulty step, or else at its last, which shows the violation.
   const [{ step, lap, isPlaying }, setPlayback] = useState({
-    step: last,
+    step: faultyStep?.step ?? last,
     lap: 1,
     isPlaying: false,
   });

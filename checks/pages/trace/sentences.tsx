@@ -28,6 +28,7 @@ export const Sentences = ({ view, diagram, step, go }: Props) => (
         key={row.number}
         row={row}
         isNow={row.number === step}
+        isFaulty={row.number === view.faultyStep?.step}
         step={view.steps[index]!}
         go={go}
       />
@@ -38,11 +39,12 @@ export const Sentences = ({ view, diagram, step, go }: Props) => (
 interface SentenceProps extends Pick<Props, "go"> {
   readonly row: Row;
   readonly isNow: boolean;
+  readonly isFaulty: boolean;
   readonly step: TraceStepView;
 }
 
 /** Only the current sentence is in the tab order; arrow keys reach the others. */
-const Sentence = memo(({ row, isNow, step, go }: SentenceProps) => (
+const Sentence = memo(({ row, isNow, isFaulty, step, go }: SentenceProps) => (
   <li
     class={row.isPast ? undefined : "aside"}
     style={{
@@ -64,6 +66,7 @@ const Sentence = memo(({ row, isNow, step, go }: SentenceProps) => (
           isWorldStep(row.step!) ? MAX_PAYLOAD : 0,
         )}
       </span>
+      {isFaulty && <strong class="faulty-step"> faulty step</strong>}
       {step.time === undefined || step.details.length === 0 ? null : (
         <small>{step.details.join("; ")}</small>
       )}

@@ -27,12 +27,17 @@ export const Swimlanes = ({ view, step, go, room }: Props) => {
   const { frame, diagram, fullWidth } = useFittedDiagram(view, room);
   const { rows, width, height } = diagram;
   const row = rows[step]!;
-  const isLast = step === rows.length - 1;
+  const faultyRow = view.faultyStep && rows[view.faultyStep.step];
+  // The faulty step is shown with what follows from it.
+  const dimsLaterSteps = step > 0 && row !== rows.at(-1) && row !== faultyRow;
   const tone = view.isBad ? "bad" : "good";
   const currentArrows = diagram.arrows.filter(
     ({ flight }) => step > 0 && (flight.ended === step || flight.sent === step),
   );
-  useLayoutEffect(() => scrollToRow(frame.current!, row, diagram), [row, diagram, room?.height]);
+  useLayoutEffect(
+    () => scrollToRow(frame.current!, row, diagram, row === faultyRow),
+    [row, diagram, room?.height],
+  );
 
   const selectRow = ({ currentTarget, clientY }: MouseEvent): void => {
     const y = clientY - (currentTarget as Element).getBoundingClientRect().top;
@@ -52,7 +57,8 @@ export const Swimlanes = ({ view, step, go, room }: Props) => {
     >
       <NodeNames view={view} diagram={diagram} />
       <div class="time" style={{ height: `${height}px` }}>
-        <div class="cursor" style={{ top: `${row.top}px`, height: `${row.height}px` }} />
+        <div class="cursor" style={extentOf(row)} />
+        {faultyRow && <div class="faulty-row" style={extentOf(faultyRow)} />}
         <div onClick={selectRow}>
           <DiagramPicture diagram={diagram} title={`${view.heading}.${outcome}`} />
         </div>
@@ -63,11 +69,7 @@ export const Swimlanes = ({ view, step, go, room }: Props) => {
         </svg>
         <DiagramLabels diagram={diagram} />
         <Sentences view={view} diagram={diagram} step={step} go={go} />
-        {/** Dims the steps after the current step, except at the start and the end of the trace. */}
-        <div
-          class="veil"
-          style={{ top: `${step === 0 || isLast ? height : row.top + row.height}px` }}
-        />
+        <div class="veil" style={{ top: `${dimsLaterSteps ? row.top + row.height : height}px` }} />
       </div>
       {view.end !== "" && (
         <p class={`run-end ${tone}`}>
@@ -82,6 +84,8 @@ export const Swimlanes = ({ view, step, go, room }: Props) => {
     </div>
   );
 };
+
+const extentOf = ({ top, height }: Row) => ({ top: `${top}px`, height: `${height}px` });
 
 /**
  * Lays out the diagram for the width of its frame. The browser then wraps the sentences in the
@@ -108,11 +112,15 @@ const markScrolled = (box: HTMLElement): void => {
   box.toggleAttribute("data-scrolled", box.scrollTop > MARGIN / 2);
 };
 
-/** Scrolls the diagram just enough to show a step and the node that takes it. */
-const scrollToRow = (box: HTMLElement, row: Row, diagram: Diagram): void => {
+/**
+ * Scrolls the diagram just enough to show a step and the node that takes it.
+ * @param showsSequel whether to leave half of the remaining height to the later steps.
+ */
+const scrollToRow = (box: HTMLElement, row: Row, diagram: Diagram, showsSequel: boolean): void => {
   const headerHeight = box.firstElementChild?.clientHeight ?? 0;
   const above = row.top - MARGIN;
-  const below = row.top + row.height + headerHeight + MARGIN;
+  const sequel = showsSequel ? (box.clientHeight - headerHeight - row.height) / 2 : 0;
+  const below = row.top + row.height + headerHeight + Math.max(MARGIN, sequel);
   // The outcome follows the last row, and is shown with it. The top of a tall row takes precedence.
   const bottom = row === diagram.rows.at(-1) ? box.scrollHeight : below;
   const least = Math.min(row.top, bottom - box.clientHeight);

@@ -37,6 +37,7 @@ export const TraceSummary = ({ view, status, excerpts = {} }: Props) => {
       {excerpt && excerpt.text.split("\n").length <= MAX_QUOTED_LINES && (
         <Source place={null} section={null} excerpt={excerpt} />
       )}
+      {view.faultyStep && <p class="claim faulty-step">{view.faultyStep.sentence}</p>}
       {view.refinement && <UnmatchedStep view={view.refinement} />}
       {view.conflict === undefined ? null : (
         <div class="claim">

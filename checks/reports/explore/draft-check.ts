@@ -9,6 +9,7 @@ import { expectationOfResult } from "../../analyses/suite/expectation.ts";
 import { canRunUntimed } from "../../base/host/browser/edited-file.ts";
 import { commandLine, counted, nonEmptyTexts, sanitize } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
+import { compareWithOriginal } from "../../model/edit.ts";
 import { instanceOf } from "../../model/instance.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
@@ -31,16 +32,23 @@ import { lineOfPart, lineOfPlace } from "./error-lines.ts";
 const LIMITS = { maxStates: 3_000_000 };
 const MAX_STATES_WITHOUT_HINTS = 200_000;
 
-/** @throws UsageError if the scenario or the bug is unknown or malformed. */
+/**
+ * @param original the model that the user has edited, if its rules are known to be correct.
+ * @throws UsageError if the scenario or the bug is unknown or malformed.
+ */
 export const checkDraft = async (
   written: Model,
   draft: DraftFile,
   setting: PlaySetting,
   observers: Pick<CheckOptions, "signal" | "onProgress">,
+  original?: Model,
 ): Promise<DraftResult> => {
   const selection = picked(setting, "scenario", "bug");
   const options = { ...selection, ...observers, ...LIMITS, probeProperties: true };
-  const { model, report, details } = await checkDespiteHints(written, options);
+  if (original !== undefined) compareWithOriginal(written, original, selection);
+  const { model, report: checked, details } = await checkDespiteHints(written, options);
+  // Only the page names the faulty step, since the editor shows it right below the ending.
+  const { faultyStep: _, ...report } = checked;
   const { problem, scenario, bug } = report;
   const bugWords = bug === null ? [] : ["--bug", bug];
   const command = commandLine("check", draft.file, "--scenario", scenario, ...bugWords);
@@ -49,7 +57,7 @@ export const checkDraft = async (
 
   return {
     ending: endingView(conclusionOf(report.verdict), ending),
-    page: pageOf(model, report, command),
+    page: pageOf(model, isIntended(model, report) ? report : checked, command),
     error: problem && {
       message: sanitize(problemLine({ ...problem, source: null })),
       line:
@@ -97,7 +105,7 @@ const doubtsOfPass = (model: Model, report: CheckReport): Partial<Ending> => {
 };
 
 const endingOf = (model: Model, report: CheckReport, nodes: number, command: string): Ending => {
-  const { verdict, scenario, property, bug, problem } = report;
+  const { verdict, problem } = report;
   // The editor marks the line that throws, so the ending names that line and not the rule's first.
   const located = problem && { ...problem, source: problem.thrownAt ?? problem.source };
   const ending = checkEnding(
@@ -125,11 +133,15 @@ const endingOf = (model: Model, report: CheckReport, nodes: number, command: str
     return { ...ending, next: { text, lines: [command] } };
   }
 
-  // Users would otherwise blame their edit for a violation that the scenario exists to show.
-  const expected = model.scenarios[scenario]?.expect;
-  return bug === null && expected?.verdict === "violated" && expected.property === property
+  return isIntended(model, report)
     ? extendEnding(ending, { details: ["This scenario is meant to show this violation."] })
     : ending;
+};
+
+/** Whether the scenario exists to show this violation, so that the user's edit is not to blame. */
+const isIntended = (model: Model, { scenario, bug, property }: CheckReport): boolean => {
+  const expected = model.scenarios[scenario]?.expect;
+  return bug === null && expected?.verdict === "violated" && expected.property === property;
 };
 
 const pageOf = (model: Model, report: CheckReport, command: string): TracePage | null => {

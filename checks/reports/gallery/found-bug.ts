@@ -3,6 +3,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { commandLine } from "../../base/text.ts";
 import { type Instance, instanceOf } from "../../model/instance.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
+import type { FaultyStep } from "../../results/faulty-step-report.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import type { FamousBug, ModelChange } from "../documents/catalogue-documents.ts";
 import { choiceWords } from "../render/command-lines.ts";
@@ -17,6 +18,7 @@ export interface FoundBug {
   readonly propertyDoc: string | null;
   readonly changes: readonly ModelChange[];
   readonly counterexample: Counterexample;
+  readonly faultyStep: FaultyStep | undefined;
   /** The command line that repeats the check. */
   readonly command: string;
 }
@@ -37,8 +39,9 @@ export const fixedModelOf = ({ model, shown }: FamousBug): string =>
 export const foundBug = (
   { model, sound }: { readonly model: Model; readonly sound: Model },
   famous: FamousBug,
-  { property, counterexample }: Pick<CheckReport, "property" | "counterexample">,
+  report: Pick<CheckReport, "property" | "counterexample" | "faultyStep">,
 ): FoundBug | null => {
+  const { property, counterexample, faultyStep } = report;
   if (property === null || counterexample === null) return null;
   const choice = choiceOf(famous);
   return {
@@ -48,6 +51,7 @@ export const foundBug = (
     propertyDoc: propertyComment(model, counterexample.why?.source ?? "", property),
     changes: changesOf(model, famous.shown, sound),
     counterexample,
+    faultyStep,
     command: commandLine("check", model.name, ...choiceWords(choice)),
   };
 };

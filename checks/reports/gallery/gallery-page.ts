@@ -20,7 +20,7 @@ export const pageOfGallery = (found: readonly FoundBug[]): GalleryPage => {
 };
 
 const viewOf = (found: FoundBug): FamousBugView => {
-  const { famous, instance, property, changes, counterexample, command } = found;
+  const { famous, instance, property, changes, counterexample, faultyStep, command } = found;
   const { name, year, where, sentence, report, shown } = famous;
   return {
     name,
@@ -38,7 +38,10 @@ const viewOf = (found: FoundBug): FamousBugView => {
         { title: fixed, ...change.mended, changed: added },
       ];
     }),
-    counterexample: traceView(counterexample, instance, violationViewOptions(property, command)),
+    counterexample: traceView(counterexample, instance, {
+      ...violationViewOptions(property, command),
+      faultyStep,
+    }),
   };
 };
 

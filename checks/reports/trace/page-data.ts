@@ -39,6 +39,8 @@ export interface TraceView {
   readonly steps: readonly TraceStepView[];
   /** One sentence on why the trace ends as it does; null if the trace has no explanation. */
   readonly why: string | null;
+  /** The first step at which the correct rules would have acted otherwise, and what they would do. */
+  readonly faultyStep?: { readonly step: number; readonly sentence: string };
   /** If the trace leads to an error of the model, the text of that error. */
   readonly error?: string;
   /** The source comment above the property that the trace violates or satisfies; else null. */

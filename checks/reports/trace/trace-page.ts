@@ -5,6 +5,7 @@ import { withGivenFaults } from "../../model/faults/given-faults.ts";
 import { type Instance, instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
+import type { FaultyStep } from "../../results/faulty-step-report.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { ReportedViolation } from "../../semantics/traces/recorded.ts";
 import { boundsOf, parametersText } from "../check/bounds-text.ts";
@@ -26,10 +27,10 @@ export const pageOfCheck = (
 ): TracePage => {
   const { others = [], property } = report;
   const end = `violates ${property ?? "nothing"}${assumingText(report)}`;
-  const view = (trace: Counterexample, title: string): TraceView =>
-    traceView(trace, instance, { title, end, isBad: true, commands: again(trace) });
+  const view = (trace: Counterexample, title: string, faultyStep?: FaultyStep): TraceView =>
+    traceView(trace, instance, { title, end, isBad: true, commands: again(trace), faultyStep });
   return pageOfTraces(report, instance, "failed", [
-    view(counterexample, "counterexample"),
+    view(counterexample, "counterexample", report.faultyStep),
     ...others.map((trace) => view(trace, "another counterexample")),
   ]);
 };

@@ -5,6 +5,7 @@
 import { capitalised, listed, sanitize } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
+import type { FaultyStep } from "../../results/faulty-step-report.ts";
 import type { Counterexample, Why } from "../../results/report.ts";
 import type { Step } from "../../results/trace.ts";
 import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
@@ -18,6 +19,7 @@ import { withPlainSpaces, stripColours } from "../render/terminal.ts";
 import { clientConflictOf } from "./client-conflict.ts";
 import { headlineOf, type TraceCaptions } from "./counterexample-text.ts";
 import { excerptsOf, propertyComment } from "./excerpts.ts";
+import { faultyStepText } from "./faulty-step-text.ts";
 import { finalValuesOf } from "./final-values.ts";
 import { livenessTexts } from "./liveness-text.ts";
 import type { TraceStepView, TraceView } from "./page-data.ts";
@@ -49,12 +51,14 @@ export const placesIn = (traces: readonly TraceView[]): readonly string[] =>
     ...[trace.why?.source ?? null].filter((place) => place !== null),
   ]);
 
-export interface TraceViewOptions extends TraceCaptions, Pick<TraceView, "isBad" | "commands"> {}
+export interface TraceViewOptions extends TraceCaptions, Pick<TraceView, "isBad" | "commands"> {
+  readonly faultyStep?: FaultyStep | undefined;
+}
 
 export const traceView = (
   rawTrace: Counterexample,
   instance: Instance,
-  { title, end, isBad, commands }: TraceViewOptions,
+  { title, end, isBad, commands, faultyStep }: TraceViewOptions,
 ): TraceView => {
   // This looks nodes up in the model by name, so it needs the trace before its names are escaped.
   const circumstances = circumstancesOf(instance, rawTrace.steps);
@@ -77,6 +81,12 @@ export const traceView = (
     ),
     steps: stepsOf(trace, inRounds, sanitizeReport(quorumsAlong(instance, rawTrace))),
     why: why && unformatted([whyText(why, trace), ...liveness].join(" ")),
+    ...(faultyStep && {
+      faultyStep: {
+        step: faultyStep.step,
+        sentence: sanitize(faultyStepText(faultyStep, rawTrace)),
+      },
+    }),
     propertyDoc:
       rawTrace.why &&
       propertyComment(instance.model, rawTrace.why.source ?? "", rawTrace.why.property),

@@ -106,6 +106,7 @@ export interface ReportedViolation extends Pick<
   /** All properties that were checked. */
   readonly properties: readonly { readonly name: string }[];
   readonly others?: CheckReport["others"];
+  readonly faultyStep?: CheckReport["faultyStep"];
 }
 
 /** Extracts the recorded trace from a report; null if it has no counterexample. */
