@@ -95,6 +95,7 @@ const { model, observe, rules, to } = vocabulary({
 /** A follower counts no votes, and tracks no logs of its peers. */
 const idle = { votes: empty, next: new Map<NodeId, number>(), match: new Map<NodeId, number>() };
 
+// accepted mutant: these first values only help to repair logs, which safety does not need
 const initLeader = (node: Server, { peers }: Context): Server => ({
   ...node,
   next: each(peers, node.log.length + 1),
@@ -120,7 +121,7 @@ const advanceCommit = (node: Server, { self, everyone, quorum }: Context): Serve
 
   // Only an entry of the leader's own term counts. An older one may be on a quorum and still be
   // overwritten, since a server whose last entry has a later term can win without it (figure 8).
-  // The bug `figure-8` shows such a run, which needs four terms.
+  // accepted mutant a: the bug `figure-8` shows its harm, in a run that needs four terms
   const last = node.log.findLastIndex((term, at) => term === node.term && isOnQuorum(at + 1));
   return { ...node, commit: Math.max(node.commit, last + 1) };
 };
@@ -139,12 +140,15 @@ const append = (node: Server, peer: NodeId, entries: readonly number[], sendsCom
 const server = rules.server({
   /** A message with a higher term makes any server a follower in that term, with no vote cast. */
   BeforeMessage: cite("5.1", (node, { term }) =>
+    // accepted mutant d: a server that keeps its old vote only hinders elections
     term > node.term ? become({ ...node, ...idle, term, votedFor: null, phase: "follower" }) : null,
   ),
   ElectionTimeout: cite("5.2", (node, _, context) =>
+    // accepted mutant a: a leader may safely run for election again
     node.phase === "leader" ? null : startElection(node, context, initLeader),
   ),
   RequestVote: cite("5.2 and 5.4.1", (node, { from, term, ...lastEntry }) => {
+    // accepted mutant: a late vote can elect a second leader, given five servers and three elections
     if (term !== node.term) return null;
     // Any two quorums share a server, so one vote per term allows only one leader per term.
     if (node.votedFor !== null && node.votedFor !== from) return null;
@@ -167,10 +171,12 @@ const server = rules.server({
   ),
   AppendEntries: cite("5.3", (node, { from, term, prevIndex, prevTerm, entries, commit }) => {
     if (term !== node.term) return null;
+    // accepted mutant: a candidate that stays one cannot win, since this term has its leader
     const follower: Server = { ...node, ...idle, phase: "follower" };
 
     // If two logs agree on the previous entry, then by induction they agree on all before it.
     if (prevIndex > node.log.length || termAt(node.log, prevIndex) !== prevTerm)
+      // accepted mutant: without a refusal, the follower only stays behind
       return become(follower, to(from, "Refused", { term, index: prevIndex }));
 
     // Only a conflict truncates the log, or a delayed request could erase acknowledged entries.
@@ -189,7 +195,9 @@ const server = rules.server({
       : null,
   ),
   Appended: cite("5.3 and 5.4.2", (node, { from, term, index }, context) => {
+    // accepted mutant: a late reply can lose a committed entry, given five servers and four terms
     if (node.phase !== "leader" || term !== node.term) return null;
+    // accepted mutant: a leader that goes back only sends entries again
     if (index <= (node.match.get(from) ?? 0)) return null;
     const known = { match: put(node.match, from, index), next: put(node.next, from, index + 1) };
     return become(advanceCommit({ ...node, ...known }, context));

@@ -75,16 +75,21 @@ const execute = (node: Replica, context: Place, ...sends: Send[]): Outcome<Repli
   const slot = node.executed.length + 1;
   const request = node.accepted.get(slot);
   // `committed` has the slots for which this replica has sent its own `Commit`.
+  // accepted mutant b: a quorum of commits is safe even without the replica's own
   const isCommitted = request !== undefined && node.committed.has(slot);
   // A quorum of commits shares a loyal replica with the quorum of any later view change. That
   // replica shows its certificate, so every later view keeps this request in this slot.
+  // accepted mutant c: a quorum of commits is safe even without the replica's own
+  // accepted mutant d, e: the bug `commits-too-few` shows their harm
   if (!isCommitted || !atLeast(parameters.commit, node.commits, { slot, request }))
     return become(node, ...sends);
 
   const state = [...node.executed, request];
+  // accepted mutant: dropping the commits only frees memory
   const done = { ...node, executed: state, commits: without(node.commits, slot) };
   // The null request has no client, so it gets no reply.
   const replies = request === "null" ? [] : [to(nodes.client, "Reply", { slot, request })];
+  // accepted mutant b: more checkpoints only cost messages
   if (slot % parameters.interval > 0) return execute(done, context, ...sends, ...replies);
 
   const vote = { slot, state, by: self };
@@ -99,7 +104,7 @@ const execute = (node: Replica, context: Place, ...sends: Send[]): Outcome<Repli
  */
 const isObsolete = (node: Replica, { view, slot, request }: Order): boolean =>
   view < node.view ||
-  isStable(node, slot) ||
+  isStable(node, slot) || // accepted mutant: such votes would only take up memory
   (view === node.view && (node.accepted.get(slot) ?? request) !== request);
 
 /** Broadcasts a commit once enough replicas have prepared the request accepted for this slot. */
@@ -117,7 +122,7 @@ const commitIfPrepared = (node: Replica, slot: number, context: Place, ...sends:
     ...node,
     committed: add(node.committed, slot),
     prepared: put(node.prepared, slot, order),
-    prepares: without(prepares, slot),
+    prepares: without(prepares, slot), // accepted mutant: this only frees memory
     commits: add(node.commits, { ...order, by: context.self }),
   };
   return execute(prepared, context, ...sends, to(context.peers, "Commit", order));
@@ -128,6 +133,7 @@ const replica = rules.replica({
     const { view, phase, accepted, stable } = node;
     const slot = (stable?.slot ?? 0) + accepted.size + 1;
     if (phase !== "normal" || context.self !== primaryOf(view, context)) return null;
+    // accepted mutant: this guard only bounds the model
     if (request === "b" && context.parameters.requests < 2) return null;
     if (slot > context.parameters.slots || !isInWindow(node, slot, context)) return null;
     const order = { view, slot, request };
@@ -147,6 +153,7 @@ const replica = rules.replica({
   }),
   Prepare: cite("4.2", (node, { vote }, context) => {
     const { view, slot } = vote;
+    // accepted mutant d: an obsolete vote would only take up memory
     if (view !== node.view || node.phase !== "normal" || isObsolete(node, vote)) return null;
     if (!mayVote(vote, context)) return null;
     if (node.committed.has(slot) || hasVoted(node.prepares, vote)) return null;
@@ -155,13 +162,16 @@ const replica = rules.replica({
   Commit: cite("4.2", (node, { from, ...order }, context) => {
     const { view, slot } = order;
     const vote = { ...order, by: from };
+    // accepted mutant a: counting commits across views breaks agreement, given four views
     if (view !== node.view || node.phase !== "normal" || isObsolete(node, order)) return null;
+    // accepted mutant a, b, c: a late commit only takes up memory, and only a faulty client votes
     if (slot <= node.executed.length || !mayVote(vote, context)) return null;
     if (hasVoted(node.commits, vote)) return null;
     return execute({ ...node, commits: add(node.commits, vote) }, context);
   }),
   Checkpoint: cite("4.3", (node, { vote }, context) => {
     const { by: _, ...stable } = vote;
+    // accepted mutant a, b: a late vote only takes up memory, and only a faulty client votes
     if (isStable(node, vote.slot) || !mayVote(vote, context)) return null;
     if (hasVoted(node.checkpoints, vote)) return null;
     const noted = { ...node, checkpoints: add(node.checkpoints, vote) };
@@ -195,6 +205,10 @@ const executed = observe({ replica: ({ executed }) => executed });
 const answers = observe({
   replica: ({ executed }) => executed,
   client: ({ told }) => [...told],
+});
+const served = observe({
+  replica: ({ executed }) => executed.filter((request) => request !== "null").length,
+  client: ({ told }, { up }) => (up ? told.size : null),
 });
 const windows = observe({
   replica: (node, context) =>
@@ -289,6 +303,10 @@ export default model({
      * Eventually all live replicas execute all slots, if the last view's primary is loyal and up.
      */
     "gets-there": eventually(progress, makesProgress),
+    /** At quiescence a live client has a result for each request that all replicas executed. */
+    answered: atQuiescence(served, ({ replica, client }) =>
+      client.every((told) => told === null || told >= Math.min(...replica)),
+    ),
     "all-execute": sometimes(finished, ({ replica }) => replica.every(Boolean)),
   },
   scenarios: {
@@ -337,6 +355,18 @@ export default model({
       parameters: { nodes: 4, traitors: 1, clients: 1, views: 1, slots: 1 },
       countsVotes: true,
       expect: { verdict: "holds-within-bounds", states: 799 },
+    },
+    /** A replica may fall behind, and then takes its state from the others' checkpoint. */
+    checkpoints: {
+      parameters: { nodes: 3, traitors: 0, clients: 1, views: 1, slots: 1, interval: 1 },
+      network: "set",
+      expect: { verdict: "holds-within-bounds", states: 4_055 },
+    },
+    /** The window moves and the view changes, among as few replicas as possible. */
+    "two-replicas": {
+      parameters: { nodes: 2, traitors: 0, clients: 1, views: 2, ...oneByOne },
+      network: "set",
+      expect: { verdict: "holds-within-bounds", states: 4_326 },
     },
     "three-views": {
       parameters: { nodes: 4, traitors: 1, views: 3, slots: 1 },

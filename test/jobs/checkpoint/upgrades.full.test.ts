@@ -64,7 +64,6 @@ describe("a checkpoint of an earlier wording of a catalogue model", () => {
 
   it.each([
     ["paxos", "--scenario=two-ballots", { states: 315 }],
-    ["pbft", "--scenario=one-view", { states: 382 }],
     ["raft", "--bug=votes-twice", { verdict: "violated", counterexample: { length: 6 } }],
   ])("is resumed at once for %s", async (name, choice, expected) => {
     const cwd = temporaryFolder();
@@ -74,6 +73,16 @@ describe("a checkpoint of an earlier wording of a catalogue model", () => {
     expect(err).toContain("resuming from 30 states");
     expect(err).not.toContain("has changed");
     expect(JSON.parse(out)).toMatchObject({ verdict: "holds-within-bounds", ...expected });
+  });
+
+  it("is searched again for pbft, since its states were not checked for a newer property", async () => {
+    const cwd = temporaryFolder();
+    copyCheckpoint("pbft", cwd);
+    const args = ["check", "pbft", "--scenario=one-view", ...RESUME, "--json"];
+    const { out, err } = await strategos(args, { cwd });
+
+    expect(err).toContain("searching again through 30 states");
+    expect(JSON.parse(out)).toMatchObject({ verdict: "holds-within-bounds", states: 382 });
   });
 
   it("is replaced for oral-messages, whose traitors can now repeat themselves", async () => {

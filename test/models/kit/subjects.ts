@@ -10,7 +10,6 @@ import type { Subject } from "./conformance.ts";
 /** Rules that fire only in a nightly scenario, by model. */
 const NIGHTLY_RULES: Readonly<Record<string, readonly string[]>> = {
   "zab-open": ["server.Truncate"],
-  pbft: ["replica.Stable"],
   raft: ["server.Heartbeat"],
   "raft-growth": ["server.NoOp"],
   "zab-membership": ["server.Write"],

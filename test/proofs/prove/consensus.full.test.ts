@@ -75,7 +75,9 @@ describe("the bound of PBFT", () => {
     const { status, out } = await strategosHere([...command, "--out", folder]);
 
     expect(status).toBe(0);
-    expect(unwrapped(out)).toContain("answers, window, progress and gets-there (not proved)");
+    expect(unwrapped(out)).toContain(
+      "answers, window, progress, gets-there and answered (not proved)",
+    );
     expect(unwrapped(out)).toContain("Progress was not examined, and may need more nodes.");
     expect(out).not.toContain("is tight");
     expect(read("resilience.json")).toMatchObject({
