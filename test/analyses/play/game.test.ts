@@ -99,7 +99,10 @@ describe("a play", () => {
     ];
     const link = { model: "two-phase-commit", bug: "decides-on-first-vote", moves };
     expect(gameOf(link).play(moves).end).toBeNull();
-    expect(followLink(modelNamed(link.model), link).property).toBe("validity-commit");
+    expect(followLink(modelNamed(link.model), link)).toMatchObject({
+      property: "validity-commit",
+      faultyStep: { step: 4, node: "coordinator" },
+    });
   });
 
   it("ends where a goal becomes unreachable, although a fault leads out again", () => {
