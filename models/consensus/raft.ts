@@ -110,6 +110,7 @@ const prevIndexFor = (node: Server, peer: NodeId): number => (node.next.get(peer
  * for servers that do not lead, which have no use for a response to `AppendEntries`.
  */
 const isMatched = (node: Server, peer: NodeId, index: number): boolean =>
+  // accepted mutant: a leader that goes back only sends entries again
   index <= (node.match.get(peer) ?? MAX_INDEX);
 
 const advanceCommit = (node: Server, { self, everyone, quorum }: Context): Server => {
@@ -175,6 +176,7 @@ const server = rules.server({
     const follower: Server = { ...node, ...idle, phase: "follower" };
 
     // If two logs agree on the previous entry, then by induction they agree on all before it.
+    // accepted mutant b: the bug `skips-the-check-before` shows its harm
     if (prevIndex > node.log.length || termAt(node.log, prevIndex) !== prevTerm)
       // accepted mutant: without a refusal, the follower only stays behind
       return become(follower, to(from, "Refused", { term, index: prevIndex }));
@@ -190,6 +192,7 @@ const server = rules.server({
   }),
   // The leader goes back one entry at a time, until it finds the last on which both logs agree.
   Refused: cite("5.3", (node, { from, term, index }) =>
+    // accepted mutant a, d: a leader that goes back only sends entries again
     term === node.term && node.next.get(from) === index + 1 && !isMatched(node, from, index)
       ? become({ ...node, next: put(node.next, from, index) })
       : null,
