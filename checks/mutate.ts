@@ -27,7 +27,7 @@ export const checkAndMutate = async (
 
   const { assertMutable, withMutation } = await import("./analyses/mutation/mutation.ts");
   const { sourceOfModel } = await import("./io/mutants/model-source.ts");
-  assertMutable(options);
+  assertMutable(model, options);
   const source = await sourceOfModel(model);
   return withMutation(model, source, { options, report: await check(model, options) });
 };

@@ -30,7 +30,7 @@ export const refusalsOfMutation = (mutation: MutationReport): readonly StrictRef
     undecided.length > 0 && {
       kind: "undecided-mutant",
       text: `mutants without a verdict (${placesText(undecided)})`,
-      remedy: `bound their runs with limits, choose a smaller scenario, ${accept}`,
+      remedy: `allow more states, bound their runs with limits, choose a smaller scenario, ${accept}`,
     },
     mutation.skipped !== undefined && {
       kind: "undecided-mutant",

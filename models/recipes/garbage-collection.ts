@@ -14,6 +14,7 @@
  */
 import {
   always,
+  alwaysStep,
   become,
   cite,
   empty,
@@ -52,7 +53,7 @@ const writer = rules.writer({
   TableFound: cite("upload", ({ blob }, { version }) =>
     become({ blob: blob + 1, version }, bucket.write(blob + 1, "data")),
   ),
-  // accepted mutant b: each attempt reads a new version, so clearing this one only saves states
+  // accepted mutant a: each attempt reads a new version, so clearing this one only saves states
   BucketWritten: cite("upload", ({ blob, version }) =>
     become({ blob, version: null }, table.compareAndSwap("manifest", version!, new Set([blob]))),
   ),
@@ -118,6 +119,11 @@ export default model({
     /** Every blob that the manifest names exists. */
     intact: always(blobs, ({ bucket, table }) =>
       table[0]!.every((blob) => bucket[0]!.includes(blob)),
+    ),
+    /** The fence never writes an older manifest over a commit. */
+    "stays-committed": alwaysStep(
+      blobs,
+      (old, now) => now.table[0]!.length >= old.table[0]!.length,
     ),
     /** The collector holds a listing only while it is busy, so collections cannot overlap. */
     "one-at-a-time": always(listing, ({ collector: [held] }) => held!.busy || held!.size === 0),

@@ -55,7 +55,7 @@ const { model, observe, rules, stores, to } = vocabulary({
 const queue = rules.queue({
   // The queue delivers any visible job. If there is none, the request waits, as in long polling.
   Receive: cite("receive", ({ stored, hidden }, { from }) => {
-    // accepted mutant b: hiding only saves work, since the timeout may expire at once
+    // accepted mutant a: hiding only saves work, since the timeout may expire at once
     const deliver = (job: number) =>
       become({ stored, hidden: add(hidden, job) }, to(from, "Work", { job }));
     const visible = [...stored].filter((job) => !hidden.has(job));

@@ -70,9 +70,13 @@ export const OF_MUTANTS = [
       };
       const name = `${model.name} > ${Object.keys(model.scenarios)[0]}, mutant ${site.id}`;
       const runner = new TrialRunner(mutant, MAX_STATES);
+      const question = { variants: [], properties: [], options: { goOn: true } };
+      // Many mutants have no bound on their states, and other methods take long to give up on those.
+      if ((await runner.searchPlainly(question)) === null) return null;
+
       const labels: string[] = [];
       for (const variants of combinationsFor(mutant, prng)) {
-        const outcome = await runner.run({ variants, properties: [], options: { goOn: true } });
+        const outcome = await runner.run({ ...question, variants });
         if (outcome === null) continue;
 
         const { result, plain, discrepancies } = outcome;

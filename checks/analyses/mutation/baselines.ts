@@ -121,7 +121,7 @@ export const baselinesOf = async (
   const own = {
     scenario: pass.scenario,
     variant: UNCHANGED,
-    options: { ...shared, ...picked(options, "parameters", "maxDepth") },
+    options: { ...shared, ...picked(options, "parameters", "maxDepth", "maxStates") },
   };
   const first = await baselineOf(own, maxStates);
   if (first === null || (first.behaviour === null && first.report.verdict !== "budget-exceeded"))

@@ -37,8 +37,10 @@ const PRECEDENCE: readonly MutantFinding["outcome"][] = [
   "unneeded",
 ];
 
-export const stateLimitOf = ({ report, behaviour }: MutationBaseline): number =>
-  behaviour === null ? report.states : MAX_GROWTH * report.states + EXTRA_STATES;
+export const stateLimitOf = ({ report, behaviour, options }: MutationBaseline): number =>
+  behaviour === null
+    ? report.states
+    : Math.max(MAX_GROWTH * report.states + EXTRA_STATES, options.maxStates ?? 0);
 
 /**
  * Whether a site's mutant may behave differently within a baseline's bounds. If it would have computed
@@ -76,7 +78,9 @@ export const judgeMutant = async (
   if (survivals.some(({ outcome }) => outcome === "undecided")) {
     const request = { method: "simulation", maxWork: SIMULATION_WORK } as const;
     const simulated = await checkWithin(await mutant(), own, deadline, { request });
-    if (simulated?.report.verdict === "violated") return violationOf(simulated.report);
+    const verdict = simulated?.report.verdict;
+    if (verdict === "violated" || verdict === "invalid-model")
+      return findingOf(simulated, own, site);
   }
 
   for (const trial of trials.filter((candidate) => mayDiffer(candidate, site))) {
@@ -88,7 +92,11 @@ export const judgeMutant = async (
     survivals.push(finding);
   }
   const rankOf = ({ outcome }: MutantFinding): number => PRECEDENCE.indexOf(outcome);
-  return survivals.toSorted((a, b) => rankOf(a) - rankOf(b))[0]!;
+  const worst = survivals.toSorted((a, b) => rankOf(a) - rankOf(b))[0]!;
+  const open = survivals.find(({ outcome, beyond }) => outcome === "undecided" && !beyond);
+  return worst.outcome === "unnoticed" && open !== undefined
+    ? { ...worst, reason: `${worst.reason}; its search of ${open.scenario} did not finish` }
+    : worst;
 };
 
 const violationOf = ({ scenario, property, counterexample }: CheckReport): MutantFinding => ({

@@ -8,6 +8,7 @@ import { getOrCreate } from "../../base/collections.ts";
 import { Deadline } from "../../base/deadline.ts";
 import { UsageError } from "../../base/errors.ts";
 import { isAborted } from "../../base/pacer.ts";
+import { listed } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
 import { withGivenFaults } from "../../model/faults/given-faults.ts";
 import { instanceOf } from "../../model/instance.ts";
@@ -15,6 +16,7 @@ import { declaredName } from "../../model/instance/for-each.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
 import { type MutableSource, type MutationSite, withRulesOf } from "../../model/mutant.ts";
 import type { Shape } from "../../model/schema/shape.ts";
+import { chosenScenario } from "../../model/validation/named.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import { refusalsOfMutation } from "../../results/mutants.ts";
 import type { MutantReport, MutationReport } from "../../results/mutation-report.ts";
@@ -23,10 +25,22 @@ import { selectionOf } from "../check/identity.ts";
 import { type Baselines, baselinesOf, checkWithin } from "./baselines.ts";
 import { type MutantFinding, judgeMutant, stateLimitOf } from "./judge-mutant.ts";
 
-/** @throws UsageError unless the options check the correct rules, from their initial states. */
-export const assertMutable = (options: CheckOptions): void => {
+/** @throws UsageError unless the options ask for a pass of the correct rules, from their initial states. */
+export const assertMutable = (model: Model, options: CheckOptions): void => {
   const conflict = (["bug", "from", "seek"] as const).find((name) => options[name] !== undefined);
   if (conflict !== undefined) throw new UsageError(`mutate cannot be combined with ${conflict}`);
+
+  const { scenarios } = withGivenFaults(model, options);
+  const isMeantToPass = (name: string): boolean =>
+    (scenarios[name]?.expect?.verdict ?? "holds-within-bounds") === "holds-within-bounds";
+  const chosen = chosenScenario(model, options);
+  if (isMeantToPass(chosen) || Object.keys(options.parameters ?? {}).length > 0) return;
+
+  const passing = Object.keys(scenarios).filter(isMeantToPass);
+  const choice = passing.length === 0 ? "" : `; choose ${listed(passing, "or")}`;
+  throw new UsageError(
+    `mutate needs a scenario that passes, but ${chosen} is meant to fail${choice}`,
+  );
 };
 
 /**

@@ -18,6 +18,8 @@ import type { Flags } from "../commands/all.ts";
 import type { CommandSession } from "../execute.ts";
 import { folderInWorkspace } from "../output/suite-output.ts";
 
+export { assertMutable } from "../../analyses/mutation/mutation.ts";
+
 /** Checks the mutants of a model that has passed, with a progress line. */
 export const checkMutants = async (
   { signal, progress }: CommandSession,

@@ -75,6 +75,8 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
   // Texts, trials and diagnoses read the budgets from the scenario of this copy.
   const model = withGivenFaults(loaded.model, { ...given, faults });
   const faultOption = withoutUndefined({ faults });
+  const mutants = flags.mutate && (await import("./check-mutants.ts"));
+  mutants?.assertMutable(loaded.model, { ...given, ...faultOption });
   const drawDiagrams =
     flags.out === undefined
       ? null
@@ -117,7 +119,6 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     const expected = expectationOf(model, options, diagnosed.scenario, flags.expect);
     const plain = withPinWarnings(expected, diagnosed);
     const differences = unmetExpectations(expected, plain);
-    const mutants = flags.mutate && (await import("./check-mutants.ts"));
     const strict = flags.strict === true;
     const report = await (mutants?.checkMutants(
       session,

@@ -11,6 +11,7 @@ import {
 import { truncated } from "../../base/text.ts";
 import type { MutationSite } from "../../model/mutant.ts";
 import { conditionsOf, isPredicate, weakeningsOf } from "./guards.ts";
+import { withoutConditionOf } from "./store-conditions.ts";
 import { type Ancestry, withoutTypes } from "./tree.ts";
 
 /** A change to the value of one expression. */
@@ -43,6 +44,10 @@ const OFF_BY_ONE: Readonly<Record<string, string>> = { "<": "<=", "<=": "<", ">"
 const SHORT_QUORUM =
   "(isQuorum) => (members, all) => { const held = [...members]; " +
   "return [held, ...all.map((other) => [...held, other])].some((set) => isQuorum(set, all)); }";
+
+/** Takes the recipients from a message, or all messages from a list. */
+const UNSENT =
+  "(sent) => (sent?.length > 0 ? [] : sent?.to?.length > 0 ? { ...sent, to: [] } : sent)";
 
 /** Finds the number of votes in one side of a comparison, such as `votes.size` in `2 * votes.size`. */
 const countIn = (side: BabelNode): BabelNode | undefined => {
@@ -144,14 +149,25 @@ class SlipFinder {
     if (name === "atLeast" && given.length >= 2)
       return [this.#shortQuorum(call, given[0], "(size) => size - 1")];
     if (name === "to" && given.length >= 2) return [this.#forgottenSend(call)];
-    if (name !== "become") return [];
+    if (name !== "become") return this.#unconditionalRequest(call);
 
-    // Further arguments of `become` are messages too, such as requests to a store.
     const sends: readonly BabelNode[] = given.slice(1);
-    return sends
-      .filter((send) => send.type === "CallExpression" && send.callee.type === "MemberExpression")
-      .filter((send) => send.callee.property.name !== "to")
-      .map((send) => this.#forgottenSend(send));
+    return sends.flatMap((send) => this.#otherSends(send));
+  }
+
+  /** Forgets a message that `become` gets other than from `to`, such as a request to a store. */
+  #otherSends(send: BabelNode): readonly Slip[] {
+    if (send.type === "ConditionalExpression")
+      return [send.consequent, send.alternate].flatMap((branch) => this.#otherSends(branch));
+    const node: BabelNode = send.type === "SpreadElement" ? send.argument : send;
+    return this.#ancestry.mayCallTo(node) ? [] : [this.#forgottenSend(node)];
+  }
+
+  #unconditionalRequest(call: BabelNode): readonly Slip[] {
+    const mutated = withoutConditionOf(call);
+    if (mutated === null) return [];
+    const change = `${this.#codeOf(call.callee)} has no condition`;
+    return [{ node: call.callee.object, kind: "guard", change, mutated }];
   }
 
   #shortQuorum(test: BabelNode, node: BabelNode, mutated: string): Slip {
@@ -159,10 +175,9 @@ class SlipFinder {
   }
 
   #forgottenSend(node: BabelNode): Slip {
-    const tag = node.callee.name === "to" ? constantStringOf(node.arguments[1]) : null;
+    const tag = node.callee?.name === "to" ? constantStringOf(node.arguments[1]) : null;
     const change = `${tag ?? this.#codeOf(node)} is not sent`;
-    const mutated = "(send) => (send.to?.length > 0 ? { ...send, to: [] } : send)";
-    return { node, kind: "send", change, mutated };
+    return { node, kind: "send", change, mutated: UNSENT };
   }
 
   #updates(object: BabelNode): readonly Slip[] {
@@ -175,8 +190,8 @@ class SlipFinder {
       if (field === null) return [];
       const { value, shorthand } = member;
       if (value.property?.name === field && this.#codeOf(value.object) === previous.code) return [];
+      if (shorthand && this.#ancestry.isFieldOfState(value)) return [];
 
-      const key = JSON.stringify(field);
       return [
         {
           node: value,
@@ -184,7 +199,7 @@ class SlipFinder {
           change: `${this.#codeOf(member)} is left out`,
           field,
           isReset: /^(?:empty|\[\]|new (?:Set|Map)\b.*\(\))$/.test(this.#codeOf(value)),
-          mutated: `(__value) => (${key} in Object(${previous.code}) ? (${previous.code})[${key}] : __value)`,
+          mutated: `() => (${previous.code})?.[${JSON.stringify(field)}]`,
           isShorthand: shorthand,
           ...(previous.arrow && { needsStateOf: previous.arrow }),
         },

@@ -20,6 +20,7 @@ const nameOf = (node: BabelNode): string | null =>
   /^Object(?:Property|Method)$/.test(node.type) ? memberKeyOf(node) : (node.id?.name ?? null);
 
 export class Ancestry {
+  readonly #nodes: readonly BabelNode[];
   readonly #parents = new Map<BabelNode, BabelNode>();
   /** The names under which the module declares rules: tags, and `onVote` in `{ Vote: onVote }`. */
   readonly #ruleNames: ReadonlySet<string | null>;
@@ -28,6 +29,7 @@ export class Ancestry {
 
   /** @param tags the names of the model's rules, such as `Prepare`. */
   constructor({ nodes }: ParsedModule, tags: readonly string[]) {
+    this.#nodes = nodes;
     for (const node of nodes)
       for (const child of Object.values(node).flat())
         if (child?.type !== undefined) this.#parents.set(child, node);
@@ -81,6 +83,34 @@ export class Ancestry {
     const ancestors = this.#ancestorsOf(node);
     const declared = ancestors.findIndex((ancestor) => this.#ruleNames.has(nameOf(ancestor)));
     return ancestors.slice(0, declared + 1).findLast(isFunction) ?? null;
+  }
+
+  /** Whether a variable is an unchanged field of the state, as `term` is in `({ term }) => ...`. */
+  isFieldOfState(variable: BabelNode): boolean {
+    const rule = this.ruleFunctionOf(variable);
+    const fields: readonly BabelNode[] = rule?.params[0]?.properties ?? [];
+    return (
+      fields.some(({ shorthand, value }) => shorthand && value.name === variable.name) &&
+      !this.#nodesIn(rule).some(({ id, left, type }) =>
+        type === "AssignmentExpression" ? left.name === variable.name : id?.name === variable.name,
+      )
+    );
+  }
+
+  /** Whether an expression has a call of `to`, or is a local variable that is initialised with one. */
+  mayCallTo(expression: BabelNode): boolean {
+    const declarator = this.#nodesIn(this.ownerOf(expression)).find(
+      ({ type, id }) => type === "VariableDeclarator" && id.name && id.name === expression.name,
+    );
+    return this.#nodesIn(declarator ?? expression).some(
+      ({ callee }) => (callee?.name ?? callee?.property?.name) === "to",
+    );
+  }
+
+  #nodesIn(outer: BabelNode | null | undefined): readonly BabelNode[] {
+    return outer
+      ? this.#nodes.filter(({ start, end }) => start >= outer.start && end <= outer.end)
+      : [];
   }
 
   /** Names the rule around a node, or else the helper, or else the role of a durable field. */

@@ -19,10 +19,6 @@ const EARLIER_WORDINGS: Readonly<Record<string, readonly string[]>> = {
   "8e11b3d9ea985074905f1c400416222480063c2fb0a84a4a20c507ecabb17d8b": [
     "623df7defa252c9ba37a602d2ce92fb13b286aed8af7371363ac8f8a53a02d00",
   ],
-  // pbft
-  "50bd7a1c3aa38102d84ffc4e2869727475d62e80ba9e4a364c75df8cbbdd718c": [
-    "7a3d2820e5e98811f6d3bcf34746d18e5d2ecb4cfe824c166c52f97bfe695db8",
-  ],
   // paxos
   "21291e783e262b14d3d1ffd36215ea9320cf7e06080e7a2a5c93ab7609136f21": [
     "0166e6da4949050a1bd39622e79fe448fb4384d23f5c5e10970225a5241383eb",

@@ -55,7 +55,7 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
       ...section("Accepted by a comment", accepted, true),
     ],
     section(
-      "Undecided, since a check has reached its limit",
+      "Undecided, since a check has reached its limit, which --max-states raises",
       undecided,
       undecided.some(({ reason }) => !reason),
     ),
@@ -110,12 +110,14 @@ export const mutationParts = (
   const faults = new Set(
     mutants.flatMap(({ outcome, beyond }) => (outcome === "violated-beyond" ? beyond! : [])),
   );
-  const unnoticed = mutants.filter(({ outcome }) => outcome === "unnoticed");
-  const [first] = unacceptedMutants(mutation, "unnoticed");
+  const unnoticed = unacceptedMutants(mutation, "unnoticed");
+  const [first] = unnoticed;
+  const hasAccepted = mutants.some(({ accepted }) => accepted !== undefined);
   return {
     details: nonEmptyTexts([
       `Of ${counted(mutants.length, "mutant")} in ${counted(scenarios.length, "scenario")}, ` +
-        `${violated.length} violated a property, and ${unnoticed.length} passed unnoticed.`,
+        `${violated.length} violated a property, and ${unnoticed.length} passed unnoticed` +
+        (hasAccepted ? ", apart from those that a comment accepts." : "."),
       faults.size > 0 && `Some lines are needed only with ${listed([...faults], "or")}.`,
     ]),
     notCovered: nonEmptyTexts([

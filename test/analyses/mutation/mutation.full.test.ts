@@ -208,6 +208,14 @@ it.for([
   expect([status, err]).toEqual([2, expect.stringContaining(message)]);
 });
 
+it("refuses a scenario that is meant to fail, and names the others", async () => {
+  const { status, err } = await strategosHere(["check", "oral-messages", "--mutate", "--strict"]);
+  expect(status).toBe(2);
+  expect(unwrapped(err)).toMatch(
+    /three-generals-one-traitor is meant to fail; choose four-generals/,
+  );
+});
+
 it("refuses a variant that its file does not export", async () => {
   const client = {
     ...lock.rules["client"],
@@ -273,6 +281,25 @@ describe("other ways to write a rule", () => {
       outcome: "undecided",
       beyond: "duplicate: 1",
     });
+  });
+
+  it("forgets to set an optional field", async () => {
+    const mutants = await mutantsWith(
+      ["grants: int(0, 9) }", "grants: int(0, 9), busy: S.optional(S.Literal(true)) }"],
+      ['"grants"]', '"grants", "busy"]'],
+      [GUARD, "if (node.busy) return null;"],
+      ["grants + 1 }", "grants + 1, busy: true }"],
+      ["{ ...node, holder: null }", "{ grants: node.grants, holder: null }"],
+    );
+    expect(withChange(mutants, "busy: true is left out").outcome).toBe("violated");
+  });
+
+  it("has no mutant for a field that a rule only copies from its state", async () => {
+    const mutants = await mutantsWith([
+      '(phase === "waiting" ? become({ phase: "inside" }) : null)',
+      'become(phase === "waiting" ? { phase: "inside" } : { phase })',
+    ]);
+    expect(withChange(mutants, "phase is left out")).toBeUndefined();
   });
 
   it("forgets an update of a state that is built in a variable", async () => {

@@ -1,0 +1,42 @@
+import { expect, it } from "vitest";
+import { cached } from "../../../checks/base/collections.ts";
+import type { CheckReport } from "../../../checks/index.ts";
+import { unacceptedMutants } from "../../../checks/results/mutants.ts";
+import { reported } from "../../cli/strategos.ts";
+import { IS_NIGHTLY } from "../../support/tiers.ts";
+
+const CHECKS = [
+  "checks/templates/models/lock.ts",
+  "idempotency-keys",
+  "saga",
+  "queue-redelivery",
+  "cache-invalidation",
+  "list-and-watch",
+  "garbage-collection",
+  "two-phase-commit",
+  "oral-messages --scenario four-generals-one-traitor",
+  "paxos",
+  ...(IS_NIGHTLY ? ["raft --scenario two-commands --max-states 70000", "pbft"] : []),
+];
+
+const mutationOf = cached(
+  async (model: string) =>
+    (await reported<CheckReport>(["check", ...model.split(" "), "--mutate"])).report.mutation!,
+);
+
+it.for(CHECKS)("%s has a reason for each unnoticed mutant", async (model) => {
+  const mutation = await mutationOf(model);
+  expect(mutation.skipped).toBeUndefined();
+  expect(mutation.mutants.map(({ outcome }) => outcome)).toContain("violated");
+  expect(unacceptedMutants(mutation, "unnoticed")).toEqual([]);
+});
+
+it.for([
+  ["a transaction", "idempotency-keys", "db.transact has no condition", "at-most-once"],
+  ["a compare-and-swap", "cache-invalidation", "cache.compareAndSwap has no condition", "fresh"],
+  ["a list of requests", "garbage-collection", "sweep(blobs, value) is not sent", "reclaims"],
+  ["a timer", "queue-redelivery", "hidden: remove(hidden, job) is left out", "drains"],
+] as const)("finds the property that needs %s in %s", async ([, model, change, property]) => {
+  const { mutants } = await mutationOf(model);
+  expect(mutants).toContainEqual(expect.objectContaining({ change, property }));
+});
