@@ -94,7 +94,8 @@ describe("the start page", () => {
     await visit("Tutorial", () => expectHeading(page, "docs/start/tutorial.md"));
 
     await page.getByRole("button", { name: "Menu" }).click();
-    await page.getByText("Reference: terms, limits and versions").click();
+    for (const name of ["Reference", "Terms, limits and versions"])
+      await page.getByLabel("Manual").getByText(name, { exact: true }).click();
     await page
       .getByLabel("Manual")
       .getByRole("link", { name: headingOf("docs/reference/limits.md"), exact: true })
@@ -106,13 +107,13 @@ describe("the start page", () => {
     const page = await open("");
     const sidebar = page.getByLabel("Manual").locator("a");
     const guides = filesIn(join(root, "docs"), ".md").filter((name) =>
-      /^(?:start|design|code|scale|learn|reference)\//.test(name),
+      /^(?:start|design|code|scale|learn|reference|internals)\/(?!README)/.test(name),
     );
     const titles = await sidebar.allTextContents();
     expect(titles).toEqual(expect.arrayContaining(guides.map((name) => headingOf(`docs/${name}`))));
     expect(titles).not.toContain("paxos");
 
-    await page.getByText("Learn the protocols").click();
+    await page.getByLabel("Manual").getByText("Learn the protocols").click();
     await sidebar.getByText("Protocols", { exact: true }).click();
     await page.getByRole("link", { name: "oral-messages", exact: true }).first().click();
     await page.locator(".mermaid svg").getByText("commander").waitFor();

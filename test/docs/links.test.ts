@@ -84,13 +84,30 @@ describe("a link in the documentation", () => {
     );
     expect(broken.map(({ link }) => link)).toEqual([]);
   });
+});
 
-  it("leads from the index to every guide and reference page", () => {
-    const known = new Set(linksOf("docs/README.md").map(({ target }) => target));
-    const listed = pages.filter((page) =>
-      /^docs\/(?!README|(?:api|decisions|generated|internals|protocols)\/)/.test(page),
+describe("the manual's index", () => {
+  const FOLDERS = ["start", "design", "code", "scale", "learn", "reference", "internals"];
+  const targetsOf = (path: string) => new Set(linksOf(path).map(({ target }) => target));
+
+  it.for(FOLDERS)("leads through the folder's own index to every page of docs/%s", (folder) => {
+    const index = `docs/${folder}/README.md`;
+    const known = targetsOf(index).add(index);
+    const inFolder = pages.filter((page) => dirname(page) === dirname(index));
+    expect(targetsOf("docs/README.md")).toContain(index);
+    expect(inFolder.filter((page) => !known.has(page))).toEqual([]);
+  });
+
+  it("leaves no other page without an index", () => {
+    const indexed = [...FOLDERS, "api", "decisions", "protocols"].map((name) => `docs/${name}`);
+    const known = new Set(FOLDERS.flatMap((name) => [...targetsOf(`docs/${name}/README.md`)]));
+    const others = pages.filter(
+      (page) => /^docs\/(?!README)/.test(page) && !indexed.includes(dirname(page)),
     );
-    expect(listed.filter((page) => !known.has(page))).toEqual([]);
+    // The table of split brain links to its runs.
+    expect(others.filter((page) => !known.has(page))).toEqual([
+      "docs/generated/split-brain-runs.md",
+    ]);
   });
 });
 

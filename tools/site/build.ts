@@ -11,6 +11,7 @@ import { parseArgs } from "node:util";
 import { collectContents, ROOT } from "./contents.ts";
 import { findDeadLinks } from "./links.ts";
 import { writeSearchIndex } from "./search.ts";
+import { indexesOf } from "./sidebar.ts";
 
 const [GALLERY, GENERALS, PLAYGROUND] = [
   "docs/gallery.html",
@@ -48,7 +49,12 @@ const { writeManual } = await import("./manual.ts");
 const contents = collectContents([GALLERY]);
 await writeManual(contents, out, base);
 const prose = [...contents.pages.values()].filter(({ isProse }) => isProse).map(({ path }) => path);
-await writeSearchIndex(out, [...new Set(prose)]);
+// The search finds a page by its row in an index, so the index itself would be a second result.
+const indexes = new Set(indexesOf(contents).map(({ path }) => path));
+await writeSearchIndex(
+  out,
+  [...new Set(prose)].filter((path) => !indexes.has(path)),
+);
 // A page that a script draws links to the site's home if this element names it.
 for (const page of [GALLERY, GENERALS, PLAYGROUND]) {
   const meta = `<meta name="site-home" content="${posix.relative(posix.dirname(page), "index.html")}">`;

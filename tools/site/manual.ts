@@ -4,7 +4,7 @@ import { Eleventy, type Config } from "@11ty/eleventy";
 import { ROOT, type Contents } from "./contents.ts";
 import { withLinks } from "./links.ts";
 import { createMarkdown, headingsIn } from "./markdown.ts";
-import { entryOf, isInSection, sidebarOf, tasksOf } from "./sidebar.ts";
+import { entryOf, isInGroup, isInSection, sidebarOf, tasksOf } from "./sidebar.ts";
 
 const NOT_FOUND =
   "# Page not found\n\nIt may have moved. The search and the menu lead to all pages.\n";
@@ -38,7 +38,7 @@ export async function writeManual(contents: Contents, out: string, base: string)
     eleventy.addGlobalData("templateEngineOverride", "md");
     eleventy.addGlobalData("sidebar", sidebarOf(contents));
     // Eleventy times filters, and would warn of these on a busy machine.
-    eleventy.addGlobalData("helpers", { linked, headingsIn, isInSection });
+    eleventy.addGlobalData("helpers", { linked, headingsIn, isInGroup, isInSection });
 
     const tasks = tasksOf(contents);
     const byPath = new Map([...pages.values()].map((page) => [page.path, page]));
