@@ -99,10 +99,12 @@ describe("the manual's index", () => {
   });
 
   it("leaves no other page without an index", () => {
-    const indexed = [...FOLDERS, "api", "decisions", "protocols"].map((name) => `docs/${name}`);
+    const indexed = new Set(
+      [...FOLDERS, "api", "decisions", "protocols"].map((name) => `docs/${name}`),
+    );
     const known = new Set(FOLDERS.flatMap((name) => [...targetsOf(`docs/${name}/README.md`)]));
     const others = pages.filter(
-      (page) => /^docs\/(?!README)/.test(page) && !indexed.includes(dirname(page)),
+      (page) => /^docs\/(?!README)/.test(page) && !indexed.has(dirname(page)),
     );
     // The table of split brain links to its runs.
     expect(others.filter((page) => !known.has(page))).toEqual([
