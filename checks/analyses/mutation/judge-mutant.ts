@@ -4,6 +4,7 @@ import type { Deadline } from "../../base/deadline.ts";
 import type { MutationSite } from "../../model/mutant.ts";
 import type { MutantReport } from "../../results/mutation-report.ts";
 import type { CheckReport } from "../../results/report.ts";
+import { DESPITE_OUT_OF_REACH } from "../check/evidence/obligations.ts";
 import {
   type MutationBaseline,
   type Baselines,
@@ -119,8 +120,13 @@ const findingOf = (
   switch (report.verdict) {
     case "violated":
       return violationOf(report);
-    case "vacuous":
-      return { outcome: "vacuous", scenario, reason: report.vacuity[0]! };
+    case "vacuous": {
+      // That a property holds beyond expectation does not show that anything needs the line.
+      const reason = report.vacuity.find((text) => !text.endsWith(DESPITE_OUT_OF_REACH));
+      return reason === undefined
+        ? { ...survivalOf(checked, baseline, site), scenario }
+        : { outcome: "vacuous", scenario, reason };
+    }
     case "invalid-model":
       return { outcome: "invalid", scenario, reason: report.problem!.message };
     case "budget-exceeded": {

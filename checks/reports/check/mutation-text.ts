@@ -55,7 +55,7 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
       ...section("Accepted by a comment", accepted, true),
     ],
     section(
-      "Undecided, since a check has reached its limit, which --max-states raises",
+      "Undecided, since a check has reached its limit",
       undecided,
       undecided.some(({ reason }) => !reason),
     ),
@@ -121,7 +121,9 @@ export const mutationParts = (
       faults.size > 0 && `Some lines are needed only with ${listed([...faults], "or")}.`,
     ]),
     notCovered: nonEmptyTexts([
-      undecided.length > 0 && counted(undecided.length, "undecided mutant"),
+      undecided.length > 0 &&
+        counted(undecided.length, "undecided mutant") +
+          (undecided.some(({ reason }) => !reason) ? " (--max-states raises the limit)" : ""),
       leftOut.length > 0 && `mutants in ${listed(leftOut)}`,
     ]),
     warnings,

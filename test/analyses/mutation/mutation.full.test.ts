@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { assertHolds, check, type CheckReport, type MutantReport } from "../../../checks/index.ts";
 import { reported, root, strategosHere, temporaryFolder, write } from "../../cli/strategos.ts";
 import { unwrapped } from "../../support/unwrapped.ts";
+import countdown from "./countdown.ts";
 import lock from "./lock.ts";
 
 const sourceOf = (name: string): string =>
@@ -190,6 +191,11 @@ it("refuses a strict pass whose mutants were interrupted", async () => {
   });
   expect(report.mutation!.skipped).toMatch(/interrupted/);
   expect(report.refused!.at(-1)!.text).toMatch(/mutants that were not checked/);
+});
+
+it("does not call a mutant vacuous because a property holds beyond expectation", async () => {
+  const { mutation } = await check(countdown, { mutate: true });
+  expect(withChange(mutation!.mutants, "left === 2 is always false").outcome).toBe("unnoticed");
 });
 
 it("checks no mutant of a model that fails", async () => {

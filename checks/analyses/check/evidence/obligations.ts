@@ -194,13 +194,16 @@ const ofQuiescence = (property: CheckedProperty): readonly Obligation[] =>
 const someQuiescentState = (name: string): Obligation =>
   someRun("quiescence", name, `${name} is never checked: no reachable state is quiescent`);
 
+/** Ends the reason for vacuity of a check that has covered more than its scenario expects. */
+export const DESPITE_OUT_OF_REACH = "although the scenario lists it in outOfReach";
+
 /** A model that only stutters would refine any specification with the same initial state. */
 const ofRefinement = ({ name, outOfReach, refinement }: CheckedProperty): readonly Obligation[] => {
   if (refinement === undefined) return [];
 
   const { model } = refinement.report;
   const vacuity = outOfReach
-    ? `${name} takes steps of ${model}, although the scenario lists it in outOfReach`
+    ? `${name} takes steps of ${model}, ${DESPITE_OUT_OF_REACH}`
     : `${name} only stutters: no step changes the state of ${model}`;
   return [
     {
@@ -229,7 +232,7 @@ const ofLiveness = (property: CheckedProperty): readonly Obligation[] => {
   if (propertyScope(property) !== "run") return [];
 
   const truncation = { kind: "truncation", name, decides } as const;
-  const vacuity = `${name} holds, although the scenario lists it in outOfReach`;
+  const vacuity = `${name} holds, ${DESPITE_OUT_OF_REACH}`;
   return [
     { ...someRun("trigger", name), decides },
     outOfReach
