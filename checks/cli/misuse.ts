@@ -46,7 +46,7 @@ const unknownOptionText = (option: string, command: Command, program: Command): 
   const suggestion =
     optionAlias(option, known) ?? suggestOtherCommand(currentSpelling(option), program);
   const list = (): string =>
-    commandLine(...(commandName === undefined ? [] : [commandName]), "--help");
+    commandName === undefined ? commandLine("--help") : commandLine("help", commandName);
   if (suggestion === null)
     return unknownName("option", option, known, withoutUndefined({ of: commandName, list }));
 

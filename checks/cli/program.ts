@@ -1,9 +1,10 @@
 /** Builds the `commander` program from the declared commands, and defines the top-level help. */
 import { Command } from "commander";
 import { UsageError } from "../base/errors.ts";
+import { picked } from "../base/values.ts";
 import { DECLARED_COMMANDS } from "./commands/all.ts";
 import { ACTIONS } from "./dispatch.ts";
-import { configureCommand } from "./options/declaration.ts";
+import { configureCommand, type DeclaredCommand, underHeading } from "./options/declaration.ts";
 
 const DESCRIPTION = "A model checker, simulator and test harness for distributed protocols.";
 
@@ -14,24 +15,24 @@ ${DESCRIPTION}
 Check a model:
   init          add a starter model, a simulation or CI to this project
   check         check this project's models, or those named, in every state
+  explore       play or edit a model in the browser, step by step
   bounds        find the numbers of nodes and faults at which a model holds
-  explore       play a model in the browser, step by step
-Simulate async code:
+  prove         prove a protocol that counts votes for all numbers of nodes
+Test real code:
+  conform       compare an implementation with its model, step by step
   simulate      run ordinary code, or a large model, under delays and faults
-Test a real program under faults:
-  test          run it as a cluster, in any language; check what clients saw
+  test          run a program as a cluster, in any language, under faults
 Check a recorded history or log:
   linearize     check a history of calls for linearizability
   transactions  check a database history against isolation levels
   validate      check that a model explains the logs of a system
 Other commands:
-  prove, replay, witness, scenes, synthesize, conform, cover, cluster, serve,
-  node, list, gallery, compare, split-brain, merge, worker
+  replay, witness, scenes, synthesize, cover, cluster, serve, node, list,
+  gallery, compare, split-brain, merge, worker
 
 Example:
   $ strategos check two-phase-commit
-"strategos help" describes all commands and exit statuses, and
-"strategos help COMMAND" the options of one. --version prints the version.
+"strategos help [COMMAND]" describes all commands, or one. See also --version.
 `;
 
 const EXIT_STATUS_HELP = `
@@ -56,6 +57,7 @@ export const programOf = (version: string, onExitStatus: (status: number) => voi
 
   for (const [name, declared] of Object.entries(DECLARED_COMMANDS)) {
     const command = configureCommand(program.command(name), declared);
+    if ("commonOptions" in declared) shortenHelp(command, declared);
     command.action(async () => {
       const parsed = [...command.processedArgs, withFormat(command.opts()), command];
       const action = await ACTIONS[name]!();
@@ -69,6 +71,21 @@ export const programOf = (version: string, onExitStatus: (status: number) => voi
   program.helpInformation = (context) =>
     program.args[0] === "help" ? fullHelp(context) + EXIT_STATUS_HELP : OVERVIEW;
   return program;
+};
+
+/** Makes `COMMAND --help` list only the common options. `help COMMAND` still lists all. */
+const shortenHelp = (command: Command, declared: DeclaredCommand): void => {
+  const fullHelp = command.helpInformation.bind(command);
+  command.helpInformation = (context) => {
+    if (command.parent?.args[0] === "help") return fullHelp(context);
+
+    const options = underHeading(
+      `Common options ("strategos help ${command.name()}" lists all):`,
+      picked(declared.options, ...(declared.commonOptions ?? [])),
+    );
+    const short = new Command(`strategos ${command.name()}`).helpOption(false);
+    return configureCommand(short, { ...declared, options }).helpInformation(context);
+  };
 };
 
 /**

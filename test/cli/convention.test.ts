@@ -154,7 +154,7 @@ describe("older spellings", () => {
 
   it("are in no help", async () => {
     for (const { name } of commands) {
-      const words: readonly string[] = (await strategosHere([name, "--help"])).out.match(
+      const words: readonly string[] = (await strategosHere(["help", name])).out.match(
         /--[\w-]+/g,
       )!;
       expect(words.filter((word) => word in OLDER_SPELLINGS)).toEqual([]);
@@ -249,17 +249,27 @@ it.each(Object.entries(RELEASED))("%s accepts all its released options", (name, 
   expect(accepted).toEqual(expect.arrayContaining(released.split(/\s+/)));
 });
 
-it("has a --help of one screen, which leads with four jobs and names every command", async () => {
+it("has a --help of one screen, which leads with three jobs and names every command", async () => {
   const { out } = await strategosHere(["--help"]);
   const lines = out.trimEnd().split("\n");
   expect(lines.length).toBeLessThanOrEqual(24);
   expect(lines.filter(({ length }) => length > 80)).toEqual([]);
-  expect(lines.filter((line) => line.endsWith(":")).slice(0, 4)).toEqual([
+  expect(lines.filter((line) => line.endsWith(":")).slice(0, 3)).toEqual([
     "Check a model:",
-    "Simulate async code:",
-    "Test a real program under faults:",
+    "Test real code:",
     "Check a recorded history or log:",
   ]);
   const named = out.match(/(?<=^ {2})[a-z-]+(?= {2})|(?<=^ {2}(?:[a-z-]+, )*)[a-z-]+(?=,|$)/gm);
   expect(named?.toSorted()).toEqual(allBut("").toSorted());
+});
+
+it("lists the common options of check in its --help, and all of them in help check", async () => {
+  const optionsOf = async (...args: readonly string[]) =>
+    (await strategosHere(args)).out.match(/(?<=^ {2})--[\w-]+/gm)!;
+  const common = await optionsOf("check", "--help");
+  const all = await optionsOf("help", "check");
+
+  expect(common).toHaveLength(11);
+  expect(common[0]).toBe("--scenario");
+  expect(all).toEqual(expect.arrayContaining([...common, "--checkpoint", "--threads"]));
 });

@@ -123,7 +123,7 @@ describe("an unknown name gets the nearest match, and a command that lists all n
     [["check", "paxos", "--bug", "forgets"], "; npx strategos list paxos shows all "],
     [["check", "paxos", "--scenario", "two-balots"], "; npx strategos list paxos shows all "],
     [["gallery", "paxos"], "; npx strategos gallery shows all "],
-    [["check", "x", "--bugg", "y"], "; npx strategos check --help shows all "],
+    [["check", "x", "--bugg", "y"], "; npx strategos help check shows all "],
     [["lisst"], "; npx strategos help shows all "],
   ])("%j", async (args, message) => {
     const { status, err } = await strategos(args);

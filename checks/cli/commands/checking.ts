@@ -160,13 +160,23 @@ const check = {
     ...METHOD_OPTIONS,
     ...underHeading(TUNING, { workers: shared.threads }),
   },
+  commonOptions: [
+    "scenario",
+    "all",
+    "bug",
+    "param",
+    "fault",
+    "mutate",
+    "out",
+    "watch",
+    "fastest",
+    "timeout",
+    "json",
+  ],
   note: `
 With one MODEL, it checks one scenario. With none, a folder or several, it checks every scenario and
 bug of each model. A check without pinned counts then gets 5 s of search and 10 s of --fastest;
 --all or --timeout lifts that limit. Limits apply to each check.
-
-If a check is slow, add --fastest. One that hits a limit has no verdict, and says what may help.
-Formats other than text and json are not for a single check, except github with --mutate.
 `,
   examples: ["check two-phase-commit --bug decides-on-first-vote --out trace"],
 } satisfies DeclaredCommand;

@@ -36,6 +36,8 @@ export interface DeclaredCommand extends Pick<DeclaredOption, "group"> {
   /** Maps the syntax of each positional argument, such as `<MODEL>`, to its help text. */
   readonly operands: Readonly<Record<string, string>>;
   readonly options: Options;
+  /** The keys of the only options that `--help` lists, in their order there. By default it lists all. */
+  readonly commonOptions?: readonly string[];
   /** Text that the help prints below the options. */
   readonly note?: string;
   readonly examples: readonly string[];
