@@ -1,14 +1,13 @@
 /** Tests the start-up optimisations that exist only in the built program, not in the sources. */
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { runNode } from "../support/processes.ts";
+import { builtSources } from "./built-sources.ts";
 import { main, root, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
-/** The source files in a built file. The bundler starts each with a comment that names it. */
-const sourcesIn = (file: string): readonly string[] =>
-  readFileSync(file, "utf8").match(/(?<=^\/\/ )\S+\.[cm]?[jt]s$/gm) ?? [];
+const SOURCES = builtSources();
 
 const SIMULATOR = /checks\/sim\/|@jsonjoy\.com|fengari|get-tsconfig/;
 
@@ -67,7 +66,9 @@ describe("the built program", () => {
     const { status, err } = await runNode(args, { cwd: root, env });
     expect(status).toBe(0);
     const loaded = new Set(err.match(/(?<=file:\/\/)\S+\/dist\/\S+\.js\b/g));
-    const sources = [...loaded].flatMap(sourcesIn).filter((source) => SIMULATOR.test(source));
+    const sources = [...loaded]
+      .flatMap((file) => SOURCES.get(file) ?? [])
+      .filter((source) => SIMULATOR.test(source));
     // These two only define and recognise a world.
     return sources.filter(
       (source) => !/^checks\/sim\/world\/(?:world|start-date)\.ts$/.test(source),
@@ -92,24 +93,23 @@ describe("the built program", () => {
     );
   });
 
+  it("ships no comments of the checker, and only the declarations that users can reach", () => {
+    expect(readFileSync(join(root, "dist/chunks/engine.js"), "utf8")).not.toMatch(/^\s*\/[/*]/m);
+    expect(existsSync(join(root, "dist/checks/results/report.d.ts"))).toBe(true);
+    expect(existsSync(join(root, "dist/checks/cli/dispatch.d.ts"))).toBe(false);
+  });
+
   it("includes the licence of every bundled library", () => {
     const licences = readFileSync(join(root, "dist/LICENSES.txt"), "utf8");
     const names = [...licences.matchAll(/^(\S+) \d+\.\d+\.\d+$/gm)].map(([, name]) => name!);
-    const dist = join(root, "dist");
-    const bundled = readdirSync(dist, { recursive: true, encoding: "utf8" })
-      .filter((name) => name.endsWith(".js"))
-      .flatMap((name) => sourcesIn(join(dist, name)))
+    const bundled = [...SOURCES.values()]
+      .flat()
+      // That name is an alias of the package `effect`.
+      .map((source) => source.replace("@effect/schema", "effect"))
       .flatMap((source) => /(?<=.*node_modules\/)(?:@[^/]+\/)?[^/]+/.exec(source) ?? []);
     expect(bundled).toContain("commander");
-    // Minified and inlined code does not name its sources.
-    const unnamed = [
-      "dotenv",
-      "effect",
-      "fast-check",
-      "fastest-levenshtein",
-      "preact",
-      "@dagrejs/graphlib",
-    ];
+    // The pages, and libraries that other libraries have inlined, are not among those sources.
+    const unnamed = ["dotenv", "fast-check", "fastest-levenshtein", "preact", "@dagrejs/graphlib"];
     const ofEditor = `
       @codemirror/commands @codemirror/language @codemirror/search @codemirror/state @codemirror/view
       @lezer/common @lezer/highlight @marijn/find-cluster-break crelt style-mod w3c-keyname

@@ -14,6 +14,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
+import { removeUnreachableDeclarations } from "./declarations.mjs";
 import { licencesOf } from "./licences.mjs";
 
 process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
@@ -25,8 +26,8 @@ const INPUTS = [
   "tools/scripts/build.mjs",
   "tools/scripts/bundle.mjs",
   "tools/scripts/bundle-checker.mjs",
+  "tools/scripts/declarations.mjs",
   "tools/scripts/licences.mjs",
-  "package.json",
   "package-lock.json",
   "tsconfig.json",
   "tsconfig.build.json",
@@ -43,7 +44,9 @@ const TYPED_FOR_COMMONJS = [
 const COMPILER = "node_modules/typescript/bin/tsc";
 const PAGES = "node_modules/vite/bin/vite.js";
 
-const inputs = digestOf(INPUTS);
+// Scripts are no input: pack.mjs removes one for a moment, which must not start another build.
+const { scripts: _, ...manifest } = JSON.parse(readFileSync("package.json", "utf8"));
+const inputs = digestOf(INPUTS, JSON.stringify(manifest));
 if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
   const modules = [
     ...modulesByName("models", filesAt("models")),
@@ -67,6 +70,7 @@ if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
     ...modules.map(([path]) => path).filter((path) => path.startsWith("models")),
   ])
     writeCommonJsTypes(name);
+  removeUnreachableDeclarations(join("dist", "checks"), publishedDeclarations());
   const program = "dist/checks/cli/main.js";
   // npm sets the executable bit only when it links a program for the first time.
   chmodSync(program, 0o755);
@@ -88,6 +92,13 @@ function exitWithoutTools() {
   }
   console.error("strategos is not built: run npm ci without --omit=dev to install the build tools");
   process.exit(["ci", "install"].includes(process.env.npm_command ?? "") ? 0 : 1);
+}
+
+/** Lists the declaration files that `exports` names, directly or by the patterns for models and `impl`. */
+function publishedDeclarations() {
+  const named = JSON.stringify(manifest.exports).match(/dist\/checks\/\w+\.d\.ts/g) ?? [];
+  const matched = ["dist/models", "dist/impl"].flatMap(filesAt);
+  return [...named.map((file) => join(file)), ...matched.filter((file) => file.endsWith(".d.ts"))];
 }
 
 /**
@@ -177,9 +188,12 @@ function writeCommonJsTypes(name) {
   writeFileSync(`dist/${name}.d.cts`, lines.join(""));
 }
 
-/** @param {readonly string[]} paths files and folders */
-function digestOf(paths) {
-  const hash = createHash("sha256");
+/**
+ * @param {readonly string[]} paths files and folders
+ * @param {string} text a further input
+ */
+function digestOf(paths, text) {
+  const hash = createHash("sha256").update(text);
   for (const file of paths.flatMap(filesAt)) hash.update(`${file}\n`).update(readFileSync(file));
   return hash.digest("hex");
 }

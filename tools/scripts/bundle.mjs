@@ -54,6 +54,13 @@ const STARTUP_CHUNKS = [
   { name: "engine", test: ENGINE },
 ];
 
+/**
+ * Leaves out the comment that names each module of a chunk.
+ *
+ * @type {import("rolldown").InputOptions["experimental"] & {}}
+ */
+const NO_REGIONS = { attachDebugInfo: "none" };
+
 const chunks = await bundle(entries, [EFFECT_CHUNK, ...STARTUP_CHUNKS], {
   chunkFileNames: "chunks/[name].js",
 });
@@ -67,18 +74,27 @@ const commonJsChunks = await bundle(required, [EFFECT_CHUNK], {
   esModule: true,
   dynamicImportInCjs: false,
   minify: { compress: false, mangle: false },
-  comments: false,
 });
 // A search's worker thread is one file of its own: it must not load the rest of the engine.
 const thread = await build({
   cwd: root,
   input: "checks/jobs/search-thread.ts",
   platform: "node",
+  experimental: NO_REGIONS,
   write: false,
+  output: { comments: false },
 });
 write("checks/jobs/search-thread.js", thread.output[0].code);
+// Tests use this file to tell which sources a command loads.
+write(".sources.json", JSON.stringify(Object.fromEntries(chunks.map(sourcesByChunk))));
 for (const { moduleIds } of [...chunks, ...commonJsChunks, thread.output[0]])
   console.log(moduleIds.join("\n"));
+
+/** @param {import("rolldown").OutputChunk} chunk */
+function sourcesByChunk({ fileName, modules }) {
+  const rendered = Object.entries(modules).filter(([, { renderedLength }]) => renderedLength > 0);
+  return [fileName, rendered.map(([id]) => relative(root, id))];
+}
 
 /**
  * @param {readonly string[]} inputs
@@ -93,9 +109,11 @@ async function bundle(inputs, groups, options) {
     preserveEntrySignatures: "allow-extension",
     external: (id, importer) =>
       OPTIONAL.test(id) || (SHARED.has(id) && !importer?.includes("node_modules")),
+    experimental: NO_REGIONS,
     write: false,
     output: {
       ...options,
+      comments: false,
       sourcemap: true,
       // The package has the sources themselves.
       sourcemapExcludeSources: true,

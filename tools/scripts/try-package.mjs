@@ -263,6 +263,10 @@ try {
   const tarball = join(work, name);
   assertSize("the tarball", statSync(tarball).size, LIMITS.tarball);
   expectIn(run(work, "tar", "-tzf", name), /^package\/templates\/models\/lock\.ts$/m);
+  const { scripts } = JSON.parse(run(work, "tar", "-xzOf", name, "package/package.json"));
+  const installScript = Object.keys(scripts).find((key) => /^prepare$|install$/.test(key));
+  if (installScript !== undefined) throw new Error(`the tarball has a script ${installScript}`);
+  expectIn(readFileSync(join(root, "package.json"), "utf8"), /^ {4}"prepare": /m);
   for (const [part, tryPart] of Object.entries(PARTS))
     if (chosen.length === 0 || chosen.includes(part)) tryPart(tarball);
 } finally {

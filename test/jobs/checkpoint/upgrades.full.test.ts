@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { minifySync } from "rolldown/utils";
 import { describe, expect, it } from "vitest";
 import { withoutComments } from "../../../checks/io/modules/bare-code.ts";
+import { builtSources } from "../../cli/built-sources.ts";
 import { root, strategos, temporaryFolder } from "../../cli/strategos.ts";
 import { ended, start } from "../../support/processes.ts";
 import { project } from "../cache/project.ts";
@@ -45,11 +46,9 @@ describe("a checkpoint of a catalogue model", () => {
   });
 
   it("depends on all code of the catalogue's chunks", () => {
-    const folder = join(root, "dist/chunks");
-    const chunks = readdirSync(folder)
-      .filter((name) => name.endsWith(".js"))
-      .map((name) => readFileSync(join(folder, name), "utf8"))
-      .filter((text) => /^\/\/ models\/(?!language)/m.test(text));
+    const chunks = [...builtSources()]
+      .filter(([, sources]) => sources.some((source) => /^models\/(?!language)/.test(source)))
+      .map(([file]) => readFileSync(file, "utf8"));
     const printed = (text: string): string =>
       minifySync("a.js", text, { compress: false, mangle: false }).code;
     expect(chunks.length).toBeGreaterThan(50);

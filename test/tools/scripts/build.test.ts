@@ -11,6 +11,7 @@ const SCRIPTS = [
   "tools/scripts/build.mjs",
   "tools/scripts/bundle.mjs",
   "tools/scripts/bundle-checker.mjs",
+  "tools/scripts/declarations.mjs",
   "tools/scripts/licences.mjs",
 ];
 
