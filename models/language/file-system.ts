@@ -76,7 +76,6 @@ export interface FileSystem<Path extends string, Block> {
    *
    * const fs = fileSystem(["data/log"], int(0, 3));
    * const { rules } = vocabulary({
-   *   parameters: S.Struct({}),
    *   roles: { server: fs.role({ state: S.Struct({}) }) },
    * });
    * ```
@@ -92,7 +91,6 @@ export interface FileSystem<Path extends string, Block> {
    *
    * const fs = fileSystem(["data/log"], int(0, 3));
    * const { rules } = vocabulary({
-   *   parameters: S.Struct({}),
    *   roles: { server: fs.role({ state: S.Struct({}) }) },
    * });
    * const server = rules.server({ WriteBack: fs.writeBack });

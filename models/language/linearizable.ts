@@ -247,7 +247,6 @@ const judged = <H extends Calls<unknown, unknown, unknown>>(
  *
  * const calls = linearizable(register(0), registerOf(int(0, 3)));
  * const { model } = vocabulary({
- *   parameters: S.Struct({}),
  *   history: calls.history,
  *   roles: { client: { state: S.Struct({}), requests: { Read: {} } } },
  * });

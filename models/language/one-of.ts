@@ -32,7 +32,6 @@ const CALL = "oneOf({ charged: become(...), declined: become(...) })";
  * import { become, oneOf, Schema as S, vocabulary } from "strategos/model";
  *
  * const { rules } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { bank: { state: S.Struct({ isPaid: S.Boolean }), receives: { Charge: {} } } },
  * });
  * const bank = rules.bank({

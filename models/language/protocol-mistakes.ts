@@ -6,31 +6,44 @@
  * by an explanation. The rest of the model is typed by a copy in which each mistake is corrected.
  */
 import type { Schema as S } from "@effect/schema";
-import type { Consistent, Fields, Kind, Vocabulary } from "./protocol-vocabulary.ts";
+import type {
+  Consistent,
+  Empty,
+  Fields,
+  Kind,
+  Vocabulary,
+  WrittenVocabulary,
+} from "./protocol-vocabulary.ts";
 
 /**
  * The type that the argument of `vocabulary` must have.
- * @typeParam V the argument's type; the compiler infers plain `Vocabulary` if it has a mistake
+ * @typeParam V the argument's type; the compiler infers plain `WrittenVocabulary` if it has a mistake
  * @typeParam Written the argument's type, with any mistakes
  */
-export type VocabularyArgument<V extends Vocabulary, Written> = Vocabulary extends V
-  ? Written extends Vocabulary
+export type VocabularyArgument<V extends WrittenVocabulary, Written> = WrittenVocabulary extends V
+  ? Written extends WrittenVocabulary
     ? Written
     : NoInfer<Explained<Written>>
   : V & Consistent<V>;
 
 /** The vocabulary that types the rest of a model: `V`, or else `Written` without its mistakes. */
-export type Intended<V extends Vocabulary, Written> = Vocabulary extends V
-  ? Written extends Vocabulary
-    ? V
-    : Rewritten<Written, "correct"> extends infer Corrected extends Vocabulary
-      ? Corrected
-      : V
-  : V;
+export type Intended<V extends WrittenVocabulary, Written> = WrittenVocabulary extends V
+  ? Written extends WrittenVocabulary
+    ? WithParameters<V>
+    : Rewritten<Written, "correct"> extends infer Corrected extends WrittenVocabulary
+      ? WithParameters<Corrected>
+      : Vocabulary
+  : WithParameters<V>;
 
-/** A vocabulary with a mistake of another kind is checked against the plain `Vocabulary`. */
+type WithParameters<V extends WrittenVocabulary> = V extends Vocabulary
+  ? V
+  : V & { readonly parameters: S.Struct<Empty> };
+
+/** A vocabulary with a mistake of another kind is checked against the plain `WrittenVocabulary`. */
 type Explained<Written> =
-  Rewritten<Written, "correct"> extends Vocabulary ? Rewritten<Written, "explain"> : Vocabulary;
+  Rewritten<Written, "correct"> extends WrittenVocabulary
+    ? Rewritten<Written, "explain">
+    : WrittenVocabulary;
 
 type Purpose = "correct" | "explain";
 

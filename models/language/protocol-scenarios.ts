@@ -133,7 +133,10 @@ export interface Scenario<
   Limited extends string = string,
   PropertyName extends string = string,
 > {
-  /** The values of the model's parameters, such as `{ nodes: 3 }`. */
+  /**
+   * The values of the model's parameters, such as `{ nodes: 3 }`. A call of `model` may leave it out
+   * if no parameter needs a value.
+   */
   readonly parameters: Parameters;
   /** Delivery semantics, for all messages or per tag; `*` covers the other tags. Default: `bag`. */
   readonly network?: NetworkKind | { readonly [T in Message | "*"]?: NetworkKind };

@@ -107,6 +107,7 @@ export interface Model<State = unknown, Types = unknown> {
   /** Carries the types of roles and parameters for the compiler. It is absent at run time. */
   readonly "~types"?: Types;
   readonly name: string;
+  /** Where the design is described; empty if the model does not say. */
   readonly source: string;
   readonly vocabulary: Vocabulary;
   readonly population: (parameters: unknown) => Readonly<Record<string, number>>;
@@ -358,7 +359,7 @@ export interface Definition<
   /** The model's name in reports and stored traces. */
   readonly name: string;
   /** Where the design is described, such as a paper. The sections given to `cite` refer to it. */
-  readonly source: string;
+  readonly source?: string;
   /** Default values of parameters, computed from the given parameters and earlier defaults. */
   readonly defaults?: {
     readonly [K in D]: (given: ParametersOf<V>) => ParametersOf<V>[K];
@@ -469,7 +470,7 @@ export interface Definition<
    * The configurations to check, by name. Each gives the parameters, the network and the faults.
    */
   readonly scenarios: Readonly<
-    Record<N, ScenarioOf<V, NoInfer<P>, NoInfer<D | T>, TagsOf<NoInfer<J>>>>
+    Record<N, WrittenScenario<ScenarioOf<V, NoInfer<P>, NoInfer<D | T>, TagsOf<NoInfer<J>>>>>
   >;
   /**
    * Deliberately faulty variants of the model, by name, which show that its properties catch
@@ -527,6 +528,11 @@ type ScenarioOf<
   TagOf<V, "timers"> | TagOf<V, "requests"> | LeaseTagOf<V> | J,
   P
 >;
+/** A scenario may leave out `parameters` if it need not give any. */
+type WrittenScenario<Whole extends { readonly parameters: unknown }> =
+  Empty extends Whole["parameters"]
+    ? Omit<Whole, "parameters"> & Partial<Pick<Whole, "parameters">>
+    : Whole;
 type BugOf<
   V extends Vocabulary,
   P extends string,
@@ -594,7 +600,6 @@ export interface Language<V extends Vocabulary> {
    * import { become, Schema as S, vocabulary } from "strategos/model";
    *
    * const { rules, to } = vocabulary({
-   *   parameters: S.Struct({}),
    *   roles: { peer: { state: S.Struct({}), receives: { Ping: {}, Pong: {} } } },
    * });
    * const peer = rules.peer({
@@ -620,7 +625,6 @@ export interface Language<V extends Vocabulary> {
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { rules } = vocabulary({
-   *   parameters: S.Struct({}),
    *   roles: {
    *     shop: {
    *       state: S.Struct({ stock: int(0, 3) }),
@@ -647,7 +651,6 @@ export interface Language<V extends Vocabulary> {
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { rules, store } = vocabulary({
-   *   parameters: S.Struct({}),
    *   store: { key: S.Literal("stock"), value: int(0, 3) },
    *   roles: { shop: { state: S.Struct({ seen: int(0, 3) }), requests: { Look: {} } } },
    * });
@@ -667,7 +670,6 @@ export interface Language<V extends Vocabulary> {
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { rules, stores } = vocabulary({
-   *   parameters: S.Struct({}),
    *   stores: { db: { key: S.Literal("stock"), value: int(0, 3) } },
    *   roles: { shop: { state: S.Struct({ seen: int(0, 3) }), requests: { Look: {} } } },
    * });
@@ -688,7 +690,6 @@ export interface Language<V extends Vocabulary> {
    * import { always, Schema as S, vocabulary } from "strategos/model";
    *
    * const { observe } = vocabulary({
-   *   parameters: S.Struct({}),
    *   roles: { server: { state: S.Struct({ isLeader: S.Boolean }) } },
    * });
    * // Servers that have crashed do not count as leaders.
@@ -706,7 +707,6 @@ export interface Language<V extends Vocabulary> {
    * import { eventually, Schema as S, vocabulary } from "strategos/model";
    *
    * const { forEach, observe } = vocabulary({
-   *   parameters: S.Struct({}),
    *   roles: { client: { state: S.Struct({ isServed: S.Boolean }) } },
    * });
    * const served = observe({ client: ({ isServed }) => isServed });
@@ -726,14 +726,12 @@ export interface Language<V extends Vocabulary> {
    * import { always, become, int, Schema as S, sometimes, vocabulary } from "strategos/model";
    *
    * const { model, observe } = vocabulary({
-   *   parameters: S.Struct({}),
    *   roles: { shop: { state: S.Struct({ sold: int(0, 3) }), requests: { Buy: {} } } },
    * });
    * const sales = observe({ shop: ({ sold }) => sold });
    *
    * export default model({
    *   name: "shop",
-   *   source: "our design notes",
    *   population: () => ({ shop: 1 }),
    *   initial: { shop: () => [become({ sold: 0 })] },
    *   rules: { shop: { Buy: ({ sold }) => (sold < 2 ? become({ sold: sold + 1 }) : null) } },
@@ -741,7 +739,7 @@ export interface Language<V extends Vocabulary> {
    *     "never-oversold": always(sales, ({ shop }) => shop.every((sold) => sold <= 2)),
    *     "sold-out": sometimes(sales, ({ shop }) => shop.includes(2)),
    *   },
-   *   scenarios: { basic: { parameters: {} } },
+   *   scenarios: { basic: {} },
    * });
    * ```
    */

@@ -44,7 +44,10 @@ export interface Role {
  * @category Defining a model
  */
 export interface Vocabulary {
-  /** The schema of the constants that each scenario chooses, such as the number of nodes. */
+  /**
+   * The schema of the constants that each scenario chooses, such as the number of nodes. A call of
+   * `vocabulary` may leave it out if there are none.
+   */
   readonly parameters: S.Schema.AnyNoContext;
   /** The kinds of node by name, such as `client` and `server`. */
   readonly roles: Readonly<Record<string, Role>>;
@@ -66,6 +69,10 @@ export interface Vocabulary {
   readonly synchronous?: true;
 }
 
+/** A vocabulary as its author writes it, before `vocabulary` fills in the default `parameters`. */
+export interface WrittenVocabulary
+  extends Omit<Vocabulary, "parameters">, Partial<Pick<Vocabulary, "parameters">> {}
+
 /**
  * The messages, timers or requests of a role by name, each with the schemas of its fields:
  * `{ Vote: { term: int(0, 3) } }`. The names `Round` and `Restart` and the field `from` are
@@ -86,7 +93,7 @@ export type Declared<R, K extends Kind> = R extends { readonly [P in K]: infer T
  * Extra compile-time checks on a protocol's declarations: durable fields exist, no role declares an
  * event name twice, and no name is reserved.
  */
-export type Consistent<V extends Vocabulary> = {
+export type Consistent<V extends WrittenVocabulary> = {
   readonly roles: {
     readonly [R in keyof V["roles"]]: {
       readonly durable?: readonly (keyof S.Schema.Type<V["roles"][R]["state"]>)[];

@@ -38,17 +38,18 @@ import type {
   Seen,
   Send,
   StateProperty,
-  Vocabulary,
   Within,
 } from "./protocol-types.ts";
 import { isPropertyOptions, messageIn } from "./property-options.ts";
 import type { OfWitness, Timed } from "./protocol-rules.ts";
 import { NodeId } from "./protocol-values.ts";
+import type { WrittenVocabulary } from "./protocol-vocabulary.ts";
 import { STORE, storesOf } from "./store-names.ts";
 import { storeOperations } from "./store-operations.ts";
 import { withStores } from "./store.ts";
 import { declareModel, declareObservation, declareProperty } from "./unlisted.ts";
 import { expectVocabulary } from "./vocabulary-checks.ts";
+import { completeModel, completeVocabulary } from "./omitted-parts.ts";
 import { oneOf } from "./one-of.ts";
 import {
   atLeast,
@@ -413,7 +414,6 @@ export const position = <T, I>(schema: S.Schema<T, I>): S.Schema<T, I> => {
  * import { become, Schema as S, vocabulary } from "strategos/model";
  *
  * const { rules, to } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { peer: { state: S.Struct({ knows: S.Boolean }), receives: { Rumour: {} } } },
  * });
  * const peer = rules.peer({
@@ -444,7 +444,6 @@ export const become = <const State extends Whole, Whole = State>(
  * import { become, cite, Schema as S, vocabulary } from "strategos/model";
  *
  * const { rules } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: {
  *     server: { state: S.Struct({ isCandidate: S.Boolean }), timers: { Election: {} } },
  *   },
@@ -475,7 +474,6 @@ export const cite = <Given extends readonly unknown[], Result = Outcome<Given[0]
  * import { become, countdown, deadline, Schema as S, vocabulary } from "strategos/model";
  *
  * const { rules } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { leader: { state: S.Struct({ due: countdown(3) }), timers: { Renew: {} } } },
  * });
  * // At most 3 units of time pass between two renewals.
@@ -499,7 +497,6 @@ export const deadline: Timed = (left, rule) => timed((...given) => rule(...given
  * import { become, countdown, Schema as S, timeout, vocabulary } from "strategos/model";
  *
  * const { rules } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: {
  *     client: {
  *       state: S.Struct({ holds: S.Boolean, lease: countdown(3) }),
@@ -547,7 +544,6 @@ const ofState =
  * import { always, Schema as S, vocabulary } from "strategos/model";
  *
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { server: { state: S.Struct({ isLeader: S.Boolean }) } },
  * });
  * const leaders = observe({ server: ({ isLeader }) => isLeader });
@@ -566,7 +562,6 @@ export const always: OfState = ofState("always");
  * import { alwaysStep, int, Schema as S, vocabulary } from "strategos/model";
  *
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { server: { state: S.Struct({ term: int(0, 3) }) } },
  * });
  * const terms = observe({ server: ({ term }) => term });
@@ -591,7 +586,6 @@ export const alwaysStep: OfStep = (...given) => {
  * import { Schema as S, sometimes, vocabulary } from "strategos/model";
  *
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { server: { state: S.Struct({ isLeader: S.Boolean }) } },
  * });
  * const leaders = observe({ server: ({ isLeader }) => isLeader });
@@ -610,7 +604,6 @@ export const sometimes: OfWitness = ofState("sometimes");
  * import { atQuiescence, int, Schema as S, vocabulary } from "strategos/model";
  *
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { replica: { state: S.Struct({ value: int(0, 3) }) } },
  * });
  * const values = observe({ replica: ({ value }) => value });
@@ -629,7 +622,6 @@ export const atQuiescence: OfState = ofState("atQuiescence");
  * import { noDeadlock, Schema as S, vocabulary } from "strategos/model";
  *
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { client: { state: S.Struct({ phase: S.Literal("idle", "waiting", "served") }) } },
  * });
  * const phases = observe({ client: ({ phase }) => phase });
@@ -649,7 +641,6 @@ export const noDeadlock: OfState = ofState("noDeadlock");
  * import { alwaysPossible, Schema as S, vocabulary } from "strategos/model";
  *
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { server: { state: S.Struct({ isLeader: S.Boolean }) } },
  * });
  * const leaders = observe({ server: ({ isLeader }) => isLeader });
@@ -684,7 +675,6 @@ export const alwaysPossible: OfState & OfResponse = <O extends Observation>(
  * import { eventually, Schema as S, vocabulary } from "strategos/model";
  *
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { client: { state: S.Struct({ phase: S.Literal("idle", "waiting", "served") }) } },
  * });
  * const phases = observe({ client: ({ phase }) => phase });
@@ -705,7 +695,6 @@ export const eventually: OfState = ofState("eventually");
  * import { infinitelyOften, Schema as S, vocabulary } from "strategos/model";
  *
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { server: { state: S.Struct({ isLeader: S.Boolean }) } },
  * });
  * const leaders = observe({ server: ({ isLeader }) => isLeader });
@@ -724,7 +713,6 @@ export const infinitelyOften: OfState = ofState("infinitelyOften");
  * import { eventuallyAlways, Schema as S, vocabulary } from "strategos/model";
  *
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { server: { state: S.Struct({ isLeader: S.Boolean }) } },
  * });
  * const leaders = observe({ server: ({ isLeader }) => isLeader });
@@ -746,7 +734,6 @@ export const eventuallyAlways: OfState = ofState("eventuallyAlways");
  * import { leadsTo, Schema as S, vocabulary } from "strategos/model";
  *
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { client: { state: S.Struct({ phase: S.Literal("idle", "waiting", "served") }) } },
  * });
  * const phases = observe({ client: ({ phase }) => phase });
@@ -774,7 +761,6 @@ export const leadsTo: OfResponse = (...given) => {
  * import { Schema as S, type Scenario, vocabulary, within } from "strategos/model";
  *
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { server: { state: S.Struct({ term: S.Int }) } },
  * });
  * const terms = observe({ server: ({ term }) => term });
@@ -853,11 +839,11 @@ for (const [name, builtIn] of Object.entries(BUILT_INS))
  * ```
  * @category Defining a model
  */
-export const vocabulary = <const V extends Vocabulary, const Written = V>(
+export const vocabulary = <const V extends WrittenVocabulary, const Written = V>(
   written: VocabularyArgument<V, Written>,
 ): Language<Intended<V, Written>> => {
   // Only a vocabulary compiles as the argument, and that of a JavaScript model is verified next.
-  const schemas = written as Vocabulary;
+  const schemas = completeVocabulary(written as WrittenVocabulary);
   expectVocabulary(schemas);
   const tableFor =
     (call: string) =>
@@ -894,7 +880,7 @@ export const vocabulary = <const V extends Vocabulary, const Written = V>(
     model: (definition: object) => {
       if (!isRecord(definition))
         refuse("a record", "model({ name, population, initial, rules, properties, scenarios })");
-      const model = { bugs: {}, ...definition, vocabulary: schemas } as Model;
+      const model = completeModel({ bugs: {}, ...definition, vocabulary: schemas } as Model);
       return rememberParts(declareModel(withListening(withStores(model)), declarations));
     },
   };

@@ -38,7 +38,6 @@ type Mapping<A, O> = A extends Abstract
  *   { states: { counter: { total: number }[] }; parameters: object }
  * >;
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { shard: { state: S.Struct({ count: int(0, 3) }) } },
  * });
  * const counts = observe({ shard: ({ count }) => count });

@@ -82,7 +82,6 @@ export interface Session {
  *
  * const versions = session("read-your-writes", int(0, 3));
  * const { model } = vocabulary({
- *   parameters: S.Struct({}),
  *   history: versions.history,
  *   roles: { client: { state: S.Struct({}), requests: { Read: {}, Write: {} } } },
  * });

@@ -137,7 +137,6 @@ interface Writes<D extends Store> extends Pick<StoreOperations<D>, "delete" | "u
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { stores } = vocabulary({
-   *   parameters: S.Struct({}),
    *   stores: { db: { key: S.String, value: int(0, 3) } },
    *   roles: { client: { state: S.Struct({}) } },
    * });
@@ -155,7 +154,6 @@ interface Writes<D extends Store> extends Pick<StoreOperations<D>, "delete" | "u
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { stores } = vocabulary({
-   *   parameters: S.Struct({}),
    *   stores: { db: { key: S.String, value: int(0, 3) } },
    *   roles: { client: { state: S.Struct({}) } },
    * });
@@ -179,7 +177,6 @@ interface Writes<D extends Store> extends Pick<StoreOperations<D>, "delete" | "u
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { stores } = vocabulary({
-   *   parameters: S.Struct({}),
    *   stores: { db: { key: S.String, value: int(0, 3) } },
    *   roles: { client: { state: S.Struct({}) } },
    * });
@@ -197,7 +194,6 @@ interface Writes<D extends Store> extends Pick<StoreOperations<D>, "delete" | "u
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { stores } = vocabulary({
-   *   parameters: S.Struct({}),
    *   stores: { db: { key: S.String, value: int(0, 3) } },
    *   roles: { client: { state: S.Struct({}) } },
    * });
@@ -226,7 +222,6 @@ interface Operations<D extends Store> extends Writes<D>, Pick<StoreOperations<D>
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { stores } = vocabulary({
-   *   parameters: S.Struct({}),
    *   stores: { db: { key: S.String, value: int(0, 3) } },
    *   roles: { client: { state: S.Struct({}) } },
    * });
@@ -244,7 +239,6 @@ interface Operations<D extends Store> extends Writes<D>, Pick<StoreOperations<D>
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { stores } = vocabulary({
-   *   parameters: S.Struct({}),
    *   stores: { db: { key: S.String, value: int(0, 3) } },
    *   roles: { client: { state: S.Struct({}) } },
    * });
@@ -262,7 +256,6 @@ interface Operations<D extends Store> extends Writes<D>, Pick<StoreOperations<D>
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { stores } = vocabulary({
-   *   parameters: S.Struct({}),
    *   stores: { db: { key: S.String, value: int(0, 3) } },
    *   roles: { client: { state: S.Struct({}) } },
    * });
@@ -283,7 +276,6 @@ export interface NamedStoreOperations<D extends Store> extends Operations<D> {
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { stores } = vocabulary({
-   *   parameters: S.Struct({}),
    *   stores: { db: { key: S.String, value: int(0, 3), id: int(0, 2) } },
    *   roles: { client: { state: S.Struct({ attempt: int(0, 2) }) } },
    * });
@@ -301,7 +293,6 @@ export interface NamedStoreOperations<D extends Store> extends Operations<D> {
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { stores } = vocabulary({
-   *   parameters: S.Struct({}),
    *   stores: { db: { key: S.String, value: int(0, 3) } },
    *   roles: { client: { state: S.Struct({}) } },
    * });

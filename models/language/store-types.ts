@@ -115,7 +115,6 @@ export interface StoreOperations<D extends Store> {
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { store } = vocabulary({
-   *   parameters: S.Struct({}),
    *   store: { key: S.Literal("stock"), value: int(0, 3) },
    *   roles: { shop: { state: S.Struct({}) } },
    * });
@@ -132,7 +131,6 @@ export interface StoreOperations<D extends Store> {
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { store } = vocabulary({
-   *   parameters: S.Struct({}),
    *   store: { key: S.Literal("stock"), value: int(0, 3) },
    *   roles: { shop: { state: S.Struct({}) } },
    * });
@@ -150,7 +148,6 @@ export interface StoreOperations<D extends Store> {
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { store } = vocabulary({
-   *   parameters: S.Struct({}),
    *   store: { key: S.Literal("stock"), value: int(0, 3) },
    *   roles: { shop: { state: S.Struct({}) } },
    * });
@@ -169,7 +166,6 @@ export interface StoreOperations<D extends Store> {
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { store } = vocabulary({
-   *   parameters: S.Struct({}),
    *   store: { key: S.Literal("stock"), value: int(0, 3) },
    *   roles: { shop: { state: S.Struct({}) } },
    * });
@@ -187,7 +183,6 @@ export interface StoreOperations<D extends Store> {
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { store } = vocabulary({
-   *   parameters: S.Struct({}),
    *   store: { key: S.Literal("stock"), value: int(0, 3) },
    *   roles: { shop: { state: S.Struct({}) } },
    * });
@@ -206,7 +201,6 @@ export interface StoreOperations<D extends Store> {
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
    * const { rules, store } = vocabulary({
-   *   parameters: S.Struct({}),
    *   store: { key: S.Literal("stock"), value: int(0, 3), updates: { Take: {} } },
    *   roles: { shop: { state: S.Struct({}) } },
    * });

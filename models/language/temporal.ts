@@ -45,7 +45,6 @@ type Names<Text> = string extends Text ? string : Exclude<Words<Text> & string, 
  * import { Schema as S, temporal, vocabulary } from "strategos/model";
  *
  * const { observe } = vocabulary({
- *   parameters: S.Struct({}),
  *   roles: { client: { state: S.Struct({ phase: S.Literal("idle", "waiting", "served") }) } },
  * });
  * const phases = observe({ client: ({ phase }) => phase });

@@ -6,7 +6,7 @@ import { expectStores } from "./store.ts";
 const EVENTS = { receives: "a message", timers: "a timer", requests: "a request" } as const;
 
 export const expectVocabulary = (schemas: Vocabulary): void => {
-  const call = "vocabulary({ parameters: S.Struct({}), roles: { node: { state: S.Struct({}) } } })";
+  const call = "vocabulary({ roles: { node: { state: S.Struct({}) } } })";
   if (!isRecord(schemas) || !isRecord(schemas.roles)) refuse("a record of roles", call);
   for (const [name, role] of Object.entries(schemas.roles))
     if (isRecord(role)) expectDistinctTags(name, role, schemas.synchronous === true);

@@ -285,3 +285,38 @@ model({
 const { history: _history, ...forgetful } = body;
 // @ts-expect-error a declared history variable must be defined: Property 'history' is missing
 model({ ...forgetful, scenarios, bugs: {} });
+
+// ── Parts that may be left out ──────────────────────────────────────────────────────────────────
+
+const bare = vocabulary({
+  roles: { lamp: { state: S.Struct({ isOn: S.Boolean }), requests: { Press: {} } } },
+});
+const lamp = {
+  name: "lamp",
+  population: () => ({ lamp: 1 }),
+  initial: { lamp: () => [become({ isOn: false })] },
+  rules: { lamp: bare.rules.lamp({ Press: ({ isOn }) => become({ isOn: !isOn }) }) },
+  properties: {},
+};
+bare.model({
+  ...lamp,
+  scenarios: {
+    empty: {},
+    given: { parameters: {} },
+    once: { network: "fifo", limits: { Press: 1 } },
+  },
+});
+// @ts-expect-error the other fields of such a scenario are still checked
+bare.model({ ...lamp, scenarios: { once: { limits: { Pres: 1 } } } });
+// @ts-expect-error 'limit' does not exist in type
+bare.model({ ...lamp, scenarios: { once: { limit: { Press: 1 } } } });
+// @ts-expect-error a rule cannot read a parameter that is not declared
+bare.rules.lamp({ Press: (node, _, { parameters }) => (parameters.most ? become(node) : null) });
+
+model({
+  ...body,
+  defaults: { voters: () => 3, terms: () => 1, traitors: () => 0 },
+  scenarios: { defaulted: {} },
+});
+// @ts-expect-error Property 'parameters' is missing, since some have no default
+model({ ...body, defaults: { traitors: () => 0 }, scenarios: { small: {} } });

@@ -16,7 +16,7 @@ export const expectSymmetric = (instance: Instance): void => {
   const refuse = refuserIn(`scenario ${scenarioName}: symmetric`);
   const generators = generatorsOf(instance);
 
-  const isAsWritten = Object.entries(scenario.parameters).every(
+  const isAsWritten = Object.entries(scenario.parameters ?? {}).every(
     ([name, value]) => parameters[name] === value,
   );
   if (generators.length === 0 && isAsWritten) refuse("no two nodes are interchangeable");

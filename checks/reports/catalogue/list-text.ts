@@ -46,7 +46,14 @@ export const catalogueText = (entries: readonly ModelEntry[]): string => {
   // Rows are not wrapped when the output is piped, so that scripts can read them line by line.
   const width = process.stdout.isTTY ? REPORT_WIDTH : Infinity;
   const linesOf = ([index, entry]: [number, ModelEntry]): readonly string[] => [
-    wrapText(starts[index]!, paint("faint", entry.source), visibleLength(starts[index]!), width),
+    entry.source === ""
+      ? starts[index]!.trimEnd()
+      : wrapText(
+          starts[index]!,
+          paint("faint", entry.source),
+          visibleLength(starts[index]!),
+          width,
+        ),
     ...summaryLines(entry),
   ];
 
@@ -71,10 +78,13 @@ export const modelText = (listed: ModelEntry): string => {
     bugs: entry.bugs.map((bug) => bugRow(bug, entry)),
   };
   return `${paragraphs([
-    [paint("strong", entry.name), `  ${entry.source}`, ...summaryLines(entry)],
+    [paint("strong", entry.name), ...sourceLines(entry), ...summaryLines(entry)],
     ...Object.entries(sections).map(([title, rows]) => section(title, rows)),
   ])}\n`;
 };
+
+const sourceLines = ({ source }: ModelEntry): readonly string[] =>
+  source === "" ? [] : [`  ${source}`];
 
 const summaryLines = ({ summary }: ModelEntry): readonly string[] =>
   summary === undefined ? [] : [wrapText("  ", summary)];
