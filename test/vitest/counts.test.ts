@@ -22,6 +22,11 @@ describe("counts", () => {
     expect(await counts(twoPhaseCommit, { maxStates: 5 })).toMatchObject({ states: 5 });
   });
 
+  it("refuse the option mutate, which they would ignore", async () => {
+    const options = { scenario: "nobody-crashes", mutate: true };
+    await expect(counts(twoPhaseCommit, options)).rejects.toThrow("counts tries no mutants");
+  });
+
   it("throw if they are not reproducible, or no states were searched", async () => {
     await expect(counts(twoPhaseCommit, { signal: AbortSignal.abort() })).rejects.toThrow(
       "two-phase-commit has no counts to compare: interrupt ended the search",

@@ -38,6 +38,9 @@ export const counts = async (
   model: Model,
   options: Omit<CheckOptions, "seek" | "from" | "mutate"> = {},
 ): Promise<Counts> => {
+  if ("mutate" in options && options.mutate === true)
+    throw new UsageError("mutate: counts tries no mutants; pass this option to check or toHold");
+
   const report = await check(model, options);
   const why = whyNotReproducible(report);
   if (why !== null) throw new UsageError(`${model.name} has no counts to compare: ${why}`);
