@@ -67,11 +67,22 @@ describe("a project after init", () => {
     ]);
     expect(textOf(made.folder, model).startsWith("// @ts-check\n")).toBe(!types);
     expect([checked?.status, bug?.status, compiled]).toEqual([0, 0, { text: "", status: 0 }]);
-    expect(checked?.text).toMatch(
-      /^ticket-lock, scenario two-clients\n[^]*\nPASS [^]*as\s+expected/,
-    );
-    expect(tested?.text).toMatch(/Tests +4 passed \(4\)/);
+    expect(checked?.text).toMatch(/^ticket-lock, scenario two-clients\n[^]*\nPASS /);
+    expect(tested?.text).toMatch(/Tests +3 passed \(3\)/);
     expect(tested?.status).toBe(0);
+  });
+
+  it("still passes after a change of its bounds that also lengthens its traces", async () => {
+    const made = project('{ "type": "module" }');
+    await strategosHere(["init"], { cwd: made.folder });
+    const changed = made
+      .read("models/lock.js")
+      .replace("Lock: 3", "Lock: 4")
+      .replace("store.includes(2)", "store.includes(3)")
+      .replace("Math.max(...old.store)", "Math.max(...old.store) - 1");
+    made.write("models/lock.js", changed);
+    const [checked, tested] = await made.run(["npx strategos check", "npx vitest run"]);
+    expect([checked?.status, tested?.status]).toEqual([0, 0]);
   });
 
   it("has a model that is short enough to read at a glance", () => {

@@ -175,7 +175,6 @@ export const ELECTION = savedFrom("SKILL.md", "election.ts");
 export const LOCK = edited(
   readFileSync(join(root, "checks/templates/models/lock.ts"), "utf8"),
   ["rules: { server, client, store },", "rules: { server, client, store: unfenced },"],
-  ["      expect: {", "      // expect: {"],
   ["{ alwaysStep,", "{ always,"],
   ["const saves =", "const stores = observe({ store: (node) => node });\nconst saves ="],
   [
