@@ -60,7 +60,8 @@ const expectHeading = (page: Page, path: string) =>
 describe("the start page", () => {
   it("shows a counterexample on a phone's first screen", async () => {
     const page = await open("", { viewport: PHONE });
-    const { y, height } = (await page.getByAltText("Three generals fail").boundingBox())!;
+    const counterexample = page.locator("pre", { hasText: "exclusive is violated" });
+    const { y, height } = (await counterexample.boundingBox())!;
     expect(y + height).toBeLessThan(PHONE.height);
   });
 
