@@ -282,6 +282,10 @@ export const leftOut: readonly {
     because: "its coins may fall so that no node ever decides.",
   },
   {
+    names: ["pbft-one-slot"],
+    because: "it is a smaller model of pbft, which stands in the table.",
+  },
+  {
     names: ["fab", "simplex"],
     because:
       "their models are written for proofs, and a search with a traitor and a new leader is too large.",

@@ -105,6 +105,7 @@ import hotstuff from "./traitors/hotstuff.ts";
 import imbsRaynal from "./traitors/imbs-raynal.ts";
 import modularRedundancy from "./traitors/modular-redundancy.ts";
 import oralMessages from "./traitors/oral-messages.ts";
+import pbftOneSlot from "./traitors/pbft-one-slot.ts";
 import pbft from "./traitors/pbft.ts";
 import phaseKingThreeRounds from "./traitors/phase-king-three-rounds.ts";
 import phaseKing from "./traitors/phase-king.ts";
@@ -166,6 +167,7 @@ export const groups: readonly Group[] = [
       binaryValueBroadcast,
       benOr,
       bosco,
+      pbftOneSlot,
       pbft,
       hotstuff,
       tendermint,

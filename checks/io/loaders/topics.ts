@@ -39,7 +39,7 @@ export const TOPICS: readonly (readonly [words: string, models: string])[] = [
   [
     "byzantine, bft, byzantine fault tolerance, traitor, 拜占庭, 拜占庭容错, 叛徒, 作恶节点",
     "oral-messages signed-messages ten-generals modular-redundancy phase-king* srikanth-toueg " +
-      "reliable-broadcast bracha imbs-raynal binary-value-broadcast ben-or bosco pbft " +
+      "reliable-broadcast bracha imbs-raynal binary-value-broadcast ben-or bosco pbft* " +
       "hotstuff tendermint fab simplex proof-of-work",
   ],
   [
@@ -56,7 +56,7 @@ export const TOPICS: readonly (readonly [words: string, models: string])[] = [
   ["om, 口头, 口头消息, 口头信息, 口信消息", "oral-messages"],
   ["sm, signature, 书面, 书写信息, 签名, 签名消息", "signed-messages"],
   ["tmr, triple modular redundancy, 三模冗余", "modular-redundancy"],
-  ["实用拜占庭容错, 联盟链", "pbft"],
+  ["实用拜占庭容错, 联盟链", "pbft*"],
   ["pow, bitcoin, 工作量证明, 比特币, 公链, 算力", "proof-of-work"],
   ["blockchain, 区块链", "proof-of-work pbft tendermint hotstuff"],
   [
