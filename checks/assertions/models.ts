@@ -13,7 +13,7 @@ import {
   enforceOptionRules,
   exactly,
   FUNCTION,
-  NAME_LIST,
+  isText,
   oneOf,
   type Rule,
   TABLE,
@@ -160,11 +160,17 @@ const maxLengthOf = (within: number | undefined): number => {
 
 const NUMBER: Rule = ["a number", (value) => typeof value === "number" && value >= 0];
 
+/** An empty list would select no property, and so let any model pass. */
+const SOME_NAMES: Rule = [
+  "a list of at least one name",
+  (value) => Array.isArray(value) && value.length > 0 && value.every(isText),
+];
+
 /** The options of all assertions on models. One that was ignored would make a test check too little. */
 const OPTIONS = {
   scenario: TEXT,
   bug: TEXT,
-  properties: NAME_LIST,
+  properties: SOME_NAMES,
   parameters: TABLE,
   faults: TABLE,
   strict: BOOLEAN,

@@ -18,7 +18,9 @@ const completeScenario = (scenario: Scenario): Scenario =>
     ? { ...scenario, parameters: {} }
     : scenario;
 
-export const completeModel = (model: Model): Model => {
+type WrittenModel = Omit<Model, "source"> & Partial<Pick<Model, "source">>;
+
+export const completeModel = (model: WrittenModel): Model => {
   const { source = "", scenarios } = model;
   if (!isRecord(scenarios)) return { ...model, source };
   const completed = Object.entries(scenarios).map(([name, one]) => [name, completeScenario(one)]);

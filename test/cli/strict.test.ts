@@ -140,6 +140,7 @@ it.each<[string, () => Promise<void>]>([
   ['unknown option "within"', () => expect(lock).toHold({ within: 3 } as never)],
   ['unknown option "seek"', () => expect(lock).toHold({ seek: "saves-twice" } as never)],
   ["strict: expected true or false", () => expect(lock).toHold({ strict: "no" } as never)],
+  ["at least one name", () => expect(lock).toHold({ bug: "no-fence", properties: [] })],
   ["must be an object", () => expect(lock).toReach("saves-twice", 3 as never)],
   ["checks only", () => expect(lock).toReach("saves-twice", { properties: ["fenced"] })],
   ["checks only", () => expect(lock).not.toViolate("fenced", { properties: ["saves-twice"] })],
