@@ -28,6 +28,8 @@ const OUTGROWN =
   "it has far more states than the correct rules; if a request or timer can now repeat for ever, " +
   "add limits to the scenario";
 
+const NO_RESTART = "no node restarts in the scenarios that were used";
+
 /** If a mutant has different outcomes in its scenarios and trials, the first in this list is reported. */
 const PRECEDENCE: readonly MutantFinding["outcome"][] = [
   "unnoticed",
@@ -69,8 +71,12 @@ export const judgeMutant = async (
 
   // A search that cannot finish is the costliest, so it comes after the other scenarios.
   const ordered = own.behaviour === null ? [...scenarios.slice(1), own] : scenarios;
-  const survivals: MutantFinding[] = [{ outcome: "unneeded", scenario: own.scenario }];
-  for (const baseline of ordered.filter((candidate) => mayDiffer(candidate, site))) {
+  const differing = ordered.filter((candidate) => mayDiffer(candidate, site));
+  const isUntried = site.kind === "durable" && differing.length === 0;
+  const survivals: MutantFinding[] = [
+    { outcome: "unneeded", scenario: own.scenario, ...(isUntried && { reason: NO_RESTART }) },
+  ];
+  for (const baseline of differing) {
     const finding = findingOf(await checkAgainst(baseline), baseline, site);
     if (["violated", "vacuous", "invalid"].includes(finding.outcome)) return finding;
     survivals.push(finding);

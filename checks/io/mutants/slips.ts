@@ -57,6 +57,12 @@ const countIn = (side: BabelNode): BabelNode | undefined => {
   return ["size", "length"].includes(property?.name) && !listsNodes ? side : undefined;
 };
 
+/** Whether an operand is a number above 1, a constant such as `MAX_TRIES`, or a parameter. */
+const isLimit = ({ type, value, name, object }: BabelNode): boolean =>
+  (type === "NumericLiteral" && value > 1) ||
+  /^[A-Z][A-Z_\d]+$/.test(name ?? "") ||
+  (object?.name ?? object?.property?.name) === "parameters";
+
 class SlipFinder {
   readonly #text: string;
   readonly #ancestry: Ancestry;
@@ -138,7 +144,21 @@ class SlipFinder {
     const isEmptinessTest = [left, right].some(({ value }) => value === 0 || value === 1);
     if (count !== undefined && !isEmptinessTest)
       slips.push(this.#shortQuorum(node, count, "(count) => count + 1"));
+    else if (other !== undefined) slips.push(...this.#shiftedLimit(node));
     return slips;
+  }
+
+  /** A swapped operator moves a limit by one. This slip moves it the other way, as to `tries >= 2` from 3. */
+  #shiftedLimit(comparison: BabelNode): readonly Slip[] {
+    const { operator, left, right } = comparison;
+    const limit: BabelNode | undefined = [right, left].find(isLimit);
+    if (limit === undefined) return [];
+
+    const sign = [">=", "<"].includes(operator) === (limit === right) ? "-" : "+";
+    const code = this.#codeOf(limit);
+    const change = `${this.#codeOf(comparison)} has ${code} ${sign} 1 for ${code}`;
+    const mutated = `(limit) => (typeof limit === "number" ? limit ${sign} 1 : limit)`;
+    return [{ node: limit, kind: "comparison", change, mutated }];
   }
 
   #calls(call: BabelNode): readonly Slip[] {

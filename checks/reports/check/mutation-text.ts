@@ -37,6 +37,7 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
   const violated = withOutcome("violated");
   const beyond = groupedBy(withOutcome("violated-beyond"), (mutant) => mutant.beyond);
   const undecided = unacceptedMutants(mutation, "undecided");
+  const untried = withOutcome("unneeded").filter(({ reason }) => reason !== undefined);
   const accepted = [...withOutcome("unnoticed"), ...withOutcome("undecided")].filter(
     (mutant) => mutant.accepted !== undefined,
   );
@@ -50,10 +51,15 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
         section(`Needed only with ${change}`, members, true),
       ),
       ...Object.entries(FOLDED).flatMap(([outcome, heading]) =>
-        section(heading, withOutcome(outcome), true),
+        section(
+          heading,
+          withOutcome(outcome).filter((mutant) => !untried.includes(mutant)),
+          true,
+        ),
       ),
       ...section("Accepted by a comment", accepted, true),
     ],
+    section("Not put to the test", untried),
     section(
       "Undecided, since a check has reached its limit",
       undecided,

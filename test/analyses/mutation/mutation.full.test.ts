@@ -289,6 +289,25 @@ describe("other ways to write a rule", () => {
     });
   });
 
+  it.for([
+    ["node.grants >= 2", "has 2 - 1 for 2"],
+    ["2 <= node.grants", "has 2 - 1 for 2"],
+    ["!(node.grants < LIMIT)", "has LIMIT - 1 for LIMIT"],
+  ] as const)("gives up one grant early at %s", async ([test, change]) => {
+    const mutants = await mutantsWith(
+      ["const server =", "const LIMIT = 2; const server ="],
+      [GUARD, `if (${test}) return null; ${GUARD}`],
+    );
+    expect(mutants.find((mutant) => mutant.change.endsWith(change))!.outcome).toBe("vacuous");
+  });
+
+  it("says that a durable field was not tested if no node restarts", async () => {
+    const project = projectWith();
+    // The limit leaves no room for the trial with a restart.
+    const { out } = await strategosHere([...MUTATE, "--max-states", "40"], project);
+    expect(unwrapped(out)).toMatch(/Not put to the test:.*holder is not durable: no node restarts/);
+  });
+
   it("forgets to set an optional field", async () => {
     const mutants = await mutantsWith(
       ["grants: int(0, 9) }", "grants: int(0, 9), busy: S.optional(S.Literal(true)) }"],
