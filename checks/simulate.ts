@@ -4,6 +4,7 @@
  */
 import type { Model } from "../models/language/protocol.ts";
 import { simulate } from "./analyses/simulate/simulate.ts";
+import { UsageError } from "./base/errors.ts";
 import type { SimulateOptions, SimulateReport } from "./results/simulate-report.ts";
 import type { WorldOptions, WorldReport } from "./results/world-report.ts";
 import { isWorld, type World } from "./sim/world/world.ts";
@@ -45,7 +46,12 @@ export async function simulateSubject(
   subject: Model | World,
   options: object = {},
 ): Promise<SimulateReport | WorldReport> {
-  return isWorld(subject)
-    ? (await import("./sim/library.ts")).searchWorld(subject, options)
-    : simulate(subject, options);
+  if (isWorld(subject)) return (await import("./sim/library.ts")).searchWorld(subject, options);
+
+  // Worlds take this option, so a caller without types may expect it to apply to a model too.
+  if ("faults" in options && options.faults !== undefined)
+    throw new UsageError(
+      "faults: simulate takes a model's faults from its scenario; add them there",
+    );
+  return simulate(subject, options);
 }

@@ -1,7 +1,7 @@
 /** `--strict`, and `strict` in tests, refuse a pass that rests on what its scenario does not accept. */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { assertHolds, check, checkAll } from "../../checks/index.ts";
+import { assertHolds, check, checkAll, simulate } from "../../checks/index.ts";
 import { loadModel } from "../../checks/io/loaders/load-model.ts";
 import { assume, withAssumptions } from "../../checks/results/assumptions.ts";
 import type { CheckAllReport } from "../../checks/results/check-all-report.ts";
@@ -148,3 +148,9 @@ it.each<[string, () => Promise<void>]>([
 ])("a matcher refuses what it would ignore: %s", (message, match) =>
   expect(match()).rejects.toThrow(message),
 );
+
+it("refuses an option that the library would otherwise ignore on its way to a pass", async () => {
+  const faults = { faults: { duplicate: 1 } };
+  await expect(simulate(lock, faults as never)).rejects.toThrow(/^faults: simulate takes/);
+  await expect(checkAll(lock, { mutate: true } as never)).rejects.toThrow(/tries no mutants/);
+});

@@ -95,14 +95,17 @@ export interface RunningCheck extends Pick<CheckReport, "model" | "scenario" | "
  * ```
  * @category Checking a model
  */
-export const checkAll = (
+export const checkAll = async (
   models: Model | readonly Model[],
   options: CheckAllOptions = {},
-): Promise<CheckAllReport> =>
-  checkSubjects(
+): Promise<CheckAllReport> => {
+  if ("mutate" in options && options.mutate === true)
+    throw new UsageError("mutate: checkAll tries no mutants; pass this option to check or toHold");
+  return checkSubjects(
     [models].flat().map((model) => ({ model, module: null })),
     options,
   );
+};
 
 /** Callbacks that `check --all` invokes after the last check of each model. */
 export interface ModelListener {
