@@ -26,7 +26,7 @@ import { withGivenFaults } from "../model/faults/given-faults.ts";
 import { assertNotWitness, assertWitness } from "../model/properties/witnesses.ts";
 import { adviceText, warnOfUnboundedChannel } from "../reports/check/advice-text.ts";
 import { boundsOf, parametersText } from "../reports/check/bounds-text.ts";
-import { bugText, subjectOfCheck } from "../reports/check/titles.ts";
+import { overridesOf, bugText, subjectOfCheck } from "../reports/check/titles.ts";
 import {
   assumingText,
   caveatNotes,
@@ -284,7 +284,7 @@ const endingLines = (
   const inconclusive = report.verdict === "invalid-model" ? "invalid" : "incomplete";
   const command = rerunCommand(checked);
   return failureEndingLines(isSatisfied === null ? inconclusive : "failed", {
-    subject: subjectOfCheck(report),
+    subject: subjectOfCheck(report, { overrides: overridesOf(checked.model, report) }),
     result: found,
     details: [`The test expects it ${isNot ? "not " : ""}to ${expectation}.`],
     next:

@@ -44,7 +44,7 @@ const CAVEATS = {
   jitter: (ms: string) => [
     "assumed",
     `the time between two lines may be off by ${ms} ms (jitter)`,
-    `the time between two lines is right to ${ms} ms`,
+    `the time between two lines may be off by ${ms} ms`,
   ],
   "untimed-lines": (missing: string) => [
     "assumed",

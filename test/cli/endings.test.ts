@@ -1,8 +1,6 @@
 /** Tests that the last lines of each command on a model can be read alone. */
 import { expect, it, vi } from "vitest";
 import { execute } from "../../checks/cli/execute.ts";
-import { beyondBounds } from "../../checks/reports/check/beyond-bounds.ts";
-import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 import { unwrapped } from "../support/unwrapped.ts";
 import { counter } from "./counter.ts";
 import { fixtureFolder, strategosHere, write } from "./strategos.ts";
@@ -23,12 +21,8 @@ const endOf = async (line: string) => {
 };
 
 it.each([
-  [
-    "check counter.ts",
-    0,
-    /^PASS counter > few: .*, as expected .*covered most = 2;.* larger bounds/,
-  ],
-  ["check counter.ts --param most=1", 0, /^PASS (?!.*expected)/],
+  ["check counter.ts", 0, /^PASS counter > few: .*, as expected .*bounds most = 2;.* no faults /],
+  ["check counter.ts --param most=1", 0, /^PASS counter with most = 1: (?!.*expected)/],
   ["check counter.ts --property low", 0, /not covered .*that --property leaves out/],
   ["check lax.ts", 0, /^PASS, 1 warning .* warning low may be unable to fail.* next correct low/],
   ["check counter.ts --scenario many --out out", 1, /^FAIL .*: low is violated(?!.*expected)/],
@@ -66,19 +60,9 @@ it.each([
     1,
     /^NOT REPRODUCED .*violates nothing.* check counter.ts .*most=7 $/,
   ],
-  ["cover counter.ts", 0, /^PASS .*not covered one\.Clear never fires.* --out runs $/],
+  ["cover counter.ts", 0, /^PASS .*not covered one\.Clear, which never fires.* --out runs $/],
 ])("%s exits with %i, and ends with %s", async (line, status, ending) => {
   expect(await endOf(line)).toEqual([status, expect.stringMatching(ending)]);
-});
-
-it.each([
-  [[], "lost or repeated messages; crashes"],
-  [["drop"], "repeated messages; crashes; any faults beyond those of a single trial"],
-  [["drop", "duplicate", "crash"], "any faults beyond those of a single trial"],
-])("after trials have passed with %j, a pass does not cover %s", (tolerated, gaps) => {
-  const pass = { scenario: "nobody-crashes", parameters: {} };
-  const { notCovered } = beyondBounds(twoPhaseCommit, pass, tolerated);
-  expect(notCovered?.join("; ")).toBe(`larger bounds; ${gaps}`);
 });
 
 it("bounds keeps the warnings of earlier cells if a later cell is invalid", async () => {

@@ -43,7 +43,9 @@ sys.exit(replay(sys.argv[1], {"payments": lambda *_: Driver(False), "shopp": Non
     const some = temporaryFolder();
     const { status, out } = await cover("--max-depth", "2", "--out", some);
     expect(status).toBe(3);
-    expect(unwrapped(out)).toMatch(/not covered .*shop\.Result was not reached before the limit/);
+    expect(unwrapped(out)).toMatch(
+      /not covered .*shop\.Result, which was not reached before the limit/,
+    );
     expect(out).toMatch(/\nwhat may help:\n.*run the command check[^]*\nINCOMPLETE /);
     expect(await python(some)).toMatchObject({ status: 3 });
   });

@@ -13,21 +13,18 @@ const SYMMETRIC = "symmetry reduction over nodes";
 describe("the bounds of a scenario", () => {
   it("list the disabled events, and the limits of the others", () => {
     expect(boundsIn("raft", "two-terms")).toEqual([
+      "ElectionTimeout ≤ 2, Command ≤ 1, no Heartbeat",
       "messages in any order, any number of times",
       "no faults",
-      "ElectionTimeout at most 2 times",
-      "Command at most 1 time",
-      "no Heartbeat",
       SYMMETRIC,
     ]);
   });
 
   it("omit the network if the model has no messages", () => {
     expect(boundsIn("raft-atomic", "three-terms")).toEqual([
+      "Elect ≤ 3, Command ≤ 2",
       "no messages",
       "no faults",
-      "Elect at most 3 times",
-      "Command at most 2 times",
       SYMMETRIC,
     ]);
     expect(boundsIn("oral-messages", "three-generals-one-traitor")).toEqual(["synchronous rounds"]);

@@ -21,7 +21,6 @@ export const textOf = async (model: Model, options: CheckOptions = {}): Promise<
     nodes: report.adversary === null ? 0 : instanceOf(model, options).nodes.length,
     bounds: [],
     inRounds: model.vocabulary.synchronous === true,
-    hasOtherParameters: false,
     continuesTrace: false,
     wanted: { counterexamples: 1, samples: false },
     hasAllCoverage: false,

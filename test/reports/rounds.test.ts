@@ -10,7 +10,6 @@ const options: CheckTextOptions = {
   nodes: 3,
   bounds: ["synchronous rounds"],
   inRounds: true,
-  hasOtherParameters: false,
   wanted: { counterexamples: 1, samples: false },
   hasAllCoverage: false,
   continuesTrace: false,
@@ -33,10 +32,9 @@ describe("the text of a check with traitors", () => {
       counterexample: null,
       properties: [],
     } as const;
-    expect(flat(textOf(holds))).toContain(" no violation in any reachable state (61 states) ");
+    expect(flat(textOf(holds))).toContain(" no violation in any of 61 states ");
     const cut = flat(textOf({ ...holds, cut: 2 }));
-    expect(cut).toContain(" no violation in any state within the scenario's bound ");
-    expect(cut).not.toContain("reachable");
+    expect(cut).toContain(" no violation in any of 61 states within the scenario's bound ");
   });
 
   it("names the limit that stopped the search, and reports the rest as unknown", () => {

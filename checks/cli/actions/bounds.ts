@@ -31,7 +31,7 @@ import { gridOf } from "../../reports/bounds/grid.ts";
 import { problemEnding, problemText } from "../../reports/check/failure-text.ts";
 import { problemLine } from "../../reports/check/stop-text.ts";
 import { refusalText, withRefusals } from "../../reports/check/strict-ending.ts";
-import { subjectOfCheck } from "../../reports/check/titles.ts";
+import { overridesOf, subjectOfCheck } from "../../reports/check/titles.ts";
 import { type Assignment, choiceWords } from "../../reports/render/command-lines.ts";
 import { withEnding } from "../../reports/render/ending.ts";
 import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
@@ -238,7 +238,10 @@ const checkGrid = async (
         withEnding(
           problemText(last.problem, { verbose: false }),
           "invalid",
-          problemEnding(subjectOfCheck(last), last.problem),
+          problemEnding(
+            subjectOfCheck(last, { overrides: overridesOf(model, last) }),
+            last.problem,
+          ),
         ),
       );
     return null;

@@ -22,7 +22,7 @@ import { loadModelOrMutant } from "../../io/loaders/load-mutant.ts";
 import { canForkWorkers, withThreads } from "../../jobs/cores.ts";
 import { withGivenFaults } from "../../model/faults/given-faults.ts";
 import { beyondBounds } from "../../reports/check/beyond-bounds.ts";
-import { boundsOf } from "../../reports/check/bounds-text.ts";
+import { scopeOf } from "../../reports/check/bounds-text.ts";
 import { checkEnding } from "../../reports/check/check-ending.ts";
 import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
 import { announceAnswer } from "../../reports/check/early-answer.ts";
@@ -32,10 +32,12 @@ import { furtherParts } from "../../reports/check/further-text.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
 import { passRemedies } from "../../reports/check/pass-remedies.ts";
 import { refusalText, withRefusals } from "../../reports/check/strict-ending.ts";
+import { overridesOf } from "../../reports/check/titles.ts";
 import {
   type Assignment,
   assignmentsOf,
   choiceWords,
+  faultTextsOf,
   replayCommands,
 } from "../../reports/render/command-lines.ts";
 import {
@@ -138,9 +140,11 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     // With `--out`, the list of written files comes before the verdict.
     const printed = hasTrials && flags.out === undefined && (await printPass(session, result));
     const trials = hasTrials ? await trialsOf(result, signal) : [];
-    const further = furtherParts(trials, report.scenario, (changed) =>
-      commandWithParameters(result, changed),
-    );
+    const further = furtherParts(trials, report.scenario, {
+      withParameters: (changed) => commandWithParameters(result, changed),
+      withFaults: (changed) =>
+        commandOf(name, { ...again, fault: faultTextsOf({ ...report.faults, ...changed }) }),
+    });
     const traceFiles = violationFiles(
       report,
       loaded,
@@ -151,8 +155,7 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     );
     // Shared by the body and the ending, since the advice after a stopped search runs further searches.
     let textOptions: Promise<CheckTextOptions> | undefined;
-    const optionsFor = (saved: string | null) =>
-      (textOptions ??= textOptionsOf(result, trials, saved));
+    const optionsFor = (saved: string | null) => (textOptions ??= textOptionsOf(result, saved));
     return {
       conclusion: conclusionOfCheck(report, differences),
       document: withModule(report, loaded),
@@ -225,7 +228,7 @@ const mayHaveTrials = ({ flags, report, differences }: CheckRun): boolean =>
 
 /** Prints the report of a pass up to its headline, so that it does not wait for the trials. Returns that headline. */
 const printPass = async (session: CommandSession, run: CheckRun): Promise<string> => {
-  const options = await textOptionsOf(run, [], null);
+  const options = await textOptionsOf(run, null);
   const headline = headlineText("passed", checkEnding(run.report, options));
   session.print(beforeEnding(checkText(run.report, options)) + headline);
   return headline;
@@ -284,27 +287,23 @@ const errorsOf = (run: CheckRun, isText: boolean): readonly string[] => {
  * Gathers what the text report needs beyond the check's result: bounds, hints and commands to try.
  * @param saved the path of the trace's JSON file; null if none was written.
  */
-const textOptionsOf = async (
-  result: CheckRun,
-  trials: readonly FurtherTrial[],
-  saved: string | null,
-): Promise<CheckTextOptions> => {
+const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<CheckTextOptions> => {
   const { name, flags, model, options, report, expected } = result;
   const { counterexample, others, samples } = report;
   const traces = [...(counterexample === null ? [] : [counterexample]), ...others, ...samples];
   const replay = saved === null ? [] : [commandLine("replay", saved)];
-  const tolerated = nonEmptyTexts(trials.map(({ outcome, fault }) => outcome === "holds" && fault));
+  const scope = scopeOf(model, report);
+  const start = flags.from === undefined ? [] : [`starting from the end of ${flags.from}`];
   const hasChosenSearch =
     (flags.fastest ?? flags.method ?? flags.reduce ?? flags.from ?? flags.checkpoint) !== undefined;
 
   return {
-    bounds: [
-      ...boundsOf(model, report),
-      ...(flags.from === undefined ? [] : [`starting from the end of ${flags.from}`]),
-    ],
+    ...scope,
+    bounds: [...scope.bounds, ...start],
+    boundsOfPass: [...(scope.boundsOfPass ?? []), ...start],
     nodes: report.adversary === null ? 0 : instanceOf(model, options).nodes.length,
     inRounds: model.vocabulary.synchronous === true,
-    hasOtherParameters: assignmentsOf(flags).length > 0,
+    overrides: overridesOf(model, report),
     verbose: flags.verbose === true,
     ...(isPinned(result) &&
       refusalsOf(result).length === 0 && { expected: statedExpectationOf(result) }),
@@ -341,7 +340,7 @@ const textOptionsOf = async (
     ...(report.problem?.trace && { next: nextAfterViolation([commandOf(name, flags)], saved) }),
     ...(report.verdict === "holds-within-bounds" && {
       passRemedies: passRemedies(model, report),
-      beyondPass: beyondBounds(model, report, tolerated),
+      beyondPass: beyondBounds(model, report),
       leftOut: leftOutOf(result),
     }),
   };

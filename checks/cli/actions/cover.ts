@@ -5,12 +5,13 @@ import { cover } from "../../cover.ts";
 import { prepareDestination } from "../../io/files/destination.ts";
 import { forOption } from "../../io/files/errors.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
-import { boundsOf } from "../../reports/check/bounds-text.ts";
+import { scopeOf } from "../../reports/check/bounds-text.ts";
+import { overridesOf } from "../../reports/check/titles.ts";
 import { savingCommand } from "../../reports/check/next-command.ts";
 import { limitWords } from "../../reports/check/stop-text.ts";
 import { coverEnding } from "../../reports/cover/cover-ending.ts";
 import { coverText } from "../../reports/cover/cover-text.ts";
-import { assignmentsOf, choiceWords } from "../../reports/render/command-lines.ts";
+import { choiceWords } from "../../reports/render/command-lines.ts";
 import type { NextStep } from "../../reports/render/ending.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
@@ -41,9 +42,9 @@ export const runCover = async (name: string, flags: Flags<"cover">): Promise<Exi
     const progress = progressOfChecks(session, () => model.name, warn);
     const { files, ...report } = await cover(model, { ...options, ...limits, ...progress });
     const context = {
-      bounds: boundsOf(model, { ...report, fallbacks: UNREDUCED }),
+      ...scopeOf(model, { ...report, fallbacks: UNREDUCED }),
       inRounds: false,
-      hasOtherParameters: assignmentsOf(flags).length > 0,
+      overrides: overridesOf(model, report),
       limits,
       verbose: flags.verbose === true,
       again: [],

@@ -3,7 +3,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { tryFurther } from "../../analyses/check/diagnosis/further.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import { Deadline } from "../../base/deadline.ts";
-import { furtherParts } from "../../reports/check/further-text.ts";
+import { trialWarnings } from "../../reports/check/further-text.ts";
 import type { RerunCommand, SuiteContext } from "../../reports/suite/reporter.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 
@@ -22,8 +22,7 @@ export const tryBeyondPasses = async (
     if (signal.aborted || deadline.remainingSeconds <= 0) break;
     const { scenario } = result;
     const trials = await tryFurther(modelOf(result), { scenario, signal }, result);
-    for (const text of furtherParts(trials, scenario, () => "").warnings)
-      found.push({ result, text });
+    for (const text of trialWarnings(trials)) found.push({ result, text });
   }
 
   const [first] = found;

@@ -3,7 +3,7 @@ import { commandLine } from "../../base/text.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { withDefaults } from "../../model/instance/parameters.ts";
 import { print } from "../../model/schema/print.ts";
-import type { CheckSubject } from "../../reports/check/titles.ts";
+import { type CheckSubject, overridesOf } from "../../reports/check/titles.ts";
 import { type Assignment, choiceWords, faultTextsOf } from "../../reports/render/command-lines.ts";
 
 export const replayContextOf = (
@@ -31,6 +31,7 @@ export const replayContextOf = (
   });
   return {
     inRounds: model.vocabulary.synchronous === true,
+    overrides: overridesOf(model, { scenario, bug, parameters }),
     checkCommand: commandLine("check", module ?? model.name, ...choices),
   };
 };

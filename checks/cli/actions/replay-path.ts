@@ -12,7 +12,7 @@ import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { loadModelOrMutant } from "../../io/loaders/load-mutant.ts";
 import { withGivenFaults } from "../../model/faults/given-faults.ts";
-import { boundsOf } from "../../reports/check/bounds-text.ts";
+import { scopeOf } from "../../reports/check/bounds-text.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
 import { followedPathEnding } from "../../reports/check/replay-ending.ts";
 import { followedPathText } from "../../reports/check/replay-text.ts";
@@ -100,7 +100,7 @@ const executeMoves = (
       text: () =>
         followedPathText(followed, {
           inRounds,
-          bounds: boundsOf(withGivenFaults(model, followed), followed),
+          ...scopeOf(withGivenFaults(model, followed), followed),
           verbose: flags.verbose === true,
         }),
       ending: (saved) =>

@@ -8,11 +8,11 @@ import { simulateOn } from "../../jobs/kinds/simulations.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
 import { beyondBounds } from "../../reports/check/beyond-bounds.ts";
-import { boundsOf } from "../../reports/check/bounds-text.ts";
+import { scopeOf } from "../../reports/check/bounds-text.ts";
 import { problemEnding, problemText } from "../../reports/check/failure-text.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
 import { passRemedies } from "../../reports/check/pass-remedies.ts";
-import { subjectOfCheck } from "../../reports/check/titles.ts";
+import { overridesOf, subjectOfCheck } from "../../reports/check/titles.ts";
 import { assignmentsOf, choiceWords, replayCommands } from "../../reports/render/command-lines.ts";
 import { simulateEnding } from "../../reports/simulate/simulate-ending.ts";
 import { simulateText, type SimulateTextOptions } from "../../reports/simulate/simulate-text.ts";
@@ -54,11 +54,12 @@ export const runSimulate = async (
       searchCommand,
       ...(counterexample === null ? [] : replayCommandsOf(counterexample)),
     ];
+    const overrides = overridesOf(model, report);
     const contextOf = (saved: string | null): SimulateTextOptions => ({
       inRounds: model.vocabulary.synchronous === true,
       isBounded: (scenario?.within ?? scenario?.caps) !== undefined,
-      hasOtherParameters: assignmentsOf(flags).length > 0,
-      bounds: boundsOf(model, {
+      overrides,
+      ...scopeOf(model, {
         ...report,
         // A simulation uses no symmetry reduction, so the printed bounds must not claim it.
         fallbacks: [{ reduction: "symmetric", property: null }],
@@ -89,7 +90,7 @@ export const runSimulate = async (
         problem === null
           ? simulateEnding(report, contextOf(saved))
           : problemEnding(
-              subjectOfCheck(report),
+              subjectOfCheck(report, { overrides }),
               problem,
               problem.trace && nextAfterViolation(commands, saved),
             ),

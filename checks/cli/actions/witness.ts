@@ -5,10 +5,10 @@
 import { commandLine } from "../../base/text.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { assertWitness } from "../../model/properties/witnesses.ts";
-import { boundsOf } from "../../reports/check/bounds-text.ts";
+import { scopeOf } from "../../reports/check/bounds-text.ts";
 import { problemEnding, problemText } from "../../reports/check/failure-text.ts";
 import { savingCommand } from "../../reports/check/next-command.ts";
-import { subjectOfCheck } from "../../reports/check/titles.ts";
+import { overridesOf, subjectOfCheck } from "../../reports/check/titles.ts";
 import { witnessEnding } from "../../reports/check/witness-ending.ts";
 import { witnessText } from "../../reports/check/witness-text.ts";
 import { choiceWords, replayCommands } from "../../reports/render/command-lines.ts";
@@ -39,11 +39,12 @@ export const runWitness = async (
     const errors = problemErrors(report);
     const searchCommand = commandLine("witness", name, property, ...choiceWords(flags));
     const { problem } = report;
+    const overrides = overridesOf(model, report);
     if (problem !== null && (problem.trace !== undefined || report.verdict === "invalid-model"))
       return {
         conclusion: "invalid",
         text: () => problemText(problem, { verbose: flags.verbose === true }),
-        ending: () => problemEnding(subjectOfCheck(report), problem),
+        ending: () => problemEnding(subjectOfCheck(report, { overrides }), problem),
         files: violationFiles(report, loaded, { schema: "check" }, searchCommand),
         errors,
       };
@@ -57,7 +58,8 @@ export const runWitness = async (
     const captions = { title: "witness", end: `meets ${property}`, commands };
     const context = {
       inRounds: model.vocabulary.synchronous === true,
-      bounds: boundsOf(model, report),
+      ...scopeOf(model, report),
+      overrides,
       limits,
       verbose: flags.verbose === true,
       again: commands,

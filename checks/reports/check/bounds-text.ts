@@ -16,8 +16,8 @@ import { print } from "../../model/schema/print.ts";
 import { REDUCTIONS } from "../../results/constants.ts";
 import type { Fallback } from "../../results/report.ts";
 import { confinementText } from "./adversary-text.ts";
-import { faultBudgetsText } from "./fault-budgets-text.ts";
-import { storeBoundsText } from "./store-bounds-text.ts";
+import { allowsFaults, faultBudgetsText } from "./fault-budgets-text.ts";
+import { storePhrases } from "./store-bounds-text.ts";
 
 /** The network semantics of a scenario; always `rounds` for a synchronous model. */
 export type ScenarioNetwork = NonNullable<Scenario["network"]> | "rounds";
@@ -41,19 +41,30 @@ interface CheckedScenario {
   readonly uncappedEvents?: true | undefined;
 }
 
-/** Returns a phrase for each bound of a scenario; empty if the model has no such scenario. */
-export const boundsOf = (
-  model: Model,
-  {
-    scenario: name,
-    parameters,
-    fallbacks = [],
-    normalisedVersions,
-    uncappedEvents,
-  }: CheckedScenario,
-): readonly string[] => {
-  const scenario = model.scenarios[name];
-  if (scenario === undefined) return [];
+/** The phrases that describe a scenario, sorted into the rows of a report. */
+export interface Scope {
+  readonly bounds: readonly string[];
+  /**
+   * The bounds as the ending of a pass words them. They say that no other faults were tried, and
+   * omit unfairness, which only adds runs. Default: `bounds`.
+   */
+  readonly boundsOfPass?: readonly string[];
+  /** The guarantees of the model's stores, and the like. */
+  readonly assumed?: readonly string[];
+  /** The reductions that the scenario asks for, and the like. */
+  readonly notes?: readonly string[];
+}
+
+/** Describes a scenario in one list of phrases; empty if the model has no such scenario. */
+export const boundsOf = (model: Model, checked: CheckedScenario): readonly string[] => {
+  const { bounds, assumed = [], notes = [] } = scopeOf(model, checked);
+  return [...bounds, ...assumed, ...notes];
+};
+
+export const scopeOf = (model: Model, checked: CheckedScenario): Scope => {
+  const { parameters, fallbacks = [], normalisedVersions, uncappedEvents } = checked;
+  const scenario = model.scenarios[checked.scenario];
+  if (scenario === undefined) return { bounds: [] };
 
   const { synchronous, roles } = model.vocabulary;
   const hasMessages = Object.values(roles).some(({ receives = {} }) => !isEmpty(receives));
@@ -68,19 +79,29 @@ export const boundsOf = (
       fallbacks.some((fallback) => fallback.reduction === name && fallback.property === null),
   );
 
-  const bounds = boundsText({
+  const setting = {
     ...unreduced(model, scenario, disabled),
     ...resolutionOf(model, scenario),
     isRefined: fallbacks.some(({ reduction }) => reduction === "resolution"),
     ...(parameters !== undefined && { parameters }),
     network,
-  });
-  return [
-    ...bounds,
-    ...storeBoundsText(model, uncappedEvents ? withUncappedEvents(scenario) : scenario),
-    ...(normalisedVersions ? ["versions normalised, assuming that only their order matters"] : []),
+  };
+  const forStores = uncappedEvents ? withUncappedEvents(scenario) : scenario;
+  const others = [
+    ...storePhrases(model, forStores, "bounds"),
     ...confinementText(traitorRolesOf(model)),
   ];
+  return {
+    bounds: [...clausesOf(setting), ...others],
+    boundsOfPass: [...clausesOf(setting, true), ...others],
+    assumed: [
+      ...storePhrases(model, forStores, "assumed"),
+      ...(normalisedVersions
+        ? ["versions normalised, assuming that only their order matters"]
+        : []),
+    ],
+    notes: [...storePhrases(model, forStores, "notes"), ...reductionsText(setting)],
+  };
 };
 
 /**
@@ -100,12 +121,14 @@ export const resolutionOf = (
 export const parametersText = (parameters: object): readonly string[] =>
   Object.entries(parameters).map(([name, value]) => `${name} = ${print(value)}`);
 
+/** Returns at most one phrase, such as `Click ≤ 2, no Move`. */
 export const limitsText = (limits: NonNullable<Scenario["limits"]>): readonly string[] =>
-  Object.entries(limits)
-    .filter(([, limit]) => limit !== Infinity)
-    .map(([tag, limit = 0]) =>
-      limit === 0 ? `no ${tag}` : `${tag} at most ${counted(limit, "time")}`,
-    );
+  nonEmptyTexts([
+    Object.entries(limits)
+      .filter(([, limit]) => limit !== Infinity)
+      .map(([tag, limit = 0]) => (limit === 0 ? `no ${tag}` : `${tag} ≤ ${limit}`))
+      .join(", "),
+  ]);
 
 const isEmpty = (tags: object): boolean => Object.keys(tags).length === 0;
 
@@ -120,12 +143,16 @@ type Bounds = Omit<Scenario, "network"> & {
  * Returns a phrase for each bound. A duration that refers to a parameter is printed as a number if
  * the parameter's value is known, and otherwise as `the value of NAME`, as in a parameter sweep.
  */
-export const boundsText = (bounds: Bounds): readonly string[] => {
-  const valueOf = (name: string) => orNull(() => namedDuration(name, bounds.parameters ?? {}));
-  return clausesOf(
-    resolveDelayAndBudgets(bounds, (name) => valueOf(name) ?? `the value of ${name}`),
-  );
-};
+export const boundsText = (bounds: Bounds): readonly string[] => [
+  ...clausesOf(bounds),
+  ...reductionsText(bounds),
+];
+
+const reductionsText = ({ countsVotes, symmetric }: Bounds): readonly string[] =>
+  nonEmptyTexts([
+    countsVotes === true && "vote-counting reduction (a quorum arrives in one step)",
+    symmetric === true && "symmetry reduction over nodes",
+  ]);
 
 const CONNECTION_PHRASES = [
   ["of", "a crash breaks the connections of"],
@@ -134,18 +161,21 @@ const CONNECTION_PHRASES = [
   ["readsAfterClose", "reads after the close:"],
 ] as const;
 
-const clausesOf = (bounds: Bounds): readonly string[] => {
-  const { network, faults = {}, connections = {}, limits = {}, caps = {} } = bounds;
+const clausesOf = (given: Bounds, isOfPass = false): readonly string[] => {
+  const valueOf = (name: string) => orNull(() => namedDuration(name, given.parameters ?? {}));
+  const bounds = resolveDelayAndBudgets(given, (name) => valueOf(name) ?? `the value of ${name}`);
+  const { network, connections = {}, limits = {}, caps = {} } = bounds;
   const { reroutesReplies, ...roles } = connections;
   const { inFlight = Infinity, copies } = caps;
   return nonEmptyTexts([
+    ...limitsText(limits),
     network === null ? "no messages" : networkText(network),
     ...timeText(bounds),
     bounds.lossy === true && "any message may be lost",
     bounds.resetsLinks === true && "a crash resets links",
     bounds.inboxOrder === "any" && "inboxes in any order",
     bounds.inboxOrder === "fixed" && "inboxes in the fixed order",
-    ...(network === "rounds" ? [] : faultBudgetsText(faults)),
+    ...(network === "rounds" ? [] : faultsText(bounds, isOfPass)),
     ...CONNECTION_PHRASES.map(
       ([key, what]) => roles[key] && `${what} ${roles[key].join(", ") || "no role"}`,
     ),
@@ -154,16 +184,18 @@ const clausesOf = (bounds: Bounds): readonly string[] => {
     clauseIfAny(bounds.down, (nodes) => `${nodes} initially down`),
     clauseIfAny(bounds.apart, (nodes) => `${nodes} initially partitioned from all others`),
     clauseIfAny(bounds.perfect, (timers) => `perfect failure detectors: ${timers}`),
-    clauseIfAny(bounds.unfair, (actions) => `${actions} need never happen`),
+    !isOfPass && clauseIfAny(bounds.unfair, (actions) => `${actions} need never happen`),
     clauseIfAny(bounds.stronglyFair, (actions) => `strong fairness for: ${actions}`),
     clauseIfAny(bounds.silence, (timers) => `timeouts on crash or partition: ${timers}`),
-    ...limitsText(limits),
     inFlight !== Infinity && `at most ${counted(inFlight, "message")} in flight`,
     copies !== undefined && `at most ${copies} of each message`,
     bounds.within !== undefined && "only states that satisfy within",
-    bounds.countsVotes === true && "vote-counting reduction (a quorum arrives in one step)",
-    bounds.symmetric === true && "symmetry reduction over nodes",
   ]);
+};
+
+const faultsText = ({ faults = {}, lossy }: Bounds, isOfPass: boolean): readonly string[] => {
+  if (!allowsFaults(faults)) return [lossy ? "no other faults" : "no faults"];
+  return [...faultBudgetsText(faults), ...(isOfPass ? ["no other faults"] : [])];
 };
 
 const clauseIfAny = (names: readonly string[] | undefined, clause: (list: string) => string) =>

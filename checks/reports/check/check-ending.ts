@@ -6,7 +6,6 @@ import type { CheckReport, PropertyReport } from "../../results/report.ts";
 import { type Ending, extendEnding, type NextStep } from "../render/ending.ts";
 import { statesText } from "../render/numbers.ts";
 import { namedProperties } from "../render/property-names.ts";
-import { unbrokenIfShort } from "../render/terminal.ts";
 import { specificationText } from "../trace/refinement-view.ts";
 import { isVacuousForLoyalty } from "./adversary-text.ts";
 import { adviceParts } from "./advice-text.ts";
@@ -16,7 +15,7 @@ import { withEarlyAnswer } from "./early-answer.ts";
 import { withExpectation } from "./expectation-ending.ts";
 import { problemEnding } from "./failure-text.ts";
 import { problemLine, stopRemedy, stopText } from "./stop-text.ts";
-import { scenarioHead, subjectOfCheck } from "./titles.ts";
+import { scopeParts, subjectOfCheck } from "./titles.ts";
 import { unexaminedNotes } from "./unexamined-text.ts";
 import { unexercisedParts } from "./unexercised-text.ts";
 import { violationEnding } from "./violation-ending.ts";
@@ -27,16 +26,24 @@ export const checkEnding = (
   options: CheckTextOptions,
   further: Partial<Ending> = {},
 ): Ending => {
-  const gaps = [unexercisedParts(report), options.leftOut ?? {}];
+  const unexercised = unexercisedParts(report);
+  const isValid = report.problem === null;
   const ending = extendEnding(
     withEarlyAnswer(verdictEnding(report, options), report),
     {
       details: otherViolationTexts(report),
-      notCovered: report.problem === null ? uncheckedPhrases(report, options) : [],
+      notCovered: isValid ? uncheckedPhrases(report, options) : [],
       assumed: caveatPhrases(report),
+      notes: isValid ? [...refinementNotes(report), ...unexaminedNotes(report)] : [],
     },
+    // After the assumptions of the report, since the next step may refer to the first one.
+    report.verdict === "holds-within-bounds" ? scopeParts(report, options) : {},
     warningParts(report.warnings),
-    ...(further.warnings?.length ? [further, ...gaps] : [...gaps, further]),
+    // The next step is that of a warning, if there is one.
+    ...(unexercised.warnings.length > 0 && !further.warnings?.length
+      ? [unexercised, further]
+      : [further, unexercised]),
+    options.leftOut ?? {},
     options.beyondPass ?? {},
   );
   // An interrupted search has no result that could be compared with the expected one.
@@ -45,7 +52,7 @@ export const checkEnding = (
 };
 
 const verdictEnding = (report: CheckReport, options: CheckTextOptions): Ending => {
-  const subject = subjectOfCheck(report);
+  const subject = subjectOfCheck(report, options);
   const advice = adviceParts(report, options.remedies);
 
   switch (report.verdict) {
@@ -54,8 +61,8 @@ const verdictEnding = (report: CheckReport, options: CheckTextOptions): Ending =
         subject,
         ...(isSampledComposition(report) && { kind: "sample" }),
         result: `${noViolationText(report)} ${scopeText(report, options)}`,
-        covered: scenarioHead(report, options).bounds.map(unbrokenIfShort),
-        notCovered: [...passGaps(report), ...unfiredPhrases(report)],
+        notCovered: passGaps(report),
+        notes: unfiredPhrases(report),
       };
     case "violated":
       return extendEnding(
@@ -81,7 +88,7 @@ const verdictEnding = (report: CheckReport, options: CheckTextOptions): Ending =
           subject,
           result: isTrivial ? AGREEMENT_IS_TRIVIAL : TOO_LITTLE_HAPPENS,
           details: isTrivial ? [] : report.vacuity,
-          notCovered: isTrivial ? [] : unfiredPhrases(report),
+          notes: isTrivial ? [] : unfiredPhrases(report),
         },
         advice,
         { next: { text: isTrivial ? "check with more nodes or fewer traitors" : VACUITY_REMEDY } },
@@ -112,9 +119,11 @@ const scopeText = (report: CheckReport, options: CheckTextOptions): string => {
   if (method !== "search") return "in any outcome of any recursive call";
 
   const size = statesText(states, method);
-  if (cut > 0) return `in any state within the scenario's bound (${size})`;
-  if (reduced !== undefined) return `in ${size}, which stand for all reachable ones`;
-  return `in any ${options.continuesTrace ? "state after the saved trace" : "reachable state"} (${size})`;
+  if (cut === 0 && reduced !== undefined) return `in ${size}, which stand for all reachable ones`;
+
+  const all = states === 1 ? "in the only state" : `in any of ${size}`;
+  if (cut > 0) return `${all} within the scenario's bound`;
+  return options.continuesTrace ? `${all} after the saved trace` : all;
 };
 
 const passGaps = (report: CheckReport): readonly string[] => {
@@ -141,8 +150,6 @@ const uncheckedPhrases = (report: CheckReport, options: CheckTextOptions): reado
   return nonEmptyTexts([
     unknown.length > 0 && `${namedProperties(unknown)} (${whyUnknown(report, options)})`,
     skipped.length > 0 && `${listed(skipped)} (not checked)`,
-    ...report.properties.map(refinementGap),
-    ...unexaminedNotes(report),
   ]);
 };
 
@@ -152,6 +159,9 @@ const whyUnknown = (report: CheckReport, { inRounds, limits }: CheckTextOptions)
     ? "--continue checks the rest"
     : `the search was stopped by ${stopText(report, limits)}`;
 };
+
+const refinementNotes = ({ properties }: CheckReport): readonly string[] =>
+  nonEmptyTexts(properties.map(refinementGap));
 
 const refinementGap = ({ name, refinement }: PropertyReport): string | null => {
   if (refinement === undefined) return null;

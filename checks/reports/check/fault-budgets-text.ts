@@ -48,7 +48,9 @@ const storeFaultsText = (faults: StoreFaults): readonly string[] =>
     return Object.entries(amounts)
       .filter(([, limit]) => limit > 0)
       .map(([store, limit]) => {
-        const where = store === "times" ? "" : ` of ${store}`;
+        // A node's messages are replies too, so the text says that these are a store's.
+        const anyStore = key === "lostReply" ? " of a store" : "";
+        const where = store === "times" ? anyStore : ` of ${store}`;
         return `${atMost(limit, singular, plural)}${where}${extent}`;
       });
   });

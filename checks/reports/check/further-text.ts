@@ -1,36 +1,46 @@
 /** Words the results of the trials that follow a pass: short checks that each widen one bound. */
 import type { FurtherTrial } from "../../analyses/check/diagnosis/further.ts";
-import { groupedBy } from "../../base/collections.ts";
-import { listed, nonEmptyTexts } from "../../base/text.ts";
+import { listed } from "../../base/text.ts";
 import type { Ending, NextStep } from "../render/ending.ts";
 import { changeStep, type ParameterLine } from "./diagnosis-text.ts";
 
+/** The commands that repeat the check with one thing changed. */
+export interface TrialCommands {
+  readonly withParameters: ParameterLine;
+  readonly withFaults: (faults: object) => string;
+}
+
+type FurtherParts = Required<Pick<Ending, "alsoHolds" | "breaks" | "warnings" | "next">>;
+
 /**
- * A violation in a trial is a warning only if the widened bound merely keeps the search finite, as a
- * limit does. Correct designs fail too if they get more faults than they are meant to tolerate.
- * Trials without a verdict are left out, since the row `not covered` already includes them.
+ * Correct designs fail too if they get more faults than they are meant to tolerate, so most
+ * violations are no warnings. Trials without a verdict are left out, since they are beyond the bounds.
  */
 export const furtherParts = (
   trials: readonly FurtherTrial[],
   scenario: string,
-  lineOf: ParameterLine,
-): Required<Pick<Ending, "details" | "warnings" | "next">> => {
+  commands: TrialCommands,
+): FurtherParts => {
   const violated = trials.filter(({ outcome }) => outcome === "violated");
-  const artificial = violated.filter(({ isArtificial }) => isArtificial);
   const holding = trials.filter(({ outcome }) => outcome === "holds");
-  const findings = nonEmptyTexts([
-    ...violationTexts(violated.filter(({ isArtificial }) => !isArtificial)),
-    holding.length > 0 && `the check also passes with ${changesText(holding)}`,
-  ]);
-
-  const first = artificial[0] ?? violated[0];
+  const artificial = violated.filter(({ isArtificial }) => isArtificial);
+  const breaking = violated.filter(({ isArtificial }) => !isArtificial);
   return {
-    details:
-      findings.length === 0 ? [] : [`Trials that each change one setting: ${findings.join("; ")}.`],
-    warnings: violationTexts(artificial).map((text) => `${text}, one step beyond these bounds`),
-    next: first && stepToViolation(first, scenario, lineOf),
+    alsoHolds: holding.length === 0 ? [] : [`with ${changesText(holding)}`],
+    breaks: breaking.map(({ change, property }) => `with ${change} (${property})`),
+    warnings: trialWarnings(trials),
+    next: stepToViolations(artificial.length > 0 ? artificial : breaking, scenario, commands),
   };
 };
+
+/** Warns of each violation beyond a bound that merely keeps the search finite, as a limit does. */
+export const trialWarnings = (trials: readonly FurtherTrial[]): readonly string[] =>
+  trials
+    .filter(({ outcome, isArtificial }) => outcome === "violated" && isArtificial)
+    .map(
+      ({ change, property }) =>
+        `the property ${property} is violated with ${change}, one step beyond these bounds`,
+    );
 
 const changesText = (trials: readonly FurtherTrial[]): string =>
   listed(
@@ -38,16 +48,18 @@ const changesText = (trials: readonly FurtherTrial[]): string =>
     "or",
   );
 
-const violationTexts = (trials: readonly FurtherTrial[]): readonly string[] =>
-  [...groupedBy(trials, ({ property }) => property)].map(
-    ([property, group]) => `the property ${property} is violated with ${changesText(group)}`,
-  );
-
-const stepToViolation = (
-  trial: FurtherTrial,
+/** Gives a command for each violation. If no option makes the change, it gives the line to paste. */
+const stepToViolations = (
+  trials: readonly FurtherTrial[],
   scenario: string,
-  lineOf: ParameterLine,
-): NextStep => {
-  const condition = trial.isArtificial ? "" : `if the design must work with ${trial.change}, `;
-  return changeStep(`${condition}look at that counterexample`, trial, scenario, lineOf);
+  { withParameters, withFaults }: TrialCommands,
+): NextStep | undefined => {
+  const lines = trials.flatMap((trial) => {
+    if (trial.faults !== undefined) return [withFaults(trial.faults)];
+    return trial.lines.length === 0 ? [withParameters(trial.parameters)] : [];
+  });
+  if (lines.length > 0) return { text: "", lines };
+
+  const [first] = trials;
+  return first && changeStep("look at that counterexample", first, scenario, withParameters);
 };

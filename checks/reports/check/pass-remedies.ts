@@ -51,7 +51,7 @@ export const passRemedyLines = (remedies: readonly Row[] = []): readonly string[
     ? []
     : ["to check more:", ...rowLines(remedies.map(([name, text]) => [`  ${name}`, text]))];
 
-export const hasMessages = ({ vocabulary }: Model): boolean =>
+const hasMessages = ({ vocabulary }: Model): boolean =>
   Object.values(vocabulary.roles).some(({ receives = {} }) => Object.keys(receives).length > 0);
 
 /** Proposes no value, since only the model's author knows which values make sense together. */

@@ -5,10 +5,10 @@ import type { Followed } from "../../results/simulate-report.ts";
 import { type Ending, extendEnding, type NextStep } from "../render/ending.ts";
 import { lengthUnit } from "../render/numbers.ts";
 import { problemLine } from "./stop-text.ts";
-import { type CheckSubject, subjectOfCheck } from "./titles.ts";
+import { type CheckSubject, type ScenarioContext, subjectOfCheck } from "./titles.ts";
 import { violationEnding } from "./violation-ending.ts";
 
-interface ReplayContext {
+interface ReplayContext extends Pick<ScenarioContext, "overrides"> {
   readonly inRounds: boolean;
   /** The command that checks all runs of the replayed scenario. */
   readonly checkCommand: string;
@@ -45,7 +45,7 @@ export const savedTraceEnding = (
 ): Ending => {
   const { outcome, reason, problem } = replayed;
   return {
-    subject: subjectOfCheck(recorded),
+    subject: subjectOfCheck(recorded, context),
     kind: "replay",
     result: resultText(replayed, context),
     details: nonEmptyTexts([
@@ -90,7 +90,7 @@ interface PathContext extends ReplayContext {
 export const followedPathEnding = (followed: Followed, context: PathContext): Ending => {
   const { outcome, property, trace, notChecked = [] } = followed;
   const { inRounds, gaveUp, next } = context;
-  const subject = subjectOfCheck(followed);
+  const subject = subjectOfCheck(followed, context);
   const steps = counted(trace.length, lengthUnit(inRounds));
   const notCovered = nonEmptyTexts([
     notChecked.length > 0 && `${listed(notChecked)} (${gaveUp ?? "not checked"})`,

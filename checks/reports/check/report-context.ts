@@ -2,18 +2,15 @@
 import type { LimitOptions } from "../../results/check-options.ts";
 import type { Ending, NextStep } from "../render/ending.ts";
 import type { Row } from "../render/summary.ts";
+import type { ScenarioContext } from "./titles.ts";
 
 /** Facts from the model and the command line that rendering needs, but the report lacks. */
-export interface ReportContext {
-  /** Network, faults and limits of the scenario. */
-  readonly bounds: readonly string[];
+export interface ReportContext extends ScenarioContext {
   /**
    * Whether the nodes act in synchronous rounds. Search depth then counts single nodes' steps, and
    * trace lengths count messages.
    */
   readonly inRounds: boolean;
-  /** Whether parameters of the scenario were overridden. */
-  readonly hasOtherParameters?: boolean;
   /** Limits that were set for the search. */
   readonly limits: LimitOptions;
   /** Whether to print also what repeats or cannot be acted on, such as rates (`--verbose`). */
@@ -24,6 +21,6 @@ export interface ReportContext {
   readonly next?: NextStep | undefined;
   /** How to widen each bound of a pass, and remove each assumption. Only verbose reports say so. */
   readonly passRemedies?: readonly Row[];
-  /** What a pass leaves out, and what to check next. */
+  /** What to check after a pass. */
   readonly beyondPass?: Partial<Ending>;
 }

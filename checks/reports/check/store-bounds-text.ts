@@ -24,6 +24,8 @@ interface StoreBound {
   readonly text: string;
   /** Null if the bound excludes no run. */
   readonly remedy: Row | null;
+  /** The row of an ending that shows it, unless it is an assumption. */
+  readonly row?: "bounds" | "notes";
 }
 
 const REMEDIES = {
@@ -73,8 +75,14 @@ const REMEDIES = {
   capped: ["events", "raise the scenario's caps.events, so that a watch can lag further"],
 } as const satisfies Readonly<Record<string, Row>>;
 
-export const storeBoundsText = (model: Model, scenario: Scenario): readonly string[] =>
-  storeBoundsOf(model, scenario).map(({ text }) => text);
+export const storePhrases = (
+  model: Model,
+  scenario: Scenario,
+  wanted: "bounds" | "assumed" | "notes",
+): readonly string[] =>
+  storeBoundsOf(model, scenario).flatMap(({ text, row = "assumed" }) =>
+    row === wanted ? [text] : [],
+  );
 
 export const storeRemedies = (model: Model, scenario: Scenario): readonly Row[] => {
   const isUnbroken = watchedStoresOf(model).length > 0 && !scenario.faults?.brokenWatch;
@@ -82,8 +90,12 @@ export const storeRemedies = (model: Model, scenario: Scenario): readonly Row[] 
   return distinctBy([...(isUnbroken ? [REMEDIES.unbroken] : []), ...remedies], ([, text]) => text);
 };
 
-const boundIf = (applies: boolean, text: string, remedy: Row | null): readonly StoreBound[] =>
-  applies ? [{ text, remedy }] : [];
+const boundIf = (
+  applies: boolean,
+  text: string,
+  remedy: Row | null,
+  row?: StoreBound["row"],
+): readonly StoreBound[] => (applies ? [{ text, remedy, ...(row && { row }) }] : []);
 
 const storeBoundsOf = (model: Model, scenario: Scenario): readonly StoreBound[] => {
   const stores = storesOf(model.vocabulary);
@@ -93,7 +105,7 @@ const storeBoundsOf = (model: Model, scenario: Scenario): readonly StoreBound[] 
   const hasOwnNetwork = network !== "bag" && stores.some(({ ordered }) => !ordered);
   const showsChanges = isWatched || versioned.some(({ isNamed }) => isNamed);
   return [
-    ...boundIf(hasOwnNetwork, "the store's messages in a bag", null),
+    ...boundIf(hasOwnNetwork, "the store's messages in a bag", null, "bounds"),
     ...stores.flatMap(({ name, ordered = false }) =>
       boundIf(
         ordered,
@@ -119,7 +131,7 @@ const storeBoundsOf = (model: Model, scenario: Scenario): readonly StoreBound[] 
       REMEDIES.absent,
     ),
     // An S3 ETag can recur, as can the version of a row that is deleted and inserted again.
-    ...boundIf(versioned.length > 0, "versions that never recur", REMEDIES.recurring),
+    ...boundIf(versioned.length > 0, "versions never recur", REMEDIES.recurring),
     ...boundIf(
       stores.some(({ isNamed }) => isNamed),
       "transactions are serializable",
@@ -172,6 +184,7 @@ const watchBoundsOf = (model: Model, scenario: Scenario): readonly StoreBound[] 
         compare !== "value",
         `${name} keeps ${counted(history, "change")} for watches${lagOf(model, scenario, "brokenWatch", name) > 0 ? ", or fewer after a compaction" : ""}`,
         REMEDIES.history,
+        "bounds",
       ),
     ),
     { text: "a store's events reach a node once and in order", remedy: REMEDIES.inOrder },
@@ -181,12 +194,14 @@ const watchBoundsOf = (model: Model, scenario: Scenario): readonly StoreBound[] 
       kinds.includes("atQuiescence") && !kinds.some(isLiveness),
       "atQuiescence ignores runs that never end",
       REMEDIES.endless,
+      "notes",
     ),
     ...boundIf(mayDisconnect, "a watch outlives a broken connection", REMEDIES.connection),
     ...boundIf(
       events !== Infinity,
       `at most ${counted(events, "watch event")} in flight to a node`,
       REMEDIES.capped,
+      "bounds",
     ),
   ];
 };

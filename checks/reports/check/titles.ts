@@ -1,12 +1,17 @@
 /** Names the model, scenario and injected bug that a report or a trace is about. */
-import { equal } from "../../../models/language/protocol.ts";
+import { equal, type Model } from "../../../models/language/protocol.ts";
+import { listed } from "../../base/text.ts";
+import { orNull } from "../../base/values.ts";
 import type { Instance } from "../../model/instance.ts";
 import { parametersOf } from "../../model/instance/parameters.ts";
+import { toJsonRecord } from "../../model/schema/to-json.ts";
 import type { CheckReport } from "../../results/report.ts";
+import { faultTextsOf } from "../render/command-lines.ts";
+import type { Ending } from "../render/ending.ts";
 import { headLines } from "../render/summary-text.ts";
-import type { Row, Summary } from "../render/summary.ts";
-import { parametersText } from "./bounds-text.ts";
-import type { ReportContext } from "./report-context.ts";
+import { filledRows, type Row } from "../render/summary.ts";
+import { unbrokenIfShort } from "../render/terminal.ts";
+import { parametersText, type Scope } from "./bounds-text.ts";
 
 /** Formats a title: `two-phase-commit, scenario nobody-crashes, bug decides-on-first-vote`. */
 export const instanceTitle = (instance: Instance): string => {
@@ -22,37 +27,74 @@ export type CheckSubject = Pick<
   "model" | "scenario" | "bug" | "parameters" | "faults" | "mutant"
 >;
 
-/** Returns the title, subtitle and bounds that open a report on one scenario of a model. */
-export const scenarioHead = (
-  { model, scenario, bug, parameters }: CheckSubject,
-  { bounds, hasOtherParameters }: Pick<ReportContext, "bounds" | "hasOtherParameters">,
-): Pick<Required<Summary>, "title" | "subtitle" | "bounds"> => ({
-  title: model,
-  subtitle: `, scenario ${scenario}${hasOtherParameters ? " with other parameters" : ""}${bugText(bug)}`,
-  bounds: [...parametersText(parameters), ...bounds],
+export interface ScenarioContext extends Scope {
+  /** The parameters that differ from those of the scenario, as `overridesOf` words them. */
+  readonly overrides?: readonly string[];
+}
+
+/** Words each parameter of a check to which its scenario or bug gives another value: `nodes = 5`. */
+export const overridesOf = (
+  model: Model,
+  { scenario, bug, parameters }: Pick<CheckSubject, "scenario" | "bug" | "parameters">,
+): readonly string[] => {
+  const written = model.scenarios[scenario];
+  const ofBug = model.bugs[bug ?? ""]?.parameters;
+  const declared =
+    written && orNull(() => parametersOf(model, { ...written.parameters, ...ofBug }, {}));
+  if (!declared) return [];
+  const usual = parametersText(toJsonRecord(declared));
+  return parametersText(parameters).filter((text) => !usual.includes(text));
+};
+
+/** Returns the rows of an ending that say for which runs a pass is valid. */
+export const scopeParts = (
+  { parameters }: CheckSubject,
+  { bounds, boundsOfPass = bounds, assumed = [], notes = [] }: Scope,
+): Partial<Ending> => ({
+  bounds: [...parametersText(parameters), ...boundsOfPass].map(unbrokenIfShort),
+  assumed,
+  notes,
 });
 
 export const bugText = (bug: string | null): string =>
   bug === null ? "" : `, with the bug ${bug}`;
 
-/** Names a check in the ending of its report: `paxos > three, with the bug forgets`. */
-export const subjectOfCheck = ({
-  model,
-  scenario,
-  bug,
-  mutant,
-}: Pick<CheckSubject, "model" | "scenario" | "bug" | "mutant">): string =>
-  `${model} > ${scenario}${bugText(bug)}${mutant === undefined ? "" : `, as the mutant ${mutant}`}`;
+/**
+ * Names a check in the ending of its report: `paxos > three, with the bug forgets`. With other
+ * parameters, it is no longer that scenario: `paxos with nodes = 5`.
+ */
+export const subjectOfCheck = (
+  { model, scenario, bug, mutant, faults }: Omit<CheckSubject, "parameters">,
+  { overrides = [] }: Pick<ScenarioContext, "overrides"> = {},
+): string => {
+  const changes = [...overrides, ...faultTextsOf(faults).map((text) => text.replace("=", ": "))];
+  return [
+    overrides.length === 0 ? `${model} > ${scenario}` : model,
+    changes.length === 0 ? "" : ` with ${listed(changes)}`,
+    bugText(bug),
+    mutant === undefined ? "" : `, as the mutant ${mutant}`,
+  ].join("");
+};
 
 /**
  * Renders the top of a report on a scenario.
- * @param isCovered whether the ending lists the bounds as covered, so that they are left out here.
+ * @param endsWithScope whether the ending lists the bounds, so that they are left out here.
  * @param setting further rows, such as the random seed.
  */
 export const scenarioHeadLines = (
-  subject: CheckSubject,
-  context: Pick<ReportContext, "bounds" | "hasOtherParameters">,
-  isCovered = false,
+  { model, scenario, bug, parameters }: CheckSubject,
+  { bounds, assumed = [], notes = [], overrides = [] }: ScenarioContext,
+  endsWithScope = false,
   setting: readonly Row[] = [],
-): readonly string[] =>
-  headLines({ ...scenarioHead(subject, context), ...(isCovered && { bounds: [] }), setting });
+): readonly string[] => {
+  const scope = filledRows([
+    ["assumed", assumed.join("; ")],
+    ["note", notes.join("; ")],
+  ]);
+  return headLines({
+    title: model,
+    subtitle: `, scenario ${scenario}${overrides.length > 0 ? " with other parameters" : ""}${bugText(bug)}`,
+    bounds: endsWithScope ? [] : [...parametersText(parameters), ...bounds],
+    setting: endsWithScope ? setting : [...scope, ...setting],
+  });
+};

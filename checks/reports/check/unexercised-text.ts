@@ -43,9 +43,9 @@ const noteOf = (entries: readonly Unexercised[], hasTraitors: boolean): string =
     case "no-receiver":
       return `the list of receivers of a ${name} is always empty in ${andList}`;
     case "no-effect":
-      return `no step of ${orList} changes a state or sends a message`;
+      return `${andList} never ${subjects.length > 1 ? "have" : "has"} an effect`;
     case "constant":
-      return `no step changes ${orList}`;
+      return `${andList} never ${subjects.length > 1 ? "change" : "changes"}`;
     case "always-true":
       return `${andList} may be unable to fail: true even in the unreachable states that were tried`;
     case "constant-observation":
@@ -88,7 +88,7 @@ export const unexercisedParts = ({
   unexercised = [],
   adversary,
 }: Pick<CheckReport, "unexercised" | "adversary">): Required<
-  Pick<Ending, "warnings" | "notCovered" | "assumed" | "next">
+  Pick<Ending, "warnings" | "notes" | "assumed" | "next">
 > => {
   const notesOf = (entries: readonly Unexercised[]) =>
     unexercisedNotes({ unexercised: entries, adversary });
@@ -105,7 +105,7 @@ export const unexercisedParts = ({
   ];
   return {
     warnings: notesOf(doubts),
-    notCovered: notesOf(gaps),
+    notes: notesOf(gaps),
     assumed: notesOf(waiting),
     next: text === undefined ? undefined : { text },
   };

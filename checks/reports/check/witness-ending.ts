@@ -1,16 +1,16 @@
 /** Words the ending of the report of `witness`. */
 import { counted } from "../../base/text.ts";
 import type { WitnessReport } from "../../results/report.ts";
-import type { Ending } from "../render/ending.ts";
+import { type Ending, extendEnding } from "../render/ending.ts";
 import { lengthUnit } from "../render/numbers.ts";
 import { caveatPhrases } from "./caveats.ts";
 import type { ReportContext } from "./report-context.ts";
 import { stopRemedy, stopText } from "./stop-text.ts";
-import { scenarioHead, subjectOfCheck } from "./titles.ts";
+import { scopeParts, subjectOfCheck } from "./titles.ts";
 
 export const witnessEnding = (report: WitnessReport, context: ReportContext): Ending => {
   const { property, witness, states } = report;
-  const subject = subjectOfCheck(report);
+  const subject = subjectOfCheck(report, context);
   const assumed = caveatPhrases(report);
 
   switch (report.status) {
@@ -25,15 +25,17 @@ export const witnessEnding = (report: WitnessReport, context: ReportContext): En
         next: context.next,
       };
     case "not-met":
-      return {
-        subject,
-        result: `no run within these bounds meets the property ${property} (${counted(states, "state")})`,
-        covered: scenarioHead(report, context).bounds,
-        assumed,
-        next: {
-          text: "raise the limits or sizes of the scenario, or correct the rules that should lead there",
+      return extendEnding(
+        {
+          subject,
+          result: `no run within these bounds meets the property ${property} (${counted(states, "state")})`,
+          assumed,
+          next: {
+            text: "raise the limits or sizes of the scenario, or correct the rules that should lead there",
+          },
         },
-      };
+        scopeParts(report, context),
+      );
     case "unknown":
       return {
         subject,

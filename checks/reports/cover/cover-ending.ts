@@ -4,13 +4,14 @@ import type { CoverReport, UncoveredTarget } from "../../results/cover-report.ts
 import { problemEnding } from "../check/failure-text.ts";
 import type { ReportContext } from "../check/report-context.ts";
 import { problemLine, stopText } from "../check/stop-text.ts";
-import { scenarioHead, subjectOfCheck } from "../check/titles.ts";
+import { scopeParts, subjectOfCheck } from "../check/titles.ts";
 import { violationEnding } from "../check/violation-ending.ts";
 import { type Ending, extendEnding } from "../render/ending.ts";
 
 export const coverEnding = (report: CoverReport, context: ReportContext): Ending =>
   extendEnding(verdictEnding(report, context), {
-    notCovered: [...report.uncovered.map(uncoveredText), ...gapsOfRuns(report)],
+    notCovered: report.uncovered.map(uncoveredText),
+    notes: gapsOfRuns(report),
     assumed: report.check.assumptions ?? [],
     warnings: report.check.warnings ?? [],
     next: context.next,
@@ -21,10 +22,10 @@ const NO_RUNS =
 
 const verdictEnding = (report: CoverReport, context: ReportContext): Ending => {
   const { check, problem } = report;
-  const subject = subjectOfCheck(report);
+  const subject = subjectOfCheck(report, context);
   switch (report.verdict) {
     case "covered":
-      return { subject, result: runsText(report), covered: scenarioHead(report, context).bounds };
+      return { subject, result: runsText(report), ...scopeParts(report, context) };
     case "violated":
       return extendEnding(violationEnding(subject, check.property!, check.counterexample, false), {
         details: [NO_RUNS],
@@ -67,8 +68,8 @@ const runsText = ({ runs, covered }: CoverReport): string => {
 };
 
 const uncoveredText = ({ kind, name, reason }: UncoveredTarget): string => {
-  if (reason === "limit") return `${name} was not reached before the limit`;
-  return `${name} ${kind === "rule" ? "never fires" : "is never used"} in this scenario`;
+  if (reason === "limit") return `${name}, which was not reached before the limit`;
+  return `${name}, which ${kind === "rule" ? "never fires" : "is never used"} in this scenario`;
 };
 
 const gapsOfRuns = ({ check, runs, obsolete = [] }: CoverReport): readonly string[] => {

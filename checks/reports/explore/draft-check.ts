@@ -15,7 +15,7 @@ import type { CheckOptions } from "../../results/check-options.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { beyondBounds } from "../check/beyond-bounds.ts";
-import { boundsOf } from "../check/bounds-text.ts";
+import { scopeOf } from "../check/bounds-text.ts";
 import { checkEnding } from "../check/check-ending.ts";
 import { pageOfFailure } from "../check/failure-page.ts";
 import { problemLine } from "../check/stop-text.ts";
@@ -111,7 +111,7 @@ const endingOf = (model: Model, report: CheckReport, nodes: number, command: str
   const ending = checkEnding(
     { ...report, problem: located },
     {
-      bounds: problem === null ? boundsOf(model, report) : [],
+      ...(problem === null ? scopeOf(model, report) : { bounds: [] }),
       nodes,
       inRounds: model.vocabulary.synchronous === true,
       limits: LIMITS,

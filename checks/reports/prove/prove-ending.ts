@@ -2,6 +2,7 @@
 import { commandLine, listed, nonEmptyTexts } from "../../base/text.ts";
 import { partText } from "../../proofs/prove/fragment.ts";
 import { faultSizeText } from "../../proofs/prove/sizes.ts";
+import { picked } from "../../base/values.ts";
 import type {
   FamilyReport,
   PropertyProof,
@@ -66,11 +67,11 @@ const endingOf = (
   const trace = report.violation?.counterexample;
   return extendEnding(
     {
-      subject: subjectOfCheck(report),
+      subject: subjectOfCheck(picked(report, "model", "scenario", "bug")),
       result: result + roundingCaveat(report),
       ...(report.sampled && { kind: "sample" }),
       details: [...(trace ? violationDetails(trace) : []), ...sentences],
-      covered: report.verdict === "proved" ? proofBounds(report) : [],
+      bounds: report.verdict === "proved" ? proofBounds(report) : [],
       next,
     },
     roundingParts(report, integerExtentText(report)),
@@ -280,11 +281,11 @@ const caveatParts = (report: FamilyReport): Partial<Ending> => {
   });
   const namesOf = (kind: Unexercised["kind"]): string =>
     unexercised.flatMap((entry) => (entry.kind === kind ? [entry.name] : [])).join(", ");
-  const notCovered = nonEmptyTexts([
-    leftOut && `${listed(leftOut)} (not proved)`,
+  const notCovered = nonEmptyTexts([leftOut && `${listed(leftOut)} (not proved)`]);
+  const notes = nonEmptyTexts([
     namesOf("no-effect") && `never fired, or only without effect: ${namesOf("no-effect")}`,
     namesOf("unsent") && `never sent by a loyal node: ${namesOf("unsent")}`,
     namesOf("constant") && `never changed: ${namesOf("constant")}`,
   ]);
-  return { notCovered, assumed: assumptions, ...warningParts([...unreached, ...warnings]) };
+  return { notCovered, notes, assumed: assumptions, ...warningParts([...unreached, ...warnings]) };
 };

@@ -13,7 +13,7 @@ export const quorumsEnding = (report: QuorumsReport, checkCommand: string): Endi
       result: result + roundingCaveat(report),
       details: nonEmptyTexts([report.reason]),
       notCovered: [
-        "the protocol is not proved: --quorums checks only the arithmetic of quorum sizes",
+        "the protocol itself, since --quorums checks only the arithmetic of quorum sizes",
       ],
     },
     roundingParts(report),

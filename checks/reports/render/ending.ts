@@ -1,11 +1,12 @@
 /**
  * The last lines of every report, where a terminal leaves its reader:
  *
- *     PASS, 1 warning  handover > two: no violation in any reachable state
- *       covered      2 workers, 3 Moves; messages in any order
- *       not covered  lost or repeated messages, crashes
- *       warning      one-server seems unable to fail
- *       next         correct one-server
+ *     PASS  handoff > small: no violation in any of 64 states
+ *       bounds      Click ≤ 2, Move ≤ 1; messages in any order; no faults
+ *       also holds  with Click: 3, Move: 2, drop: 1 or crash: 1
+ *       breaks      with duplicate: 1 (no-lost-write)
+ *       note        shard.Taken never has an effect
+ *       next        npx strategos check handoff.ts --fault duplicate=1
  *
  * The first word comes from the conclusion, as the exit status does, so the two cannot disagree.
  */
@@ -16,7 +17,7 @@ import { type Row, type Tone, TONES } from "./summary.ts";
 import { clip, paint, REPORT_WIDTH, withPlainSpaces, wrapText } from "./terminal.ts";
 
 export interface NextStep {
-  /** What to do, in the imperative. */
+  /** What to do, in the imperative; empty if the rows above say what the `lines` are for. */
   readonly text: string;
   /** A command or source code to copy. These lines are never wrapped. */
   readonly lines?: readonly string[];
@@ -37,10 +38,21 @@ export interface Ending {
   readonly kind?: "sample" | "survey" | "expected" | "replay";
   /** The cause of the result, such as the fields that violate an invariant; a line for each. */
   readonly details?: readonly string[];
-  /** Phrases that are joined into one row, as are those of `notCovered` and of `assumed`. */
+  /** The sizes, limits, network and faults within which the result is valid. */
+  readonly bounds?: readonly string[];
+  /** What was examined, if that is less than everything within the bounds, such as some runs. */
   readonly covered?: readonly string[];
+  /** The wider bounds with which a trial has passed too. */
+  readonly alsoHolds?: readonly string[];
+  /** The wider bounds with which a trial has found a violation; a row for each. */
+  readonly breaks?: readonly string[];
+  /** What was not checked, apart from what `bounds` excludes. Each phrase names a thing. */
   readonly notCovered?: readonly string[];
+  /** What the result relies on, although it was not verified. */
   readonly assumed?: readonly string[];
+  /** Facts that may well be intended, such as a rule that never fires. */
+  readonly notes?: readonly string[];
+  /** Likely mistakes; a row for each. */
   readonly warnings?: readonly string[];
   /** Absent only if nothing is left to do. */
   readonly next?: NextStep | undefined;
@@ -54,9 +66,13 @@ export const extendEnding = (ending: Ending, ...more: readonly Partial<Ending>[]
     ...ending,
     ...(kind && { kind }),
     details: parts.flatMap(({ details = [] }) => details),
+    bounds: parts.flatMap(({ bounds = [] }) => bounds),
     covered: parts.flatMap(({ covered = [] }) => covered),
+    alsoHolds: parts.flatMap(({ alsoHolds = [] }) => alsoHolds),
+    breaks: parts.flatMap(({ breaks = [] }) => breaks),
     notCovered: parts.flatMap(({ notCovered = [] }) => notCovered),
     assumed: parts.flatMap(({ assumed = [] }) => assumed),
+    notes: parts.flatMap(({ notes = [] }) => notes),
     warnings: parts.flatMap(({ warnings = [] }) => warnings),
     next: parts.find(({ next }) => next)?.next,
   };
@@ -134,10 +150,12 @@ const layOut = (conclusion: Conclusion, ending: Ending, rows: readonly EndingRow
 
 const rowsText = (rows: readonly EndingRow[], labelWidth: number): string =>
   rows
-    .flatMap(([label, text, lines = []]) => [
-      wrapText(`  ${paint("faint", label.padEnd(labelWidth))}  `, text),
-      ...lines.map((line) => " ".repeat(labelWidth + 4) + line),
-    ])
+    .flatMap(([label, text, lines = []]) => {
+      const start = `  ${paint("faint", label.padEnd(labelWidth))}  `;
+      const indent = " ".repeat(labelWidth + 4);
+      if (text === "") return lines.map((line, at) => (at === 0 ? start : indent) + line);
+      return [wrapText(start, text), ...lines.map((line) => indent + line)];
+    })
     .map((line) => `${line}\n`)
     .join("");
 
@@ -176,27 +194,29 @@ export const endingView = (conclusion: Conclusion, raw: Ending): EndingView => {
   const ending = sanitizeDeep(raw);
   const { subject, result, details = [] } = ending;
   const [status, tone] = warnedStatusOf(conclusion, ending);
-  const rows = rowsOf(ending).flatMap(([label, text, lines = []]): Row[] => [
-    [label, withPlainSpaces(text)],
-    ...lines.map((line): Row => ["", line]),
-  ]);
+  const rows = rowsOf(ending).flatMap(([label, text, lines = []]) =>
+    nonEmptyTexts([withPlainSpaces(text), ...lines]).map((line, at): Row => [
+      at === 0 ? label : "",
+      line,
+    ]),
+  );
   const headline = withPlainSpaces(`${subject}: ${result}`);
   return { status, tone, headline, details: details.map(withPlainSpaces), rows };
 };
 
-const rowsOf = ({
-  covered,
-  notCovered,
-  assumed,
-  warnings = [],
-  next,
-}: Ending): readonly EndingRow[] => [
-  ...listRow("covered", covered),
-  ...listRow("not covered", notCovered),
-  ...listRow("assumed", assumed),
+const rowsOf = ({ breaks = [], warnings = [], next, ...lists }: Ending): readonly EndingRow[] => [
+  ...listRow("bounds", lists.bounds),
+  ...listRow("covered", lists.covered),
+  ...listRow("also holds", lists.alsoHolds),
+  ...breaks.map((text): Row => ["breaks", text]),
+  ...listRow("not covered", lists.notCovered),
+  ...listRow("assumed", lists.assumed),
+  ...listRow("note", lists.notes),
   ...warnings.map((warning): Row => ["warning", warning]),
-  ...(next ? [["next", next.text, next.lines ?? []] as const] : []),
+  ...(next ? [nextRow(next)] : []),
 ];
+
+const nextRow = ({ text, lines = [] }: NextStep): EndingRow => ["next", text, lines];
 
 const listRow = (label: string, phrases: readonly string[] = []): readonly Row[] =>
   phrases.length === 0 ? [] : [[label, phrases.join("; ")]];

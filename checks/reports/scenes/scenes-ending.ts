@@ -11,12 +11,14 @@ const NEXT_STEPS: Readonly<Record<ScenesReport["outcome"], string>> = {
   "budget-exceeded": "try fewer --nodes or --traitors, or raise a limit that you have set",
 };
 
+const ANY_RULE = "The proof does not depend on the rule that the model has, only on its messages.";
+
 export const scenesEnding = (report: ScenesReport, limits: LimitOptions): Ending => {
   const { headline, sentences, impossibility, bounds } = pageOfScenes(report, limits, "");
   const { model, outcome, cases, notChecked = [], assumptions = [] } = report;
   const hasAnswer = outcome === "chain" || outcome === "no-chain";
   // If the report lists scenes or cases, `sentences` is their legend, which the body prints.
-  const reasons = impossibility === null ? sentences : [impossibility];
+  const reasons = impossibility === null ? sentences : [ANY_RULE];
 
   return {
     kind: "survey",
@@ -24,8 +26,12 @@ export const scenesEnding = (report: ScenesReport, limits: LimitOptions): Ending
     result: headline,
     details: cases === null ? reasons : [],
     ...(hasAnswer && {
-      covered: bounds,
-      notCovered: ["other sizes", ...(cases ? notChecked : [])],
+      bounds,
+      notCovered: [
+        "other sizes",
+        ...(impossibility === null ? [] : ["other messages, such as signed ones"]),
+        ...(cases ? notChecked : []),
+      ],
     }),
     ...(cases !== null && { assumed: assumptions }),
     next: { text: NEXT_STEPS[outcome] },

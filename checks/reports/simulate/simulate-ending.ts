@@ -8,7 +8,7 @@ import type { NotChecked, SimulateReport } from "../../results/simulate-report.t
 import { caveatPhrases, warningParts } from "../check/caveats.ts";
 import { type StatedExpectation, withExpectation } from "../check/expectation-ending.ts";
 import { stopText } from "../check/stop-text.ts";
-import { scenarioHead, subjectOfCheck } from "../check/titles.ts";
+import { scopeParts, subjectOfCheck } from "../check/titles.ts";
 import { violationEnding } from "../check/violation-ending.ts";
 import { type Ending, extendEnding } from "../render/ending.ts";
 import type { SimulateTextOptions } from "./simulate-text.ts";
@@ -17,6 +17,8 @@ export const simulateEnding = (report: SimulateReport, options: SimulateTextOpti
   const ending = extendEnding(
     verdictEnding(report, options),
     { notCovered: uncheckedPhrases(report), assumed: caveatPhrases(report) },
+    report.verdict === "nothing-found" ? scopeParts(report, options) : {},
+    { notes: unspentNotes(report) },
     warningParts(report.warnings),
     { next: { text: moreSchedulesText(report) } },
     options.beyondPass ?? {},
@@ -31,7 +33,7 @@ const moreSchedulesText = ({ random: { guided, runs } }: SimulateReport): string
 
 const verdictEnding = (report: SimulateReport, options: SimulateTextOptions): Ending => {
   const { verdict, property, counterexample, random, stopped, notChecked } = report;
-  const subject = subjectOfCheck(report);
+  const subject = subjectOfCheck(report, options);
   if (verdict === "violated")
     return extendEnding(
       violationEnding(subject, property!, counterexample, options.inRounds, report.faultyStep),
@@ -45,24 +47,22 @@ const verdictEnding = (report: SimulateReport, options: SimulateTextOptions): En
 
   const scope = notChecked.length > 0 ? " of a checked property" : "";
   const result = `no violation${scope} in ${counted(random.done, "random schedule")}`;
-  const notCovered = ["all other schedules", ...unreachedPhrases(report)];
+  const gaps = { notCovered: ["all other schedules"], notes: unreachedPhrases(report) };
   if (verdict === "budget-exceeded")
     return {
       subject,
       result: `stopped by ${stopText({ stopped, memoryLimit: null }, options.limits)}`,
       details: [result],
-      notCovered,
+      ...gaps,
       next: { text: "let the simulation go further, or ask for fewer --runs" },
     };
 
-  const covered = scenarioHead(report, options).bounds;
   if (conclusionOfSimulation(report, true) !== "vacuous")
-    return { subject, kind: "sample", result, covered, notCovered };
+    return { subject, kind: "sample", result, ...gaps };
   return {
     subject,
     result: "these schedules could check no property",
-    covered,
-    notCovered,
+    ...gaps,
     next: { text: "use check instead, at a smaller size if need be" },
   };
 };
@@ -97,9 +97,9 @@ const WHY_NOT_CHECKED: Readonly<Record<NotChecked["reason"], string>> = {
   stutters: "no step changed the state of the specification",
 };
 
-/** Names the properties that were checked only in part or not at all, and the unused budgets. */
+/** Names the properties that were checked only in part or not at all. */
 const uncheckedPhrases = (report: SimulateReport): readonly string[] => {
-  const { partlyChecked, notChecked, property, random, unspent } = report;
+  const { partlyChecked, notChecked, property, random } = report;
   const phrase = (properties: readonly { readonly name: string }[], why: string) =>
     properties.length > 0 && `${listed(properties.map(({ name }) => name))}, ${why}`;
   return nonEmptyTexts([
@@ -115,6 +115,8 @@ const uncheckedPhrases = (report: SimulateReport): readonly string[] => {
         `since ${WHY_NOT_CHECKED[reason]}`,
       ),
     ),
-    unspent && `no schedule has used ${listed(unspent.map(unspentBudgetText), "or")}`,
   ]);
 };
+
+const unspentNotes = ({ unspent }: SimulateReport): readonly string[] =>
+  unspent ? [`no schedule has used ${listed(unspent.map(unspentBudgetText), "or")}`] : [];

@@ -50,6 +50,7 @@ export const suiteEnding = (
     ],
     covered: coveredBy(results.filter(({ ok }) => ok)),
     notCovered: [...(context.notCovered ?? []), ...gapsOf(run)],
+    notes: notesAbove(run),
     assumed: shortened(
       [...assumptions, ...assumedOfCode(run)],
       "assumptions (check a scenario alone to see its own)",
@@ -131,15 +132,18 @@ const gapsOf = (run: CheckAllReport): readonly string[] => {
     );
     return names.length === 0 ? [] : [`${listed(names)} in ${checkNameOf(result)}`];
   });
-  const notes = noteTexts(run).length;
   return nonEmptyTexts([
     interrupted === true && "the checks after the interrupt",
     shard !== undefined && shard.count > 1 && "the other shards",
     nightly.length > 0 && "the slow checks marked nightly",
     ...shortened(unchecked, "checks that skip a property"),
     holding.length > 0 && "sizes and faults that no scenario has",
-    notes > 0 && `see ${counted(notes, "note")} above`,
   ]);
+};
+
+const notesAbove = (run: CheckAllReport): readonly string[] => {
+  const { length } = noteTexts(run);
+  return length === 0 ? [] : [`see ${counted(length, "note")} above`];
 };
 
 const nextAfterFailure = (result: CheckResult, command: string): NextStep => {

@@ -108,8 +108,8 @@ export const noteTexts = ({ results, shard }: CheckAllReport): readonly string[]
   const passes = passesOf(results);
   const notes = [...groupedBy(passes, ({ model }) => model).values()].flatMap((modelPasses) => {
     const entries = modelPasses.flatMap((result) => {
-      const { notCovered } = unexercisedParts(result);
-      return notCovered.map((text) => ({ result, text }));
+      const { notes } = unexercisedParts(result);
+      return notes.map((text) => ({ result, text }));
     });
     const result = modelPasses[0]!;
     const own = results.filter(({ model }) => model === result.model);

@@ -60,10 +60,10 @@ describe("the text report of an indistinguishability chain", () => {
         "5 In scene 3 commander is loyal and orders retreat,",
         "so lieutenant1 must decide retreat (IC2). That is a contradiction.",
         "DONE oral-messages: no decision rule works: a chain of 3 scenes",
-        "No decision rule at all works with these messages:",
-        "not that of oral-messages, nor any other.",
+        "The proof does not depend on the rule that the model has, only on its messages.",
       ].join(" "),
     );
+    expect(text).toContain("not covered other sizes; other messages, such as signed ones");
   });
 
   it("lists the lies, each with the message that a loyal node would have sent", async () => {

@@ -169,9 +169,9 @@ describe("the faults of a store", () => {
     const one = running([], never(""), { faults: { lostReply: Infinity, staleRead: 1 } });
     expect(boundsOf(one, { scenario: "only" })).toEqual([
       "messages in any order",
-      "any number of lost replies",
+      "any number of lost replies of a store",
       "at most 1 stale read, up to 2 writes behind",
-      "versions that never recur",
+      "versions never recur",
     ]);
   });
 

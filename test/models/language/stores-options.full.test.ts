@@ -1,7 +1,7 @@
 /** Ordered stores, expiring keys and operations without a reply, against outcomes worked out by hand. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
-import { storeBoundsText } from "../../../checks/reports/check/store-bounds-text.ts";
+import { storePhrases } from "../../../checks/reports/check/store-bounds-text.ts";
 import { sentenceOf } from "../../../checks/reports/trace/steps-text.ts";
 import { replayTrace } from "../../../checks/semantics/traces/replay.ts";
 import {
@@ -95,7 +95,9 @@ describe("an ordered store", () => {
     const model = modelOf({ batches, ordered: true }, () => true);
     expect(await endsOf({ batches })).toEqual(["[a=1]", "[a=2]"]);
     expect(await endsOf({ batches, ordered: true })).toEqual(["[a=2]"]);
-    expect(storeBoundsText(model, model.scenarios["only"]!).join()).toContain("reach db in order");
+    expect(storePhrases(model, model.scenarios["only"]!, "assumed").join()).toContain(
+      "reach db in order",
+    );
   });
 
   it("is offered to a scenario that orders a store's requests, and refuses lossy", async () => {

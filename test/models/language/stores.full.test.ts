@@ -1,7 +1,7 @@
 /** The stores in `stores`, against tables of outcomes that were worked out by hand. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
-import { boundsOf } from "../../../checks/reports/check/bounds-text.ts";
+import { boundsOf, scopeOf } from "../../../checks/reports/check/bounds-text.ts";
 import { passRemedies } from "../../../checks/reports/check/pass-remedies.ts";
 import {
   always,
@@ -252,16 +252,21 @@ describe.each([controller, collector])("the $name", (model) => {
 describe("a scenario with stores", () => {
   it("names each budget and assumption in its bounds", () => {
     expect(boundsOf(controller, { scenario: "faulty" }).join("; ")).toContain(
-      "at most 1 lost reply; at most 1 stale listing, up to 2 changes behind; at most 1 broken watch",
+      "at most 1 lost reply of a store; at most 1 stale listing, up to 2 changes behind; at most 1 broken watch",
     );
-    expect(boundsOf(controller, { scenario: "calm" }).slice(-7)).toEqual([
+    const { bounds, assumed, notes } = scopeOf(controller, { scenario: "calm" });
+    expect(bounds.slice(-2)).toEqual([
+      "pods keeps 4 changes for watches",
+      "at most 6 watch events in flight to a node",
+    ]);
+    expect(notes).toEqual(["atQuiescence ignores runs that never end"]);
+    expect(assumed).toEqual([
+      "versions never recur",
+      "transactions are serializable",
       "a write of the same value is a change",
       "listings of pods are snapshots",
-      "pods keeps 4 changes for watches",
       "a store's events reach a node once and in order",
       "a new watch ends the old one of its prefix",
-      "atQuiescence ignores runs that never end",
-      "at most 6 watch events in flight to a node",
     ]);
     expect(boundsOf(collector, { scenario: "faulty" })).toContain("at most 1 lost reply of table");
   });

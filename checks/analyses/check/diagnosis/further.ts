@@ -13,7 +13,7 @@ import type { CheckReport } from "../../../results/report.ts";
 import { selectionOf } from "../identity.ts";
 import { TrialAllowance } from "./trial-allowance.ts";
 import { trialOptionsOf } from "./trials.ts";
-import { changedParameters, linesOf, modelWith } from "./variant.ts";
+import { changedFaults, changedParameters, linesOf, modelWith } from "./variant.ts";
 import { type WiderVariant, widerVariants } from "./wider-variants.ts";
 
 export interface FurtherTrial
@@ -22,6 +22,8 @@ export interface FurtherTrial
     Pick<SmallerScenario, "lines" | "parameters" | "property"> {
   /** It is `holds` only if the trial has finished, and assumes no more than the pass itself. */
   readonly outcome: "holds" | "violated" | "unknown";
+  /** The changed budgets, if `--fault` can make the whole change. */
+  readonly faults?: object;
 }
 
 /**
@@ -59,7 +61,9 @@ export const tryFurther = async (
     const outcome = outcomeOf(result, report);
     const lines = linesOf(model.scenarios[scenario]!, variant);
     const parameters = changedParameters(variant);
-    trials.push({ ...wider, outcome, lines, parameters, property: result?.property ?? null });
+    const faults = changedFaults(model.scenarios[scenario]!, variant);
+    const property = result?.property ?? null;
+    trials.push({ ...wider, outcome, lines, parameters, property, ...(faults && { faults }) });
     if (outcome === "violated" && wider.isArtificial) break;
   }
   return trials;

@@ -45,6 +45,23 @@ const isParameter = ({ path }: NumberSetting): boolean => path[0] === "parameter
 export const changedParameters = ({ settings }: Variant): SmallerScenario["parameters"] =>
   Object.fromEntries(settings.filter(isParameter).map(({ path, value }) => [path[1], value]));
 
+/**
+ * The fault budgets that a variant changes. Null if it changes anything else, or a budget that says
+ * how far a read may lag, which `--fault` cannot give.
+ */
+export const changedFaults = (scenario: Scenario, variant: Variant): object | null => {
+  const { settings } = variant;
+  if (settings.length === 0 || settings.some(({ path }) => path[0] !== "faults")) return null;
+
+  const changed = Object.entries(scenarioWith(scenario, variant).faults ?? {}).filter(([name]) =>
+    settings.some(({ path }) => path[1] === name),
+  );
+  const hasLag = changed.some(([, budget]) => isRecord(budget) && "behind" in budget);
+  return hasLag && settings.some(({ path }) => path[2] !== "times")
+    ? null
+    : Object.fromEntries(changed);
+};
+
 /** Applies all of a variant but its parameters. */
 export const scenarioWith = (
   scenario: Scenario,

@@ -16,8 +16,6 @@ export interface WiderVariant {
    * as a fault budget, may be an assumption of the design.
    */
   readonly isArtificial: boolean;
-  /** The fault that the variant adds, if any: `reorder`, or a budget such as `crash.server`. */
-  readonly fault?: string;
   readonly variant: Variant;
 }
 
@@ -46,10 +44,7 @@ export const widerVariants = (
     // A limit of 0 switches an event off, which is a choice of the scenario.
     ...[...limits, ...caps].map((setting) => variantOf([setting], setting.value > 1)),
     ...(keepsOrder(scenario) ? [REORDERING] : []),
-    ...moreFaults(model, scenario).map((settings) => ({
-      ...variantOf(settings, false),
-      fault: settings[0]!.path.slice(1).join("."),
-    })),
+    ...moreFaults(model, scenario).map((settings) => variantOf(settings, false)),
     ...others.map((setting) => variantOf([setting], false)),
   ];
 };
@@ -70,7 +65,6 @@ const settingText = ({ path: [field, ...names], value }: NumberSetting): string 
 
 const REORDERING: WiderVariant = {
   change: 'network: "bag"',
-  fault: "reorder",
   isArtificial: false,
   variant: { ...UNCHANGED, network: "bag" },
 };

@@ -18,7 +18,8 @@ const STALE_ACK: Edit = [" && epoch === node.epoch", ""];
 describe("the trials beyond a pass", () => {
   const partsOf = async (edits: readonly Edit[], options: CheckOptions = {}) => {
     const model = await handover(...edits);
-    return furtherParts(await tryFurther(model, options, await check(model), 600), "two", String);
+    const trials = await tryFurther(model, options, await check(model), 600);
+    return furtherParts(trials, "two", { withParameters: String, withFaults: String });
   };
 
   it("warn of a violation beyond a limit, and give the line that shows it", async () => {
@@ -39,29 +40,28 @@ describe("the trials beyond a pass", () => {
 
   it("do not warn of a correct design, and skip a parameter at its maximum", async () => {
     expect(await partsOf([])).toEqual({
-      details: [
-        expect.stringMatching(/: the check also passes with Retry: 2, Move: 3, .* or crash: 1\.$/),
-      ],
+      alsoHolds: [expect.stringMatching(/^with Retry: 2, Move: 3, .* or crash: 1$/)],
+      breaks: [],
       warnings: [],
     });
   });
 
   it("only mention a violation that needs another network", async () => {
-    const { details, warnings } = await partsOf([
+    const { breaks, warnings } = await partsOf([
       ["(epoch > node.revoked ? become(", "(true ? become("],
       bounds('network: "fifo", limits: { Retry: 1, Move: 2 }'),
     ]);
-    expect(details[0]).toContain('one-server is violated with network: "bag"');
+    expect(breaks).toContain('with network: "bag" (one-server)');
     expect(warnings).toEqual([]);
   });
 
   it("claim nothing for a trial that overflows, or does not finish", async () => {
-    const { details } = await partsOf([
+    const { alsoHolds, breaks } = await partsOf([
       ["int(0, 5)", "int(0, 2)"],
       bounds('network: "latest", limits: { Move: 2 }'),
     ]);
-    expect(details[0]).toContain("also passes with");
-    expect(details[0]).not.toMatch(/Move: 3|network: "bag"/);
+    expect(alsoHolds).toHaveLength(1);
+    expect([...alsoHolds, ...breaks].join()).not.toMatch(/Move: 3|network: "bag"/);
   });
 
   it("stop when their time is used up, although work is left", async () => {
@@ -85,7 +85,7 @@ describe("the trials beyond a pass", () => {
       "{ nodes }) => {",
       "{ nodes }) => { if (node.epoch > 9) console.log(node);",
     ];
-    const nothing = { details: [], warnings: [] };
+    const nothing = { alsoHolds: [], breaks: [], warnings: [] };
     expect(await partsOf([STALE_ACK], { signal: AbortSignal.abort() })).toEqual(nothing);
     expect(await partsOf([STALE_ACK, logging])).toEqual(nothing);
     expect(await partsOf([["always(serving", "sometimes(serving"]])).toEqual(nothing);

@@ -37,7 +37,7 @@ const OF_RETRIES: readonly Mistake[] = [
   ["discards the result of concat", "passes", "sender.Retry builds Hook here", retry('const out = []; out.concat(to(nodes.receiver, "Hook", { id: node.last })); return become(node, ...out);')],
   ["keeps only the state of a helper's outcome", "passes", "sender.Retry builds Hook here", retry(`const next = ${RESEND}; return become(next.state);`)],
   ["sends to its peers, of which there are none", "passes", "the list of receivers of a Hook is always empty in sender.Retry", ["Retry: (node, _, { nodes })", "Retry: (node, _, { peers })"], retry('return become(node, to(peers, "Hook", { id: node.last }));')],
-  ["leaves a rule as a stub", "passes", "no step of sender.Retry changes a state or sends a message", retry("return become(node);")],
+  ["leaves a rule as a stub", "passes", "sender.Retry never has an effect", retry("return become(node);")],
   ["returns the message without become", "refused", "expected null or become(...)", retry('return to(nodes.receiver, "Hook", { id: node.last });')],
   ["passes the messages as a list", "refused", "become(node, ...list)", retry('return become(node, [to(nodes.receiver, "Hook", { id: node.last })]);')],
   ["guards a rule with &&", "refused", "expected null or become(...), actual false", [RETRY, `node.phase === "sending" && ${RESEND}`]],
@@ -77,22 +77,22 @@ const OF_LEASE: readonly Mistake[] = [
   ["has one client", "passes", `exclusive ${UNFAILING}`, ["clients: 2, ttl", "clients: 1, ttl"]],
   ["compares an observed boolean with a phase", "passes", `exclusive ${UNFAILING}`, ["client.filter(Boolean)", 'client.filter((phase) => phase === "granted")']],
   ["misspells a phase in an observation, and has no witness", "passes", `exclusive ${UNFAILING}`, ['phase === "granted" &&', 'phase === "Granted" &&'], ["    granted: sometimes(", "    // granted: sometimes("]],
-  ["declares a number where it means a countdown", "passes", "no step changes server.left", ["server: { state: S.Struct({ left })", 'server: { state: S.Struct({ left: int(0, "ttl") })'], ["server: () => [become({ left: 0 })]", "server: () => [become({ left: 3 })]"], ["    granted: sometimes(", "    // granted: sometimes("]],
+  ["declares a number where it means a countdown", "passes", "server.left never changes", ["server: { state: S.Struct({ left })", 'server: { state: S.Struct({ left: int(0, "ttl") })'], ["server: () => [become({ left: 0 })]", "server: () => [become({ left: 3 })]"], ["    granted: sometimes(", "    // granted: sometimes("]],
   ["never enables a request", "vacuous", "granted is never met", ["left > 0\n", "left >= 0\n"]],
 ];
 
 // oxfmt-ignore
 const OF_LOCK: readonly Mistake[] = [
-  ["spreads the old state after the new fields", "passes", "no step changes store.fence", ["Save: ({ fence }, { lease }) => become({ fence: Math.max(fence, lease), saved: lease })", "Save: (node, { lease }) => become({ fence: lease, ...node, saved: lease })"], ["saved === fence", "saved >= fence"]],
+  ["spreads the old state after the new fields", "passes", "store.fence never changes", ["Save: ({ fence }, { lease }) => become({ fence: Math.max(fence, lease), saved: lease })", "Save: (node, { lease }) => become({ fence: lease, ...node, saved: lease })"], ["saved === fence", "saved >= fence"]],
   ["compares records with ===", "passes", `fenced ${UNFAILING}`, ["store.every(({ fence, saved }) => saved === fence)", "store.every((node) => node !== { fence: 2, saved: 1 })"]],
   ["has a role without nodes", "passes", "no node has the role store", ["clients, store: 1", "clients, store: 0"], ['    "saves-twice"', '    // "saves-twice"']],
-  ["cuts the bug off with a cap", "passes", "any state within the scenario's bound", ["limits: { Lock: 3 },", "limits: { Lock: 3 }, caps: { inFlight: 1 },"]],
+  ["cuts the bug off with a cap", "passes", "states within the scenario's bound", ["limits: { Lock: 3 },", "limits: { Lock: 3 }, caps: { inFlight: 1 },"]],
   ["declares its invariant, and lists only another", "passes", "is not listed in properties", ["export default", "const fenced = always(stores, ({ store }) => store[0].saved === store[0].fence);\nexport default"], ["saved === fence)", "saved <= fence)"]],
 ];
 
 // oxfmt-ignore
 const OF_SAGA: readonly Mistake[] = [
-  ["discards the result of add", "passes", "no step changes bank.charged", ["Charge: (node, { from, order }) => become({ ...node, charged: add(node.charged, order) }, to(from, \"Charged\", { order }))", "Charge: (node, { from, order }) => { add(node.charged, order); return become(node, to(from, \"Charged\", { order })); }"], ['    "done-is-paid"', '    // "done-is-paid"']],
+  ["discards the result of add", "passes", "bank.charged and bank.refunded never change", ["Charge: (node, { from, order }) => become({ ...node, charged: add(node.charged, order) }, to(from, \"Charged\", { order }))", "Charge: (node, { from, order }) => { add(node.charged, order); return become(node, to(from, \"Charged\", { order })); }"], ['    "done-is-paid"', '    // "done-is-paid"']],
   ["assumes that messages arrive in order", "passes", "messages in order (fifo)", ["limits: { Retry: 1 }", 'limits: { Retry: 1 }, network: "fifo"']],
   ["never arms its timeout", "passes", "no node ever sends Release or Refund", ['status.get(order) === "reserving" || status.get(order) === "charging"', 'status[order] === "reserving" || status[order] === "charging"']],
   ["iterates over a set with Object.keys", "passes", "what cancelled-is-free observes", ["[...charged]", "Object.keys(charged)"], ['    "done-is-paid"', '    // "done-is-paid"'], ["bank[0].every((order) => saga[0].get(order) === \"done\")", "bank[0].length === 0 && saga[0].size > 0"]],
