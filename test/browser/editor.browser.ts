@@ -20,6 +20,8 @@ import { WAIT_TIMEOUT_MS } from "./timeouts.ts";
 const cwd = mkdtempSync(join(tmpdir(), "strategos-editor-"));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
+const LAPTOP = { width: 1366, height: 768 };
+
 const open = useBrowser();
 const save = useFolder();
 let html: string;
@@ -70,8 +72,9 @@ describe("the editor", () => {
     for (const key of [")", "Enter", "Escape", "ControlOrMeta+Shift+K"])
       await page.keyboard.press(key);
     await shows(page, "Out of date");
-    expect(await check(page)).toMatch(/^FAIL paxos > two-ballots: .*agreement.* 14 steps/);
+    expect(await check(page)).toMatch(/^FAIL\spaxos > two-ballots: .*agreement.* 14 steps/);
     expect(await page.getByText("Out of date").count()).toBe(0);
+    expect(await page.locator(".removed").innerText()).toContain("if (latest !== null)");
     const picture = await page.locator(".swimlanes").textContent();
     expect(picture).toMatch(/accepted:\s*\{ballot:\s*1,\s*value:\s*1\}/);
     expect(picture).toMatch(/Accept\s*\{ballot:\s*2,\s*value:\s*2\}/);
@@ -84,8 +87,71 @@ describe("the editor", () => {
     );
     await press(page, "Reset");
     await page.getByRole("combobox", { name: /^bug/ }).selectOption("skips-phase-1");
-    expect(await check(page)).toMatch(/^FAIL .*skips-phase-1.* 6 steps/);
+    expect(await check(page)).toMatch(/^FAIL\s.*skips-phase-1.* 6 steps/);
     expect(complaints).toEqual([]);
+  });
+
+  it("plays the run without a guard beside the code, on a click in the margin", async () => {
+    const { page, complaints } = await open(url, { hash: "#edit=paxos", viewport: LAPTOP });
+    const isOnScreen = async (selector: string): Promise<boolean> => {
+      const { y, height } = (await page.locator(selector).boundingBox())!;
+      return y >= 0 && y + height <= LAPTOP.height;
+    };
+    await expect.poll(() => isOnScreen('.cm-line:has-text("const propose =")')).toBe(true);
+
+    await page.locator(".cm-scroller").evaluate((scroller) => scroller.scrollBy(0, 600));
+    await page.getByTitle("latest !== null is always false").click();
+    expect(await page.locator(".ending").innerText()).toMatch(/^FAIL[^]*faulty step 12/);
+    expect(await page.locator(".cm-line.mutant").innerText()).toContain("if (latest !== null)");
+    for (const part of [".cm-line.mutant", ".ending", ".faulty-row"])
+      expect(await isOnScreen(part), part).toBe(true);
+    expect(
+      await page
+        .locator(".run-result")
+        .getByText(/is violated/)
+        .filter({ visible: true })
+        .count(),
+    ).toBe(1);
+    expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(LAPTOP.height);
+    expect(await violationsInBothSchemes(page)).toEqual([]);
+
+    await page.locator(".cm-content").press("x");
+    await shows(page, "Out of date");
+    expect(await page.locator(".cm-mutants span, .cm-line.mutant").count()).toBe(0);
+    await press(page, "Undo");
+    await page
+      .getByRole("combobox", { name: /^slip/ })
+      .selectOption({ label: "● line 78: ballot is not durable" });
+    await shows(page, "paxos > restarts");
+    expect(complaints).toEqual([]);
+  });
+
+  it("shares a deleted line in a short link", async () => {
+    const { page } = await open(url, { hash: "#edit=paxos" });
+    await page.locator(".cm-line", { hasText: "const acceptedIn" }).click();
+    await page.keyboard.press("ControlOrMeta+Shift+K");
+    await press(page, "Share");
+    const link = await page.locator(".shared input").inputValue();
+    expect(new URL(link).hash.length).toBeLessThan(250);
+
+    await press(page, "Reset");
+    await goTo(page, link);
+    await shows(page, "comes from a link");
+    expect(await page.locator(".removed").innerText()).toContain("const acceptedIn");
+  });
+
+  it("offers the model of one slot to a reader of PBFT", async () => {
+    const { page } = await open(url, { hash: "#edit=pbft" });
+    await page.getByRole("link", { name: "pbft-one-slot" }).click();
+    await page.locator(".cm-mutants .is-needed").first().waitFor();
+  });
+
+  it("ends an endless loop by itself, and points at it", async () => {
+    const endless = CLOCK.replace("return hour", "while (hour < 9); return hour");
+    const { page } = await open(url, { hash: await linkTo("endless", endless) });
+    expect(await check(page)).toMatch(/^ERROR.*loops forever.*the loop in line 8/);
+    expect(await page.locator(".cm-line.error").innerText()).toContain("while (hour < 9)");
+    await expect.poll(() => page.workers().length, { timeout: WAIT_TIMEOUT_MS }).toBe(0);
   });
 
   it("checks and saves a model that shares its name with a module that it imports", async () => {
@@ -124,7 +190,7 @@ describe("the editor", () => {
       .replace("day: {", `night: { parameters: {}, ${expected} }, day: {`);
 
     const ending = await check(page, text);
-    expect(ending).toMatch(/^PASS, 3 warnings[^]*1 other scenario/);
+    expect(ending).toMatch(/^PASS, 3 warnings[^]*also holds\s+in day/);
     expect(ending).toContain("doubts.ts:8: clock.Tick calls become(...) here but never returns");
     expect(ending).toContain("early may be unable to fail");
     expect(ending).toContain("a failure is expected of scenario night");
@@ -143,7 +209,7 @@ describe("the editor", () => {
 
     const pin = 'parameters: {}, expect: { verdict: "holds-within-bounds", states: 99 }';
     const fixed = CLOCK.replace("hour < 3", "hour < 1").replace("parameters: {}", pin);
-    expect(await check(page, fixed)).toMatch(/^PASS.*\(2 states\)/);
+    expect(await check(page, fixed)).toMatch(/^PASS.* 2 states/);
   });
 
   it("keeps the drafts of models and links apart, and runs none by itself", async () => {
@@ -170,8 +236,8 @@ describe("the editor", () => {
 
     await goTo(page, link.slice(0, -8));
     await shows(page, "This link is damaged");
-    await goTo(page, link.replace("v=1", "v=2"));
-    await shows(page, "reads only version 1");
+    await goTo(page, link.replace("v=1", "v=3"));
+    await shows(page, "reads only versions 1 and 2");
     await goTo(page, "#edit=raft");
     await shows(page, "// mine");
     await press(page, "Reset");
@@ -204,7 +270,7 @@ describe("the editor", () => {
     await page.keyboard.press("ArrowLeft");
     expect(await page.locator(".count").innerText()).toBe("step 2 of 2");
     await page.keyboard.press("Tab");
-    expect(await page.locator(".run-result :focus").count()).toBe(1);
+    expect(await page.locator(".run-result:focus-within").count()).toBe(1);
     expect(await widthOf(page)).toBe(PHONE.width);
     expect(await violationsInBothSchemes(page)).toEqual([]);
 

@@ -150,12 +150,12 @@ describe("the editor", () => {
     expect(await page.getByText("with the correct rules").allTextContents()).toEqual([
       "faulty step 12: with the correct rules, proposer2 would have sent Accept {ballot: 2, value: 1}, not Accept {ballot: 2, value: 2}",
     ]);
-    expect(await page.locator(".sources").innerText()).toContain("const latest = highest(");
+    expect(await page.locator(".sources").textContent()).toContain("const latest = highest(");
   });
 
   it("names the step of a deleted guard, although the search has to ignore a hint", async () => {
     const page = await failingPaxos(["if (ballot < node.promised) return null;", ""]);
-    expect(await page.locator(".ending").innerText()).toContain("ignored obsolete");
+    expect(await page.locator(".scope").innerText()).toContain("ignored obsolete");
     expect((await sentencesIn(page)).join()).toMatch(/acceptor\d would not have taken this step$/);
   });
 

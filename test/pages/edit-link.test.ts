@@ -1,10 +1,13 @@
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
+import { editorTextOf } from "../../checks/cli/playground/margins.ts";
 import {
   editHashOf,
   isEditLink,
   packText,
   parseEditLink,
+  sharedTextOf,
+  textOfLink,
   unpackText,
 } from "../../checks/pages/explore/editor/edit-link.ts";
 import { CLOCK, CLOCK_LINK } from "./clock-draft.ts";
@@ -25,7 +28,7 @@ describe("a link to the editor", () => {
   });
 
   it("is refused in another version", () => {
-    expect(() => parseEditLink("#edit=paxos&v=2")).toThrow('version "2"');
+    expect(() => parseEditLink("#edit=paxos&v=3")).toThrow('version "3"');
   });
 
   it.each([
@@ -43,5 +46,38 @@ describe("a link to the editor", () => {
     await expect(unpackText(gzipSync(`${longest}x`).toString("base64url"))).rejects.toThrow(
       "at most 500,000",
     );
+  });
+});
+
+describe("a link with a patch", () => {
+  /** A link of version 2. Such links are in use, so this one must never be rewritten. */
+  const RENAMING =
+    "#edit=clock&v=2&patch=H4sIAAAAAAACA4uuVsrPSVGyUlJQyEvMTbVSiFFKzslPzo5R0onJU9JRykstR5EsTyxJzoBI1sYCAK4as0I9AAAA";
+
+  it("is read and written as in version 2", async () => {
+    const link = parseEditLink(RENAMING);
+    expect(editHashOf(link)).toBe(RENAMING);
+    expect(await textOfLink(link, CLOCK)).toBe(CLOCK.replace('"clock"', '"watch"'));
+  });
+
+  it("is short for one deleted line", async () => {
+    const source = editorTextOf("paxos");
+    const text = source.replace(/ *if \(latest !== null\).*\n/, "");
+    const hash = editHashOf({ model: "paxos", ...(await sharedTextOf(text, source)) });
+    expect(text).not.toBe(source);
+    expect(hash.length).toBeLessThan(200);
+    expect(await textOfLink(parseEditLink(hash), source)).toBe(text);
+  });
+
+  it("gives way to the whole text if that is shorter", async () => {
+    expect(await sharedTextOf("// mine", CLOCK)).toEqual({ code: await packText("// mine") });
+  });
+
+  it("quotes its changes if the model no longer has their lines", async () => {
+    await expect(textOfLink(parseEditLink(RENAMING), "")).rejects.toThrow('name: "watch"');
+  });
+
+  it.each(["[", "{}", "[null]", '[{"old":"a"}]'])("is refused if it holds %s", async (json) => {
+    await expect(textOfLink({ patch: await packText(json) }, CLOCK)).rejects.toThrow("damaged");
   });
 });

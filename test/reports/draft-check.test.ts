@@ -1,40 +1,121 @@
-/** Checks drafts whose rules no longer fit the model's `obsolete` or a scenario's `outOfReach`. */
-import { expect, it } from "vitest";
+/** The editor's verdict on edited rules: which hints it drops, and how far it looks for harm. */
+import { describe, expect, it } from "vitest";
+import { editorTextOf } from "../../checks/cli/playground/margins.ts";
 import { witnessNotesAt } from "../../checks/pages/trace/diagram/notes.ts";
 import { checkDraft } from "../../checks/reports/explore/draft-check.ts";
 import paxos from "../../models/consensus/paxos.ts";
 import type { Model } from "../../models/language/protocol.ts";
+import { CLOCK } from "../pages/clock-draft.ts";
+import { checkEditedText } from "../support/edited.ts";
 
 const SETTING = { model: "paxos", scenario: "two-ballots" };
-const resultOf = (model: Model) => checkDraft(model, { file: "paxos.ts", text: "" }, SETTING, {});
+const resultOf = (model: Model, isEdited: boolean) =>
+  checkDraft(model, { file: "paxos.ts", text: "", isEdited }, SETTING, {});
 
-it("shows the violation behind a wrong hint", async () => {
-  const faulty = paxos.bugs["compares-with-what-it-accepted"]!.rules!["acceptor"];
-  const acceptor = { ...paxos.rules["acceptor"], ...faulty };
-  const { ending, page } = await resultOf({
-    ...paxos,
-    rules: { ...paxos.rules, acceptor },
-  } as Model);
+const replacing = (name: string, old: string, replacement = "") => {
+  expect(editorTextOf(name)).toContain(old);
+  return checkEditedText(name, editorTextOf(name).replace(old, replacement));
+};
 
-  expect(ending.status).toBe("FAIL");
-  expect(ending.details.join()).toContain("This search ignored obsolete");
-  expect(page).not.toBeNull();
+const twoBallots = paxos.scenarios["two-ballots"]!;
+const small = { ...paxos, scenarios: { "two-ballots": twoBallots }, bugs: {} };
+
+describe("a hint that does not fit the rules", () => {
+  const wrongObsolete = { ...small, obsolete: { acceptor: () => true } };
+  const wrongReach = {
+    ...small,
+    scenarios: { "two-ballots": { ...twoBallots, outOfReach: ["chooses-the-first"] } },
+  };
+
+  it("hides no violation", async () => {
+    const { ending } = await replacing("paxos", "if (ballot < node.promised) return null;");
+    expect(ending.headline).toContain("agreement is violated");
+    expect(ending.rows.join()).toMatch(/ignored .*obsolete.acceptor.Accept/);
+  });
+
+  it.for([
+    ["obsolete.acceptor", wrongObsolete],
+    ["chooses-the-first in outOfReach", wrongReach],
+  ] as const)("is dropped from an edited text: %s", async ([name, model]) => {
+    const { ending } = await resultOf(model, true);
+    expect(ending.status).toBe("PASS");
+    expect(ending.details.join()).toContain(`ignored ${name}`);
+  });
+
+  it("is an error in the model's own text", async () => {
+    const { ending } = await resultOf(wrongObsolete, false);
+    expect(ending.status).toBe("ERROR");
+    expect(ending.details.join()).toContain("obsolete.acceptor");
+  });
+
+  it("violates a witness in the model's own text, which is not drawn as a success", async () => {
+    const { ending, page } = await resultOf(wrongReach, false);
+    const [view] = page!.traces;
+
+    expect(ending.headline).toContain("chooses-the-first is violated");
+    expect(ending.details[0]).toContain("the scenario lists it in outOfReach");
+    expect(witnessNotesAt(view, view.steps.length)).toEqual([]);
+    expect(witnessNotesAt({ ...view, isBad: false }, view.steps.length)).toHaveLength(1);
+  });
 });
 
-it("does not pass with a wrong hint", async () => {
-  const { ending } = await resultOf({ ...paxos, obsolete: { acceptor: () => true } });
-  expect(ending.status).toBe("ERROR");
-  expect(ending.details.join()).toContain("obsolete.acceptor");
-  expect(ending.details.join()).toContain("A short search without obsolete found no violation");
-});
+describe("the search for an edit's harm", () => {
+  it("goes on from an auxiliary property to a main one", async () => {
+    const guard = "if (node.votedFor !== null && node.votedFor !== from) return null;";
+    const { ending } = await replacing("raft", guard);
+    expect(ending.headline).toBe("raft > two-terms: election-safety is violated after 6 steps");
+    expect(ending.details).toEqual(["Also violated: votes-once."]);
+  });
 
-it("says why a witness is violated, and does not draw it as a success", async () => {
-  const scenario = { ...paxos.scenarios["two-ballots"]!, outOfReach: ["chooses-the-first"] };
-  const { ending, page } = await resultOf({ ...paxos, scenarios: { "two-ballots": scenario } });
-  const [view] = page!.traces;
+  it("goes on to a scenario that can show it", async () => {
+    const { ending, page } = await replacing("paxos", '["promised", "accepted"]', '["promised"]');
+    expect(ending.headline).toMatch(/^paxos > restarts: agreement is violated/);
+    expect(page!.traces[0].faultyStep).toBeDefined();
+  });
 
-  expect(ending.headline).toContain("chooses-the-first is violated");
-  expect(ending.details[0]).toContain("the scenario lists it in outOfReach");
-  expect(witnessNotesAt(view, view.steps.length)).toEqual([]);
-  expect(witnessNotesAt({ ...view, isBad: false }, view.steps.length)).toHaveLength(1);
+  it("simulates a scenario that is too large to search", async () => {
+    const { ending } = await replacing("raft", "Math.min(commit, index)", "commit");
+    expect(ending.headline).toMatch(/^raft > heartbeats: state-machine-safety is violated/);
+  });
+
+  it("keeps an auxiliary violation if it finds no other", async () => {
+    const { ending } = await replacing(
+      "paxos",
+      "atLeast(parameters.accept, votes, { ballot })",
+      "true",
+    );
+    expect(ending.headline).toContain("learns-what-is-chosen is violated");
+    expect(ending.details[0]).toBe("Further searches found no violation of agreement.");
+  });
+
+  describe("with a scenario that has more states than its share", () => {
+    const pinned = 'expect: { verdict: "holds-within-bounds", states: 1 }';
+    // The clock starts at one of `last` even hours, and ticks once.
+    const text = CLOCK.replace("S.Struct({})", "S.Struct({ last: int(0, 30_000) })")
+      .replace("int(0, 3)", "int(0, 30_000)")
+      .replace(
+        "hour < 3 ? become({ hour: hour + 1 })",
+        "hour % 2 === 0 ? become({ hour: hour + 1 })",
+      )
+      .replace(
+        "() => [become({ hour: 0 })]",
+        "({ parameters }) => Array.from({ length: parameters.last }, (_, at) => become({ hour: 2 * at }))",
+      )
+      .replace("! < 2", "! !== 29_999")
+      .replace(
+        "day: { parameters: {} }",
+        `day: { parameters: { last: 1 } }, year: { parameters: { last: 15_000 }, ${pinned} }`,
+      );
+
+    it("does not count it as passed", async () => {
+      const rows = new Map((await checkEditedText("paxos", text, { scenario: "day" })).ending.rows);
+      expect(rows.has("also holds")).toBe(false);
+      expect(rows.get("not covered")).toContain("year (tried only in part)");
+    });
+
+    it("searches it to the end if the user has chosen it", async () => {
+      const { ending } = await checkEditedText("paxos", text, { scenario: "year" });
+      expect(ending.status).toBe("FAIL");
+    });
+  });
 });

@@ -5,6 +5,9 @@
  *
  * `npm run docs -- NAME...` writes only the pages of these models. The name `options` stands for
  * the command reference, `warnings` for the list of warnings, and `gallery` for the gallery.
+ *
+ * The editor's margin is computed again for a model whose text has changed. The name `margins`
+ * computes all margins again, which takes minutes.
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,6 +23,7 @@ const { GALLERY, galleryPage } = await import("./gallery-page.ts");
 const { splitBrainPages } = await import("./split-brain-page.ts");
 const { checkProtocol, indexPage, PAGES } = await import("./protocol-pages.ts");
 const { pageOf } = await import("./protocol-page/page.ts");
+const { isStale, SHOWPIECES, writeMargin } = await import("./margins.ts");
 const { catalogue } = await import("../../models/index.ts");
 
 const names = process.argv.slice(2);
@@ -43,6 +47,12 @@ if (writesAll) {
   writeFileSync(COMPARISON, await comparisonPage());
   console.log("docs/generated/comparison.md: written");
 }
+
+for (const name of SHOWPIECES.keys())
+  if (names.includes("margins") || ((writesAll || names.includes(name)) && isStale(name))) {
+    await writeMargin(name);
+    console.log(`the editor's margin: written for ${name}`);
+  }
 
 mkdirSync(PAGES, { recursive: true });
 const protocols: Protocol[] = [];

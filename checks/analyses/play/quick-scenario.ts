@@ -47,3 +47,18 @@ export const quickScenario = ({ scenarios, properties }: Listing): string => {
     .find((scenario) => isViolated(scenario) || !leavesLivenessOpen(scenario));
   return (quick ?? first).name;
 };
+
+/**
+ * Returns the scenario in which the editor opens. An edit should turn a pass into a failure, so this
+ * is the small passing scenario that shows the most of the model's bugs.
+ */
+export const editorScenario = (
+  listing: Listing & { readonly bugs: readonly { readonly in: string }[] },
+): string => {
+  const bugsIn = ({ name }: ListedScenario): number =>
+    listing.bugs.filter((bug) => bug.in === name).length;
+  const passing = listing.scenarios
+    .filter((scenario) => isSmall(scenario) && !isViolated(scenario))
+    .toSorted((a, b) => bugsIn(b) - bugsIn(a));
+  return quickScenario(passing.length === 0 ? listing : { ...listing, scenarios: passing });
+};

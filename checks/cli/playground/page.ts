@@ -1,12 +1,11 @@
 /** Builds the data of the playground page (`explore`), for the catalogue or for a user's model. */
 import { Game } from "../../analyses/play/game.ts";
 import { fragmentOf } from "../../analyses/play/link.ts";
-import { quickScenario } from "../../analyses/play/quick-scenario.ts";
+import { editorScenario, quickScenario } from "../../analyses/play/quick-scenario.ts";
 import { sanitize } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
 import { allEntries, describe, modelSourceText } from "../../io/loaders/catalogue.ts";
 import { assertDefaultExport, type Loaded, loadModel } from "../../io/loaders/load-model.ts";
-import { withPackageImports } from "../../io/loaders/package-imports.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
 import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
 import type { ExplorePage, ModelView } from "../../reports/explore/document.ts";
@@ -16,6 +15,7 @@ import { commentAbove } from "../../reports/trace/source-comments.ts";
 import type { Flags } from "../commands/all.ts";
 import { inModelNames } from "../options/assignments.ts";
 import { linkModelScript } from "./linker.ts";
+import { editorTextOf, storedMutantsOf } from "./margins.ts";
 
 /**
  * Builds the data of the playground page, including the script of the checker that runs in it.
@@ -36,10 +36,12 @@ export const explorePage = async (
     start: loaded && initialFragment(loaded, entries, flags),
     checker: module === null ? checker : `${linkModelScript(module)}\n${checker}`,
     editor: readBuiltPage("explore/editor.js"),
-    models: entries.map((entry) => {
-      const source = modelSourceText(entry.name, module);
-      return viewOf(entry, module === null ? withPackageImports(entry.name, source) : source);
-    }),
+    models: entries.map((entry) =>
+      viewOf(
+        entry,
+        module === null ? editorTextOf(entry.name) : modelSourceText(entry.name, module),
+      ),
+    ),
     module,
   };
 };
@@ -76,6 +78,8 @@ const viewOf = (entry: ModelEntry, source: string): ModelView => ({
   summary: sanitize(entry.summary ?? ""),
   scenarios: entry.scenarios.map(({ name }) => name),
   quickScenario: quickScenario(entry),
+  editorScenario: editorScenario(entry),
+  mutants: storedMutantsOf(entry.name, source),
   bugs: entry.bugs.map(({ name }) => name),
   parameters: entry.parameters.map(({ name, range }) => ({ name, range })),
   properties: entry.properties.map(({ name, kind }) => {

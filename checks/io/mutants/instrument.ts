@@ -25,10 +25,25 @@ type Wrapping = readonly [node: BabelNode, before: string, after: string];
 
 /** @param firstIndex the index of the first slip among those of all the model's files. */
 export const instrumented = (text: string, slips: readonly Slip[], firstIndex: number): string => {
+  const callOf = ({ correct = "(value) => value", mutated }: Slip, at: number): string =>
+    `__site(${firstIndex + at}, (${correct}), (${mutated}), `;
+  return `import { site as __site } from "${SWITCH_MODULE}"; ${rewritten(text, slips, callOf)}`;
+};
+
+/** Returns the text of one mutant, which has the module's lines and needs no switch. */
+export const textWithSlip = (text: string, slip: Slip): string =>
+  rewritten(text, [slip], ({ mutated }) => `(${mutated})(`);
+
+/** @param callOf opens the call that gets a slip's expression, or its operands, as last arguments. */
+const rewritten = (
+  text: string,
+  slips: readonly Slip[],
+  callOf: (slip: Slip, at: number) => string,
+): string => {
   const arrows = new Set(slips.flatMap(({ needsStateOf }) => needsStateOf ?? []));
   const wrappings = [
     ...Array.from(arrows, withNamedState),
-    ...slips.map((slip, at) => callOfSwitch(slip, firstIndex + at)),
+    ...slips.map((slip, at) => withinCall(slip, callOf(slip, at))),
   ];
 
   // An enclosing node must be wrapped around its parts. The sort is stable, so the wrappings of one
@@ -44,7 +59,7 @@ export const instrumented = (text: string, slips: readonly Slip[], firstIndex: n
     slots[start] = before + slots[start]!;
     slots[end - 1] += after;
   }
-  return `import { site as __site } from "${SWITCH_MODULE}"; ${slots.join("")}`;
+  return slots.join("");
 };
 
 const withNamedState = (arrow: BabelNode): Wrapping => [
@@ -53,8 +68,8 @@ const withNamedState = (arrow: BabelNode): Wrapping => [
   `)(${STATE_ARGUMENT}, ...__rest)`,
 ];
 
-const callOfSwitch = (slip: Slip, index: number): Wrapping => {
-  const { node, correct = "(value) => value", mutated, isShorthand } = slip;
-  const key = isShorthand === true ? `${node.name}:` : "";
-  return [node, `${key} __site(${index}, (${correct}), (${mutated}), `, ")"];
-};
+const withinCall = ({ node, isShorthand }: Slip, opening: string): Wrapping => [
+  node,
+  isShorthand === true ? `${node.name}: ${opening}` : ` ${opening}`,
+  ")",
+];

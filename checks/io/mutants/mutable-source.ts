@@ -12,7 +12,7 @@ import type { MutableSource, MutationSite } from "../../model/mutant.ts";
 import { isModule } from "../loaders/load-model.ts";
 import { resolverOf } from "../modules/resolve-imports.ts";
 import { acceptancesIn } from "./acceptances.ts";
-import { instrumented, type SiteSwitch, SWITCH_MODULE } from "./instrument.ts";
+import { instrumented, type SiteSwitch, SWITCH_MODULE, textWithSlip } from "./instrument.ts";
 import { type Slip, slipsIn } from "./slips.ts";
 import { Ancestry } from "./tree.ts";
 
@@ -25,11 +25,10 @@ export const mutableSourceOf = async (
   file: string,
   modelIn: (exports: unknown) => Model,
 ): Promise<MutableSource> => {
-  const tags = Object.values(rules).flatMap((table) => Object.keys(table));
   const sites: MutationSite[] = [];
   const sources = new Map<string, string>();
   for (const [path, module] of ownModulesOf(file)) {
-    const ancestry = new Ancestry(module, tags);
+    const ancestry = new Ancestry(module, tagsOf(rules));
     const slips = slipsIn(module, ancestry);
     sources.set(path, instrumented(module.text, slips, sites.length));
     const prefix = path === file ? "" : `${withSlashes(relative(dirname(file), path))}:`;
@@ -57,6 +56,23 @@ export const mutableSourceOf = async (
   };
 };
 
+/** Maps the id of each site in the text of a model's file to the text of its mutant. */
+export const mutantTextsOf = ({ rules }: Model, text: string): ReadonlyMap<string, string> => {
+  const module = parseModule(text);
+  if (module === null) throw new UsageError("mutate cannot parse this text");
+  const ancestry = new Ancestry(module, tagsOf(rules));
+  const letters = lettersBySlip(slipsIn(module, ancestry));
+  return new Map(
+    Array.from(letters, ([slip, letter]) => [
+      `${slip.node.loc.start.line}${letter}`,
+      textWithSlip(text, slip),
+    ]),
+  );
+};
+
+const tagsOf = (rules: Model["rules"]): readonly string[] =>
+  Object.values(rules).flatMap((table) => Object.keys(table));
+
 interface SourceFile {
   readonly path: string;
   /** What the ids of its mutants begin with. */
@@ -70,14 +86,7 @@ const sitesOf = (
   { path, prefix, module, ancestry }: SourceFile,
 ): readonly MutationSite[] => {
   const acceptanceOf = acceptancesIn(module);
-  const counts = new Map<number, number>();
-  const letters = new Map<Slip, string>();
-  for (const slip of slips.toSorted((a, b) => a.node.start - b.node.start)) {
-    const { line } = slip.node.loc.start;
-    letters.set(slip, lettersOf(counts.get(line) ?? 0));
-    increase(counts, line);
-  }
-
+  const letters = lettersBySlip(slips);
   return slips.map((slip) => ({
     id: `${prefix}${slip.node.loc.start.line}${letters.get(slip)!}`,
     source: `${shownPath(path)}:${slip.node.loc.start.line}`,
@@ -88,6 +97,18 @@ const sitesOf = (
     ...withoutUndefined({ accepted: acceptanceOf(slip.node, letters.get(slip)!) }),
     owner: `${path}:${ancestry.ownerOf(slip.node)?.start}`,
   }));
+};
+
+/** Letters the slips of each line from left to right. */
+const lettersBySlip = (slips: readonly Slip[]): ReadonlyMap<Slip, string> => {
+  const counts = new Map<number, number>();
+  const letters = new Map<Slip, string>();
+  for (const slip of slips.toSorted((a, b) => a.node.start - b.node.start)) {
+    const { line } = slip.node.loc.start;
+    letters.set(slip, lettersOf(counts.get(line) ?? 0));
+    increase(counts, line);
+  }
+  return letters;
 };
 
 /** Numbers from 0 as a, b, ..., z, za, zb, and so on. */

@@ -85,15 +85,15 @@ export class Checker {
     listeners?.onReply(reply);
   }
 
-  #fail(problem: string): void {
-    for (const id of this.#pending.keys()) this.#settle({ id, problem });
+  #fail(problem: string, cause: { readonly isSilent?: true } = {}): void {
+    for (const id of this.#pending.keys()) this.#settle({ id, problem, ...cause });
   }
 
   #restart(problem: string): void {
     this.#worker.end();
     this.#worker = this.#startWorker();
     this.#silentSeconds = 0;
-    this.#fail(problem);
+    this.#fail(problem, { isSilent: true });
   }
 }
 

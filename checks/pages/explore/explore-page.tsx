@@ -71,7 +71,7 @@ const GamePage = ({
 
   return (
     <>
-      <Header page={page} link={typeof place === "string" ? null : editLinkOf(place)} />
+      <Header page={page} link={typeof place === "string" ? null : editLinkOf(place, page)} />
       {page.module === null && <Tours place={typeof place === "string" ? null : place} />}
       <main>
         {notice}
@@ -111,9 +111,15 @@ const Header = ({ page, link }: { readonly page: Page; readonly link: EditLink |
   </header>
 );
 
-/** The reader of a tour has not chosen its bug, and would be puzzled if correct rules failed. */
-const editLinkOf = ({ link, visit }: Place): EditLink =>
-  visit === null ? link : { ...link, bug: undefined };
+/**
+ * Keeps only what the reader has chosen. That is neither the bug of a tour nor the scenario in which
+ * a model opens, and the reader would be puzzled if correct rules failed in the editor.
+ */
+const editLinkOf = ({ link, visit }: Place, { models }: Page): EditLink => {
+  const opening = models.find(({ name }) => name === link.model)?.quickScenario;
+  if (visit !== null) return { model: link.model };
+  return link.bug === undefined && link.scenario === opening ? { model: link.model } : link;
+};
 
 const placeOrProblem = (hash: string, page: Page): Place | string => {
   try {

@@ -33,7 +33,12 @@ export type Answer<Ask extends GameQuestion["ask"]> = Awaited<ReturnType<Session
 
 export type Reply = { readonly id: number } & (
   | { readonly answer: unknown }
-  | { readonly problem: string; readonly line?: number | null }
+  | {
+      readonly problem: string;
+      readonly line?: number | null;
+      /** Set by the page, if the worker's heartbeat has stopped. */
+      readonly isSilent?: true;
+    }
 );
 
 /** A message to the worker. Without `question`, it cancels the earlier request with this `id`. */

@@ -28,7 +28,7 @@ export const violationEnding = (
 });
 
 /** A witness is normally good news, so its violation needs a reason. */
-const outOfReachTexts = ({ why }: Counterexample): readonly string[] =>
+export const outOfReachTexts = ({ why }: Counterexample): readonly string[] =>
   why !== null && isWitnessKind(why.kind)
     ? ["This run meets the witness, although the scenario lists it in outOfReach."]
     : [];

@@ -7,6 +7,7 @@ import type { PlayMove } from "../../analyses/play/moves.ts";
 import type { Outlook } from "../../analyses/play/outlook.ts";
 import type { EndingView } from "../render/ending.ts";
 import type { TracePage, TraceView } from "../trace/page-data.ts";
+import type { Patch } from "./patch.ts";
 
 export interface ExplorePage {
   readonly kind: "explore";
@@ -34,6 +35,10 @@ export interface ModelView {
   readonly scenarios: readonly string[];
   /** The scenario in which the model opens if the user has chosen none. */
   readonly quickScenario: string;
+  /** The same for the editor. It passes, if the model has a small scenario that does. */
+  readonly editorScenario: string;
+  /** What `--mutate` has found in `source`; empty unless the model is a showpiece. */
+  readonly mutants: readonly MutantView[];
   readonly bugs: readonly string[];
   readonly parameters: readonly { readonly name: string; readonly range: string }[];
   /** The model's properties. `doc` is the source comment above the property, or null. */
@@ -42,6 +47,20 @@ export interface ModelView {
     readonly isWitness: boolean;
     readonly doc: string | null;
   }[];
+}
+
+/** A slip in one line of a model, for the editor's margin. */
+export interface MutantView {
+  readonly id: string;
+  readonly line: number;
+  /** The slip in words, such as `held is always false`. */
+  readonly change: string;
+  /** Whether the mutant violates a property in a scenario of the model. */
+  readonly isViolated: boolean;
+  /** Its outcome in words, such as `violates agreement in two-ballots`. */
+  readonly finding: string;
+  /** Turns the model's text into the mutant's, which has the same lines. */
+  readonly patch: Patch;
 }
 
 /**
@@ -104,6 +123,8 @@ export interface DraftFile {
   /** The name under which it is saved, and which source locations show. */
   readonly file: string;
   readonly text: string;
+  /** Whether the text differs from the model's own. */
+  readonly isEdited: boolean;
 }
 
 export type DraftNames = Pick<ModelView, "scenarios" | "bugs">;

@@ -4,10 +4,11 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { check } from "../../analyses/check/check.ts";
+import { findHarm, type Harm, isIntended } from "../../analyses/play/edit-harm.ts";
 import type { PlaySetting } from "../../analyses/play/link.ts";
 import { expectationOfResult } from "../../analyses/suite/expectation.ts";
 import { canRunUntimed } from "../../base/host/browser/edited-file.ts";
-import { commandLine, counted, nonEmptyTexts, sanitize } from "../../base/text.ts";
+import { commandLine, nonEmptyTexts, sanitize } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
 import { compareWithOriginal } from "../../model/edit.ts";
 import { instanceOf } from "../../model/instance.ts";
@@ -19,18 +20,19 @@ import { scopeOf } from "../check/bounds-text.ts";
 import { checkEnding } from "../check/check-ending.ts";
 import { pageOfFailure } from "../check/failure-page.ts";
 import { problemLine } from "../check/stop-text.ts";
+import { outOfReachTexts } from "../check/violation-ending.ts";
 import { type Ending, endingView, extendEnding } from "../render/ending.ts";
 import type { TracePage } from "../trace/page-data.ts";
 import { instanceOfTrace, pageOfCheck } from "../trace/trace-page.ts";
 import type { DraftFile, DraftResult } from "./document.ts";
 import { lineOfPart, lineOfPlace } from "./error-lines.ts";
+import { harmParts } from "./harm-text.ts";
 
 /**
  * The number of states is limited in place of memory, which a browser does not report. There is no
  * time limit, since the user can stop the check.
  */
 const LIMITS = { maxStates: 3_000_000 };
-const MAX_STATES_WITHOUT_HINTS = 200_000;
 
 /**
  * @param original the model that the user has edited, if its rules are known to be correct.
@@ -46,18 +48,21 @@ export const checkDraft = async (
   const selection = picked(setting, "scenario", "bug");
   const options = { ...selection, ...observers, ...LIMITS, probeProperties: true };
   if (original !== undefined) compareWithOriginal(written, original, selection);
-  const { model, report: checked, details } = await checkDespiteHints(written, options);
+  const harm = await (draft.isEdited ? findHarm : checkAsWritten)(written, options);
+  const { model, report: checked } = harm.worst;
   // Only the page names the faulty step, since the editor shows it right below the ending.
   const { faultyStep: _, ...report } = checked;
   const { problem, scenario, bug } = report;
   const bugWords = bug === null ? [] : ["--bug", bug];
   const command = commandLine("check", draft.file, "--scenario", scenario, ...bugWords);
-  const nodes = report.adversary === null ? 0 : instanceOf(model, selection).nodes.length;
-  const ending = extendEnding(endingOf(model, report, nodes, command), { details });
+  const nodes =
+    report.adversary === null ? 0 : instanceOf(model, { ...selection, scenario }).nodes.length;
+  const ending = extendEnding(endingOf(model, report, nodes, command), harmParts(harm));
+  const page = pageOf(model, isIntended(model, report) ? report : checked, command);
 
   return {
     ending: endingView(conclusionOf(report.verdict), ending),
-    page: pageOf(model, isIntended(model, report) ? report : checked, command),
+    page: page && withPropertyDoc(page),
     error: problem && {
       message: sanitize(problemLine({ ...problem, source: null })),
       line:
@@ -67,35 +72,16 @@ export const checkDraft = async (
   };
 };
 
-/**
- * Deleting a rule's guard often makes the model's `obsolete` wrong, and that error would hide what
- * the guard was for. So a violation that a short search finds without `obsolete` is shown instead.
- */
-const checkDespiteHints = async (model: Model, options: CheckOptions) => {
-  const asWritten = { model, report: await check(model, options), details: [] };
-  const rule = asWritten.report.problem?.rule;
-  if (!rule?.startsWith("obsolete.")) return asWritten;
-
-  const plain = { ...model, obsolete: {} };
-  const report = await check(plain, { ...options, maxStates: MAX_STATES_WITHOUT_HINTS });
-  if (report.problem !== null) return asWritten;
-  if (report.verdict !== "violated") {
-    const searched = `A short search without obsolete found no violation in ${counted(report.states, "state")}.`;
-    const remedy = "The edit may still be wrong: delete obsolete, and check the larger scenarios.";
-    return { ...asWritten, details: [`${searched} ${remedy}`] };
-  }
-
-  const detail = `This search ignored obsolete, since ${rule} does not fit the rules. Correct or delete obsolete before you check the file in a terminal.`;
-  return { model: plain, report, details: [detail] };
-};
+const checkAsWritten = async (model: Model, options: CheckOptions): Promise<Harm> => ({
+  worst: { model, dropped: [], report: await check(model, options) },
+  others: [],
+});
 
 /** Names what a pass in a browser leaves open, and warns if the model expects a failure. */
 const doubtsOfPass = (model: Model, report: CheckReport): Partial<Ending> => {
-  const others = Object.keys(model.scenarios).length - 1;
   const { verdict, of } = expectationOfResult(model, report);
   return {
     notCovered: nonEmptyTexts([
-      others > 0 && counted(others, "other scenario"),
       !canRunUntimed() && "whether each property can fail at all (a terminal tests that)",
     ]),
     warnings: nonEmptyTexts([
@@ -133,15 +119,14 @@ const endingOf = (model: Model, report: CheckReport, nodes: number, command: str
     return { ...ending, next: { text, lines: [command] } };
   }
 
+  // The page of a counterexample explains it, so the ending says nothing twice.
+  const brief =
+    report.counterexample === null
+      ? ending
+      : { ...ending, details: outOfReachTexts(report.counterexample), notCovered: [] };
   return isIntended(model, report)
-    ? extendEnding(ending, { details: ["This scenario is meant to show this violation."] })
-    : ending;
-};
-
-/** Whether the scenario exists to show this violation, so that the user's edit is not to blame. */
-const isIntended = (model: Model, { scenario, bug, property }: CheckReport): boolean => {
-  const expected = model.scenarios[scenario]?.expect;
-  return bug === null && expected?.verdict === "violated" && expected.property === property;
+    ? extendEnding(brief, { details: ["This scenario is meant to show this violation."] })
+    : brief;
 };
 
 const pageOf = (model: Model, report: CheckReport, command: string): TracePage | null => {
@@ -153,4 +138,15 @@ const pageOf = (model: Model, report: CheckReport, command: string): TracePage |
   return problem === null
     ? pageOfCheck(report, trace, instance, () => [command])
     : pageOfFailure(report, { ...problem, trace }, instance, command);
+};
+
+/** A browser has no parser that finds a property's comment, so it is read from the excerpt. */
+const withPropertyDoc = (page: TracePage): TracePage => {
+  const [view] = page.traces;
+  const excerpt = page.excerpts[view.trace.why?.source ?? ""]?.text ?? "";
+  const doc = /^\s*\/\*\*([^]*?)\*\//
+    .exec(excerpt)?.[1]
+    ?.replaceAll(/\s*\n\s*\*?/g, " ")
+    .trim();
+  return doc ? { ...page, traces: [{ ...view, propertyDoc: doc }] } : page;
 };

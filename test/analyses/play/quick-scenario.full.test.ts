@@ -39,3 +39,12 @@ it("leaves a bug its own scenario", async () => {
   const { start } = await explorePage("raft", { bug: "figure-8" });
   expect(start).toBe("#v=1&model=raft&bug=figure-8");
 });
+
+it("opens the editor in a passing scenario that shows the most bugs", async () => {
+  const { models } = await explorePage(undefined, {});
+  expect(Object.fromEntries(models.map((one) => [one.name, one.editorScenario]))).toMatchObject({
+    "oral-messages": "four-generals-one-traitor",
+    paxos: "two-ballots",
+    raft: "two-terms",
+  });
+});

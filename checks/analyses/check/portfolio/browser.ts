@@ -1,15 +1,16 @@
-/** Replaces `entry.ts` in the browser bundle, which leaves the other methods out to stay small. */
+/** Replaces `entry.ts` in the browser bundle, which leaves lemmas and the race of methods out to stay small. */
 import { UsageError } from "../../../base/errors.ts";
 import type * as node from "./entry.ts";
 
 const searchAlone: typeof node.checkByPortfolio = (options, check) => check(options);
-const refusalOf = (method: string) => (): Promise<never> =>
-  Promise.reject(new UsageError(`method ${method}: it needs Node`));
-const refuseLemmas: typeof node.checkByLemmas = refusalOf("lemmas");
-const refuseSimulation: typeof node.checkBySimulation = refusalOf("simulation");
+const refuseLemmas: typeof node.checkByLemmas = () =>
+  Promise.reject(new UsageError("method lemmas: it needs Node"));
+
+const simulate: typeof node.checkBySimulation = async (task, request) =>
+  (await import("./simulation-check.ts")).refuteBySimulation(task, request);
 
 export {
   searchAlone as checkByPortfolio,
   refuseLemmas as checkByLemmas,
-  refuseSimulation as checkBySimulation,
+  simulate as checkBySimulation,
 };

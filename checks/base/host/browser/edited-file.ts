@@ -22,7 +22,7 @@ export const editedText = (name: string): string | null =>
   edited?.name === name ? edited.text : null;
 
 /** Matches the loops that may not end, unlike `for (const item of list)`. */
-const OPEN_LOOP = /\bwhile\s*\(|\bfor\s*\((?!const\b)/;
+export const OPEN_LOOP = /\bwhile\s*\(|\bfor\s*\((?!const\b)/;
 
 /**
  * Whether the edited model may be called on made-up states without a time limit. If it loops in an

@@ -12,20 +12,27 @@ import {
   keymap,
   lineNumbers,
 } from "@codemirror/view";
+import { hunksOf } from "../../../reports/explore/patch.ts";
 import { tokenise } from "../../parts/tokens.ts";
+import { changeMarks } from "./change-marks.ts";
+import { type MarginSetup, mutantMargin } from "./mutant-margin.ts";
 
 export type CodeView = ReturnType<typeof createCodeView>;
 
+export interface CodeSetup extends MarginSetup {
+  readonly text: string;
+  readonly onChange: (text: string) => void;
+}
+
 /** Tab is not bound, so that it moves the focus as it does elsewhere. */
-export const createCodeView = (
-  host: HTMLElement,
-  text: string,
-  onChange: (text: string) => void,
-) => {
+export const createCodeView = (host: HTMLElement, setup: CodeSetup) => {
+  const { text, source, onChange } = setup;
   // In a shadow root, CodeMirror needs no `<style>` element, which the page's policy would refuse.
   const root = host.attachShadow({ mode: "open" });
   const extensions = [
     lineNumbers(),
+    mutantMargin(setup),
+    changeMarks(source),
     history(),
     search({
       top: true,
@@ -46,10 +53,35 @@ export const createCodeView = (
     EditorView.updateListener.of(({ docChanged, state }) => {
       if (docChanged) onChange(state.doc.toString());
     }),
-    errorLine,
+    notedLine,
     THEME,
   ];
   const view = new EditorView({ doc: text, root, parent: root, extensions });
+
+  const startOf = (line: number): number =>
+    view.state.doc.line(Math.min(line, view.state.doc.lines)).from;
+  const changedLines = (): readonly number[] =>
+    hunksOf(source, view.state.doc.toString()).map(({ newStart }) => newStart + 1);
+  /** Scrolls to the first of some lines, unless the reader sees one of them already. */
+  const reveal = (lines: readonly number[]): void => {
+    const { top, bottom } = view.scrollDOM.getBoundingClientRect();
+    const isSeen = (line: number): boolean => {
+      const y = view.documentTop + view.lineBlockAt(startOf(line)).top;
+      return y >= top && y <= bottom - LINE_ROOM;
+    };
+    const [first] = lines;
+    if (first !== undefined && !lines.some(isSeen))
+      view.dispatch({ effects: EditorView.scrollIntoView(startOf(first), { y: "center" }) });
+  };
+  const note = (line: number, kind: "error" | "mutant", message: string) =>
+    setNotes.of([
+      Decoration.line({ class: kind, attributes: { [`data-${kind}`]: message } }).range(
+        startOf(line),
+      ),
+    ]);
+
+  if (text !== source) reveal(changedLines());
+  else view.dispatch({ effects: EditorView.scrollIntoView(rulesStartOf(text), { y: "start" }) });
 
   return {
     /** Replaces the whole text, as one step that can be undone. */
@@ -60,23 +92,37 @@ export const createCodeView = (
       }),
     /** Moves the cursor to a line, and shows a message below it until the next edit. */
     showError: (line: number, message: string): void => {
-      const { from } = view.state.doc.line(Math.min(line, view.state.doc.lines));
-      const mark = Decoration.line({ class: "error", attributes: { "data-error": message } });
+      const anchor = startOf(line);
       view.dispatch({
-        selection: { anchor: from },
-        effects: [
-          setErrors.of([mark.range(from)]),
-          EditorView.scrollIntoView(from, { y: "center" }),
-        ],
+        selection: { anchor },
+        effects: [note(line, "error", message), EditorView.scrollIntoView(anchor, { y: "center" })],
       });
       view.focus();
     },
-    clearError: (): void => view.dispatch({ effects: setErrors.of([]) }),
+    /** Shows below a line which slip is being played, until the next edit. */
+    showMutant: (line: number, message: string): void => {
+      view.dispatch({ effects: note(line, "mutant", message) });
+      reveal([line]);
+    },
+    /** Removes any message, and brings an edited line into view. */
+    showChanges: (): void => {
+      view.dispatch({ effects: setNotes.of([]) });
+      reveal(changedLines());
+    },
     undo: (): void => void undo(view),
     find: (): void => void openSearchPanel(view),
     destroy: (): void => view.destroy(),
   };
 };
+
+/** The pixels that a line needs, with what is shown above or below it. */
+const LINE_ROOM = 60;
+
+/** The position below the heading "Rules", or else that of the first table of rules, or else 0. */
+const rulesStartOf = (text: string): number =>
+  [/(?<=^\/\/ \W*Rules\b.*\n\n)/m, /^.*\brules\.\w+\(/m]
+    .map((pattern) => text.search(pattern))
+    .find((position) => position >= 0) ?? 0;
 
 /** Longer lines are not highlighted, since the tokeniser can take quadratic time. */
 const MAX_HIGHLIGHTED = 500;
@@ -97,12 +143,12 @@ const highlightsOf = ({ state: { doc }, viewport }: EditorView) => {
   return Decoration.set(marks);
 };
 
-const setErrors = StateEffect.define<readonly Range<Decoration>[]>();
+const setNotes = StateEffect.define<readonly Range<Decoration>[]>();
 
-const errorLine = StateField.define({
+const notedLine = StateField.define({
   create: () => Decoration.none,
   update: (marks, { effects, docChanged }) => {
-    for (const effect of effects) if (effect.is(setErrors)) return Decoration.set(effect.value);
+    for (const effect of effects) if (effect.is(setNotes)) return Decoration.set(effect.value);
     return docChanged ? Decoration.none : marks;
   },
   provide: (field) => EditorView.decorations.from(field),
@@ -129,10 +175,26 @@ const THEME = EditorView.theme({
   ".comment": { color: "var(--faint)" },
   ".keyword": { color: "var(--lie)" },
   ".string": { color: "var(--good)" },
-  ".error": { background: "var(--bad-paper)", boxShadow: "inset 3px 0 var(--bad)" },
-  ".error::after": {
-    content: "attr(data-error)",
+  // The rest of a wrapped line is indented further than most lines begin.
+  ".cm-line, .removed div": { padding: "0 2px 0 calc(6px + 8ch)", textIndent: "-8ch" },
+  ".cm-mutants .cm-gutterElement": { width: "18px", textAlign: "center" },
+  ".cm-mutants span": { display: "block", cursor: "pointer" },
+  ".cm-mutants span:hover": { background: "var(--here)" },
+  ".cm-mutants .is-needed": { color: "var(--bad)" },
+  ".added": { background: "var(--here)" },
+  ".removed": {
+    whiteSpace: "pre-wrap",
+    textDecoration: "line-through",
+    color: "var(--bad)",
+  },
+  ".error, .mutant, .removed": {
+    background: "var(--bad-paper)",
+    boxShadow: "inset 3px 0 var(--bad)",
+  },
+  ".error::after, .mutant::after": {
+    content: "attr(data-error) attr(data-mutant)",
     display: "block",
+    textIndent: "0",
     color: "var(--bad)",
     fontWeight: "600",
   },

@@ -17,8 +17,10 @@ const unstored = new Map<string, StoredDraft>();
  * Each model and each shared text has a draft of its own, so that no link replaces another's.
  * The end of a link's code has the checksum and the length of its text.
  */
-export const draftKeyOf = ({ model, code = "" }: EditLink, module: string | null): string =>
-  `strategos-draft:${VERSION}:${JSON.stringify([module, model, code.slice(-16)])}`;
+export const draftKeyOf = (
+  { model, patch = "", code = patch }: EditLink,
+  module: string | null,
+): string => `strategos-draft:${VERSION}:${JSON.stringify([module, model, code.slice(-16)])}`;
 
 export const readDraft = (key: string): StoredDraft | null => {
   const stored: unknown = unstored.get(key) ?? orNull(() => JSON.parse(localStorage.getItem(key)!));

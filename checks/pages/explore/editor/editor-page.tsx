@@ -4,7 +4,7 @@ import { catchError, UsageError } from "../../../base/errors.ts";
 import { sanitize } from "../../../base/text.ts";
 import type { ExplorePage } from "../../../reports/explore/document.ts";
 import { draftKeyOf } from "./drafts.ts";
-import { parseEditLink, unpackText } from "./edit-link.ts";
+import { parseEditLink, type SharedText, textOfLink } from "./edit-link.ts";
 import { Editor } from "./editor.tsx";
 import "./editor.css";
 
@@ -16,39 +16,44 @@ export const EditorPage = ({
   readonly hash: string;
 }) => {
   const link = catchError(UsageError, () => parseEditLink(hash));
-  const shared = useSharedText(link instanceof UsageError ? undefined : link.code);
+  const known = link instanceof UsageError ? undefined : link;
+  const model = page.models.find(({ name }) => name === known?.model);
+  const shared = useSharedText(known ?? {}, model?.source);
   if (link instanceof UsageError) return <Problem text={link.message} />;
   if (shared instanceof UsageError) return <Problem text={shared.message} />;
-  if (link.code !== undefined && shared === null) return null;
+  if ((link.code ?? link.patch) !== undefined && shared === null) return null;
 
-  const model = page.models.find(({ name }) => name === link.model);
   const original = shared ?? model?.source;
   if (original === undefined) return <Problem text={`There is no model "${link.model}".`} />;
 
   const draftKey = draftKeyOf(link, page.module);
-  // CodeMirror ends all lines with a line feed, which must not count as an edit.
   return (
     <Editor
       key={draftKey}
       {...{ page, link, model, draftKey }}
-      original={original.replaceAll(/\r\n?/g, "\n")}
+      original={withLineFeeds(original)}
+      source={model && withLineFeeds(model.source)}
     />
   );
 };
 
-/** Unpacks the code of a link. The result is null until then, and if there is no code. */
-const useSharedText = (code: string | undefined): string | UsageError | null => {
-  const [unpacked, setUnpacked] = useState(new Map<string | undefined, string | UsageError>());
+/** CodeMirror ends all lines with a line feed, which must not count as an edit. */
+const withLineFeeds = (text: string): string => text.replaceAll(/\r\n?/g, "\n");
+
+/** Unpacks the text of a link. The result is null until then, and if the link shares none. */
+const useSharedText = ({ code, patch }: SharedText, source: string | undefined) => {
+  type Result = string | UsageError | null;
+  const key = JSON.stringify([code, patch, source]);
+  const [unpacked, setUnpacked] = useState(new Map<string, Result>());
   useEffect(() => {
-    const keep = (result: string | UsageError): void =>
-      setUnpacked((known) => new Map(known).set(code, result));
-    if (code !== undefined) unpackText(code).then(keep, keep);
-  }, [code]);
-  return unpacked.get(code) ?? null;
+    const keep = (result: Result): void => setUnpacked((known) => new Map(known).set(key, result));
+    textOfLink({ code, patch }, source).then(keep, keep);
+  }, [key]);
+  return unpacked.get(key) ?? null;
 };
 
 const Problem = ({ text }: { readonly text: string }) => (
   <p class="problem" role="alert">
-    {sanitize(text)} <a href="#">Start again</a>
+    {text.split("\n").map(sanitize).join("\n")} <a href="#">Start again</a>
   </p>
 );

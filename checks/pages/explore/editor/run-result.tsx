@@ -15,9 +15,11 @@ interface Props {
   /** Whether the text, the scenario or the bug has changed since the run began. */
   readonly isStale: boolean;
   readonly showError: () => void;
+  /** What stands above the result. */
+  readonly children: ComponentChildren;
 }
 
-export const RunResult = ({ run, isStale, showError }: Props) => {
+export const RunResult = ({ run, isStale, showError, children }: Props) => {
   const section = useRef<HTMLElement>(null);
   const line = run !== null && "error" in run ? run.error?.line : null;
   // The trace is not drawn again with each key that the user types.
@@ -31,10 +33,15 @@ export const RunResult = ({ run, isStale, showError }: Props) => {
     [run],
   );
 
-  // An error with a line is shown in the text, and a user who has typed on is not interrupted.
+  // A narrow window has the result below the text. An error with a line is shown in the text, and
+  // a user who has typed on is not interrupted.
   useLayoutEffect(() => {
     if (run === null || run.kind === "running" || line || isStale) return;
-    requestAnimationFrame(() => section.current?.scrollIntoView());
+    requestAnimationFrame(() => {
+      const box = section.current;
+      box?.scrollTo(0, 0);
+      if (box && box.getBoundingClientRect().top > innerHeight / 2) box.scrollIntoView();
+    });
   }, [run?.kind]);
 
   return (
@@ -42,7 +49,9 @@ export const RunResult = ({ run, isStale, showError }: Props) => {
       ref={section}
       class={`run-result is-${run?.kind ?? "empty"}${isStale ? " is-stale" : ""}`}
       aria-label="result"
+      tabIndex={0}
     >
+      {children}
       {isStale && (
         <p class="notice" role="status">
           <b>Out of date.</b> The text, the scenario or the bug has changed since this result.
@@ -81,18 +90,34 @@ const Body = ({ run }: { readonly run: DraftRun }) => {
   }
 };
 
-const Checked = ({ result: { ending, page } }: { readonly result: DraftResult }) => (
-  <>
-    <Verdict {...ending} />
-    {page && (
-      <>
-        <TraceSummary view={page.traces[0]} excerpts={page.excerpts} />
-        <Player view={page.traces[0]} excerpts={page.excerpts} />
-        <p class="faint">{`Bounds: ${page.bounds.join("; ")}.`}</p>
-      </>
-    )}
-  </>
-);
+const Checked = ({ result: { ending, page, error } }: { readonly result: DraftResult }) => {
+  if (!page) return <Verdict {...ending} />;
+  const {
+    traces: [view],
+    excerpts,
+    bounds,
+  } = page;
+  return (
+    <>
+      {error ? (
+        <Verdict {...ending} />
+      ) : (
+        <div class="ending" role="alert">
+          <TraceSummary
+            status={ending.status}
+            view={{ ...view, end: ending.headline }}
+            excerpts={excerpts}
+          />
+          {ending.details.length > 0 && <p>{ending.details.join(" ")}</p>}
+        </div>
+      )}
+      <Player view={view} excerpts={excerpts} />
+      <div class="scope">
+        <Rows rows={[...(error ? [] : ending.rows), ["bounds", bounds.join("; ")]]} />
+      </div>
+    </>
+  );
+};
 
 const Verdict = ({ status, tone, headline, details = [], rows }: Partial<EndingView>) => (
   <div class="ending">

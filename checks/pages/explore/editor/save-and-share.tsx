@@ -1,21 +1,24 @@
 /** The buttons that take a draft out of the browser: as a file, or as a link. */
 import { useState } from "preact/hooks";
 import type { DraftFile } from "../../../reports/explore/document.ts";
-import { editHashOf, type EditLink, packText } from "./edit-link.ts";
+import { editHashOf, type EditLink, sharedTextOf } from "./edit-link.ts";
 
 export const SaveAndShare = ({
   draft,
   link,
+  source,
 }: {
   readonly draft: DraftFile;
   readonly link: EditLink;
+  /** The text of the catalogue's model, which the recipient of a link has too. */
+  readonly source: string | undefined;
 }) => {
   // A link disappears with the next change, which it does not contain.
   const version = editHashOf(link) + draft.text;
   const [shared, setShared] = useState({ version: "", url: "", remark: "" });
 
   const share = async (): Promise<void> => {
-    const hash = editHashOf({ ...link, code: await packText(draft.text) });
+    const hash = editHashOf({ ...link, ...(await sharedTextOf(draft.text, source)) });
     const url = new URL(hash, location.href).href;
     setShared({ version, url, remark: (await copy(url)) ? "Link copied:" : "Copy this link:" });
   };

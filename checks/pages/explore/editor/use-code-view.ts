@@ -9,13 +9,13 @@ const load = cached(
 );
 
 /** Attach `host` to an element as its `ref`. Only the arguments of the first render are used. */
-export const useCodeView = (script: string, text: string, onChange: (text: string) => void) => {
+export const useCodeView = (script: string, setup: codeMirror.CodeSetup) => {
   const host = useRef<HTMLDivElement>(null);
   const [view, setView] = useState<codeMirror.CodeView | null>(null);
 
   useEffect(() => {
     void load(script).then(({ createCodeView }) =>
-      setView(host.current && createCodeView(host.current, text, onChange)),
+      setView(host.current && createCodeView(host.current, setup)),
     );
   }, []);
   useEffect(() => view?.destroy, [view]);

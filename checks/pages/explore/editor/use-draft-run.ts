@@ -10,10 +10,12 @@ import type {
   DraftError,
   DraftNames,
   DraftResult,
+  MutantView,
 } from "../../../reports/explore/document.ts";
 import { DRAFT_GLOBAL } from "../../../reports/explore/linked.ts";
 import { Checker } from "../checker.ts";
 import type { Reply } from "../worker.ts";
+import { endlessLoopError, patienceFor } from "./endless-loop.ts";
 import { sandboxedWorker } from "./sandbox.ts";
 
 type Outcome =
@@ -22,7 +24,14 @@ type Outcome =
   | { readonly kind: "checked"; readonly result: DraftResult; readonly error: DraftError | null }
   | { readonly kind: "playing"; readonly checker: Checker };
 
-export type DraftRun = Outcome & { readonly draft: DraftFile; readonly link: PlayLink };
+interface Subject {
+  readonly draft: DraftFile;
+  readonly link: PlayLink;
+  /** Set if the draft is not the editor's text, but this mutant of it. */
+  readonly mutant?: MutantView;
+}
+
+export type DraftRun = Outcome & Subject;
 
 /** @param script the checker's script. */
 export const useDraftRun = (script: string) => {
@@ -31,18 +40,19 @@ export const useDraftRun = (script: string) => {
   const current = useRef<Checker | null>(null);
   useLayoutEffect(() => () => current.current?.close(), []);
 
-  const start = (purpose: "check" | "play", draft: DraftFile, link: PlayLink): void => {
+  const start = (purpose: "check" | "play", subject: Subject): void => {
+    const { draft, link } = subject;
     current.current?.close();
     const checker = new Checker(
       sandboxedWorker(`self.${DRAFT_GLOBAL} = ${JSON.stringify(draft)};\n${script}`),
-      // The user decides when to stop.
-      Infinity,
+      patienceFor(draft.text),
     );
     current.current = checker;
 
-    const show = (outcome: Outcome): void => setRun({ ...outcome, draft, link });
+    const show = (outcome: Outcome): void => setRun({ ...outcome, ...subject });
     const finish = (reply: Reply): void => {
       checker.close();
+      if ("isSilent" in reply) return show({ kind: "failed", error: endlessLoopError(draft.text) });
       if ("problem" in reply)
         return show({ kind: "failed", error: errorIn({ ...reply, message: reply.problem }) });
       const result = Object(reply.answer) as DraftResult;
