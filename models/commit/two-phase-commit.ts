@@ -109,9 +109,11 @@ const participant = rules.participant({
       ? become({ phase: "aborted", vote: "no" }, to(nodes.coordinator, "No"))
       : null,
   ),
+  // accepted mutant c: an acknowledgement only lets the coordinator free its log
   Commit: cite("7.4, step 4", (node, { from }) =>
     node.phase === "prepared" ? become({ ...node, phase: "committed" }, to(from, "Ack")) : null,
   ),
+  // accepted mutant c: as for a commit
   Abort: cite("7.4, step 4", (node, { from }) =>
     node.phase === "committed" ? null : become({ ...node, phase: "aborted" }, to(from, "Ack")),
   ),

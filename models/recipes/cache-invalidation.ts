@@ -38,6 +38,7 @@ const { model, observe, rules, stores } = vocabulary({
 const { cache, db } = stores;
 
 const reader = rules.reader({
+  // accepted mutant b: a reader that does not take the lease over only leaves the cache empty
   CacheFound: cite("look-aside", (node, { key, value }) =>
     value === "lease" ? become(node, cache.write(key, "lease")) : become(node),
   ),

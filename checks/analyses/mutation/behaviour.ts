@@ -6,6 +6,8 @@ import { cached, getOrCreate, groupedBy, range, reachableFrom } from "../../base
 import { listed, truncated } from "../../base/text.ts";
 import { isCompound } from "../../base/values.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
+import { mayEndIn } from "../../engine/states/quiescence.ts";
+import { successors } from "../../engine/states/successors.ts";
 import { print } from "../../model/schema/print.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import type { Json } from "../../results/report.ts";
@@ -28,6 +30,8 @@ type Combinations = readonly (readonly NodeState[])[];
 export interface Behaviour {
   /** The combinations that a search has reached, the shallowest first. */
   readonly states: Combinations;
+  /** Returns the combinations in which a run may end. That takes about as long as the search did. */
+  readonly ends: () => Combinations;
   /** The changes that rules have made to the state of one node. */
   readonly moves: readonly (readonly [before: NodeState, after: NodeState])[];
 }
@@ -44,16 +48,29 @@ export const behaviourOf = ({ found, tables }: CheckingSearch): Behaviour => {
     ),
   );
 
-  const combinations = new Map<string, readonly NodeState[]>();
-  for (let row = 0; row < found.size; row++) {
-    const columns = found.columns(row);
-    const locals = cells.map((table, node) =>
-      table.isLoyal(columns[node]!) ? table.local(columns[node]!) : -1,
+  const combinationsIn = (rows: readonly number[]): Combinations => {
+    const combinations = new Map<string, readonly NodeState[]>();
+    for (const row of rows) {
+      const columns = found.columns(row);
+      const locals = cells.map((table, node) =>
+        table.isLoyal(columns[node]!) ? table.local(columns[node]!) : -1,
+      );
+      getOrCreate(combinations, locals.join(), () =>
+        locals.map((local, node) => (local < 0 ? TRAITOR : statesOf[node]!(local))),
+      );
+    }
+    return [...combinations.values()];
+  };
+
+  const endsOf = (): Combinations => {
+    const outside = new Set(found.outside);
+    const mayEnd = (columns: readonly number[]): boolean =>
+      mayEndIn(tables, columns, [...successors(tables, columns)]);
+    return combinationsIn(
+      range(found.size).filter((row) => !outside.has(row) && mayEnd(found.columns(row))),
     );
-    getOrCreate(combinations, locals.join(), () =>
-      locals.map((local, node) => (local < 0 ? TRAITOR : statesOf[node]!(local))),
-    );
-  }
+  };
+  let ends: Combinations | undefined;
 
   const moves = range(steps.size)
     .filter((step) => steps.before(step) !== steps.after(step))
@@ -61,7 +78,7 @@ export const behaviourOf = ({ found, tables }: CheckingSearch): Behaviour => {
       const stateOf = statesOf[steps.node(step)]!;
       return [stateOf(steps.before(step)), stateOf(steps.after(step))] as const;
     });
-  return { states: [...combinations.values()], moves };
+  return { states: combinationsIn(range(found.size)), ends: () => (ends ??= endsOf()), moves };
 };
 
 const MAX_VALUE_LENGTH = 60;
@@ -70,15 +87,19 @@ const MAX_VALUE_LENGTH = 60;
  * Describes the first combination of node states that only `other` reaches; null if there is none.
  * @param ignored a field that is not compared.
  */
-export const newStateIn = (other: Behaviour, known: Behaviour, ignored?: string): string | null => {
+export const newStateIn = (
+  other: Combinations,
+  known: Combinations,
+  ignored?: string,
+): string | null => {
   const idOf = numbererOf(ignored);
   const keyOf = (states: readonly NodeState[]): string => states.map(idOf).join();
 
-  const keys = new Set(known.states.map(keyOf));
-  const added = other.states.find((states) => !keys.has(keyOf(states)));
+  const keys = new Set(known.map(keyOf));
+  const added = other.find((states) => !keys.has(keyOf(states)));
   if (added === undefined) return null;
   const core = added.flat().filter(({ field }) => field !== ignored);
-  return textOf(distinguishing(core, known.states));
+  return textOf(distinguishing(core, known));
 };
 
 /**
@@ -87,9 +108,9 @@ export const newStateIn = (other: Behaviour, known: Behaviour, ignored?: string)
  */
 export const newMoveIn = (other: Behaviour, known: Behaviour, ignored?: string): string | null => {
   const idOf = numbererOf(ignored);
-  const successors = groupedBy(known.moves, ([before]) => idOf(before));
+  const movesFrom = groupedBy(known.moves, ([before]) => idOf(before));
   const directlyAfter = cached((id: number) => [
-    ...new Set(successors.get(id)?.map(([, after]) => idOf(after))),
+    ...new Set(movesFrom.get(id)?.map(([, after]) => idOf(after))),
   ]);
   const reachable = cached((id: number) => reachableFrom([id], directlyAfter));
   const isKnown = (from: number, to: number): boolean =>

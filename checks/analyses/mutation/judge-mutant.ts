@@ -1,6 +1,7 @@
 /** Decides what needs one site of a model's rules, by checking its mutant against each baseline. */
 import type { Model } from "../../../models/language/protocol.ts";
 import type { Deadline } from "../../base/deadline.ts";
+import { isLiveness } from "../../model/kinds.ts";
 import type { MutationSite } from "../../model/mutant.ts";
 import type { MutantReport } from "../../results/mutation-report.ts";
 import type { CheckReport } from "../../results/report.ts";
@@ -144,6 +145,11 @@ const findingOf = (
   }
 };
 
+const checksProgress = ({ properties }: CheckReport): boolean =>
+  properties.some(
+    ({ kind, status }) => status === "holds" && (kind === "atQuiescence" || isLiveness(kind)),
+  );
+
 /** Classifies a mutant that passes, by how its states differ from those of the correct rules. */
 const survivalOf = (
   checked: BoundedCheck,
@@ -153,7 +159,7 @@ const survivalOf = (
   const mutated = checked.behaviour();
   if (correct === null || mutated === null) return { outcome: "undecided" };
   const reaches = (ignored?: string): string | null => {
-    const state = newStateIn(mutated, correct, ignored);
+    const state = newStateIn(mutated.states, correct.states, ignored);
     if (state !== null) return `it reaches a state with ${state}`;
     const move = newMoveIn(mutated, correct, ignored);
     return move === null ? null : `a step goes ${move}`;
@@ -173,8 +179,12 @@ const survivalOf = (
     (updated === undefined || isReset === true ? null : reaches());
   if (reason !== null) return { outcome: "unnoticed", reason };
 
+  // A model that checks progress should notice if a run stops where no correct run does.
+  const end = checksProgress(report) ? newStateIn(mutated.ends(), correct.ends(), updated) : null;
+  if (end !== null) return { outcome: "unnoticed", reason: `a run can end with ${end}` };
+
   // If something is forgotten, a run may get stuck although other runs still reach every state.
   const forgets = kind === "send" || kind === "durable" || kind === "update";
-  const mayStall = forgets || newStateIn(correct, mutated) !== null;
+  const mayStall = forgets || newStateIn(correct.states, mutated.states) !== null;
   return { outcome: mayStall ? "progress" : "unneeded" };
 };

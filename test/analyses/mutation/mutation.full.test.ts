@@ -124,6 +124,19 @@ describe("a mutant that no property notices", () => {
     );
   });
 
+  it("is found if it lets a run end early, although a property checks progress", async () => {
+    const outcomeOf = async (...flags: readonly string[]) => {
+      const args = ["check", "two-phase-commit", "--scenario", "messages-repeat", "--mutate"];
+      const { mutants } = (await reported<CheckReport>([...args, ...flags])).report.mutation!;
+      return withChange(mutants, "Ack is not sent");
+    };
+    expect(await outcomeOf()).toMatchObject({
+      outcome: "unnoticed",
+      reason: "a run can end with coordinator.acknowledged = []",
+    });
+    expect(await outcomeOf("--property", "atomicity")).toMatchObject({ outcome: "progress" });
+  });
+
   it("is annotated for GitHub, and refused by --strict unless a comment accepts it", async () => {
     const refused = await strategosHere(
       [...MUTATE, "--strict", "--format", "github"],
