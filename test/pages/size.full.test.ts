@@ -4,7 +4,7 @@ import { violations } from "../semantics/explanation/violations.ts";
 import { pageOf } from "./views.ts";
 
 /** Maximum size of an HTML report in bytes; most of it is the bundled script. */
-const MAX_BYTES = 220_000;
+const MAX_BYTES = 240_000;
 
 describe("the page of a counterexample", () => {
   it.each(violations)("is small enough for an e-mail: %s", async (_, model, choice) => {

@@ -6,10 +6,11 @@ const MIN_HEIGHT = 340;
 
 /**
  * Attach the returned `frame` to an element as its `ref`. `room` is then the element's width and
- * the height from its top to the bottom of the unscrolled window; it is null until the first
- * layout.
+ * the height from its top to the bottom of the unscrolled window, or of the box in which it scrolls.
+ * It is null until the first layout.
+ * @param heightBelow the height for an element that begins below that bottom.
  */
-export const useRoom = () => {
+export const useRoom = (heightBelow = MIN_HEIGHT) => {
   const frame = useRef<HTMLDivElement>(null);
   const [room, setRoom] = useState<{ readonly width: number; readonly height: number } | null>(
     null,
@@ -19,8 +20,8 @@ export const useRoom = () => {
     const element = frame.current!;
     const measure = (): void => {
       const { top, width } = element.getBoundingClientRect();
-      // Unlike `innerHeight`, `clientHeight` does not change when a phone hides its toolbars.
-      const height = Math.max(MIN_HEIGHT, document.documentElement.clientHeight - top - scrollY);
+      const rest = bottomAround(element) - top;
+      const height = Math.max(MIN_HEIGHT, rest > 0 ? rest : Math.min(heightBelow, innerHeight));
       if (width > 0) setRoom({ width: Math.floor(width), height: Math.ceil(height) });
     };
     measure();
@@ -34,4 +35,13 @@ export const useRoom = () => {
   }, []);
 
   return { frame, room };
+};
+
+/** Returns the y coordinate in the window at which the first screen around an element ends. */
+const bottomAround = ({ parentElement: box }: Element): number => {
+  // Unlike `innerHeight`, `clientHeight` does not change when a phone hides its toolbars.
+  if (box === null) return document.documentElement.clientHeight - scrollY;
+  const scrolls = ["auto", "scroll"].includes(getComputedStyle(box).overflowY);
+  const { top } = box.getBoundingClientRect();
+  return scrolls ? top + box.clientHeight - box.scrollTop : bottomAround(box);
 };

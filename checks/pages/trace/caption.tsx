@@ -16,7 +16,7 @@ interface Props {
 const MAX_PAYLOAD = 28;
 
 export const Caption = ({ view, step, lap }: Props) => {
-  const { trace, steps, end, isBad, heading } = view;
+  const { trace, steps, heading } = view;
   const { sentence, time } = steps[step - 1] ?? { sentence: `The start of the ${heading}.` };
   const { round = null, node = null, reads = [] } = trace.steps[step - 1] ?? {};
 
@@ -28,9 +28,6 @@ export const Caption = ({ view, step, lap }: Props) => {
   return (
     <div class="caption">
       <p>
-        {step === steps.length && end !== "" && trace.loop === undefined ? (
-          <strong class={isBad ? "badge bad" : "badge good"}>{end}</strong>
-        ) : null}
         {when === undefined ? null : <span class="faint">{`${when}: `}</span>}
         {sentence === null ? `${node} has ${IDLE}` : withoutLongRecords(sentence, MAX_PAYLOAD)}
         {liars.size > 0 && ` (lied to by ${[...liars].join(", ")})`}

@@ -1,9 +1,10 @@
 /**
- * The interactive trace viewer. Its first screen has the sequence diagram and the values that the
- * property reads, and its second the stage. The reader plays the trace, or selects a step by slider,
+ * The interactive trace viewer, in one frame that fills the rest of the screen. Tabs select the
+ * sequence diagram or the stage. The panels of the current step lie beside the diagram, or in a
+ * narrow frame behind a tab of their own. The reader plays the trace, or selects a step by slider,
  * keyboard or click.
  */
-import { useMemo } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import type { Excerpts } from "../../reports/render/page.ts";
 import type { TraceView } from "../../reports/trace/page-data.ts";
 import { Controls, Keys } from "../parts/controls.tsx";
@@ -29,21 +30,44 @@ interface Props {
   readonly excerpts: Excerpts;
 }
 
-/** The height of the stage in pixels. It grows if the nodes do not fit. */
-const STAGE_HEIGHT = 480;
+/** Sizes in pixels. From the width `wide` on, the panels lie beside the diagram. */
+const FRAME = { wide: 960, heightBelowFirstScreen: 600 } as const;
+/** The pixels that the stage leaves to its caption and to the timeline of the property. */
+const STAGE_MARGIN = 116;
+
+type Tab = "Diagram" | "Stage" | "Step" | "Specification";
 
 export const Player = ({ view, excerpts }: Props) => {
   const last = view.trace.steps.length;
   const { step, lap, isPlaying, toggle, go } = usePlayback(view);
-  const { frame, room } = useRoom();
+  const { frame, room } = useRoom(FRAME.heightBelowFirstScreen);
   const situations = useMemo(() => situationsOf(view), [view]);
   const { cast, momentAt } = useMemo(() => stagingOf(view, situations), [view, situations]);
   const moment = useMemo(() => momentAt(step), [momentAt, step]);
   useKeys(last, go);
 
+  const isWide = room === null || room.width >= FRAME.wide;
+  const tabs: Tab[] = ["Diagram", "Stage"];
+  if (!isWide) tabs.push("Step");
+  if (view.refinement) tabs.push("Specification");
+  const [chosen, choose] = useState<Tab>("Diagram");
+  const tab = tabs.includes(chosen) ? chosen : "Diagram";
+
   return (
     <div class="player">
       <div class="timeline">
+        <div class="view-tabs" role="group" aria-label="view">
+          {tabs.map((name) => (
+            <button
+              key={name}
+              type="button"
+              aria-pressed={name === tab}
+              onClick={() => choose(name)}
+            >
+              {name}
+            </button>
+          ))}
+        </div>
         <Controls step={step} last={last} go={go} sentence={sentenceAt(view, step)}>
           <button type="button" class={isPlaying ? "play playing" : "play"} onClick={toggle}>
             {isPlaying ? "Pause" : "Play"}
@@ -51,35 +75,65 @@ export const Player = ({ view, excerpts }: Props) => {
         </Controls>
       </div>
       <div class="columns" ref={frame} style={room ? { "--height": `${room.height}px` } : {}}>
-        <div class="sidebar">
-          <FinalValues view={view} end={situations[last]!} />
-          <div class="panels" tabIndex={0} role="region" aria-label="details">
-            <StepPanel view={view} step={step}>
-              <Changes
-                now={situations[step]!}
-                before={statesBefore(view, step, situations[step - 1])}
-                arrays={view.trace.arrays}
-              />
-            </StepPanel>
-            <NodesPanel view={view} situation={situations[step]!} />
-          </div>
+        <div class="diagram-pane" hidden={tab !== "Diagram"}>
+          <Swimlanes
+            view={view}
+            step={step}
+            go={go}
+            layout={`${tab} ${room?.width} ${room?.height}`}
+          />
         </div>
-        <Swimlanes view={view} step={step} go={go} room={room} />
-        <SourcePanel view={view} step={step} excerpts={excerpts} />
-        <div class="second-screen">
-          {view.refinement && <Refinement view={view.refinement} step={step} go={go} />}
+        <div
+          class="panels"
+          hidden={tab !== (isWide ? "Diagram" : "Step")}
+          tabIndex={0}
+          role="region"
+          aria-label="details"
+        >
+          <FinalValues view={view} end={situations[last]!} />
+          <StepPanel view={view} step={step}>
+            <Changes
+              now={situations[step]!}
+              before={statesBefore(view, step, situations[step - 1])}
+              arrays={view.trace.arrays}
+            />
+          </StepPanel>
+          <SourcePanel view={view} step={step} excerpts={excerpts} />
+          <NodesPanel view={view} situation={situations[step]!} />
+        </div>
+        <div
+          class="stage-pane"
+          hidden={tab !== "Stage"}
+          tabIndex={0}
+          role="group"
+          aria-label="state"
+        >
           <Caption view={view} step={step} lap={lap} />
           {view.ownView?.problem && <p class="view-problem">{view.ownView.problem}</p>}
           <div class="stage-frame">
-            {room && <Stage cast={cast} moment={moment} width={room.width} height={STAGE_HEIGHT} />}
+            {room && tab === "Stage" && (
+              <Stage
+                cast={cast}
+                moment={moment}
+                width={room.width - SCROLLBAR_WIDTH}
+                height={room.height - STAGE_MARGIN}
+              />
+            )}
           </div>
           <PropertyStrip view={view} step={step} go={go} />
           <Keys />
         </div>
+        {view.refinement && (
+          <div class="refinement-pane" hidden={tab !== "Specification"}>
+            <Refinement view={view.refinement} step={step} go={go} />
+          </div>
+        )}
       </div>
     </div>
   );
 };
+
+const SCROLLBAR_WIDTH = 12;
 
 const sentenceAt = ({ steps }: TraceView, step: number): string =>
   step === 0 ? "before the first step" : (steps[step - 1]?.sentence ?? IDLE);

@@ -17,23 +17,21 @@ export const PropertyStrip = ({ view, step, go }: Props) => {
   const [showsAll, showAll] = useState(false);
   const truths = view.trace.why?.truths ?? [];
   const relevant = truths.filter((truth) => isRelevant(truth, view));
-  const constantCount = truths.length - relevant.length;
+  const hiddenCount = truths.length - relevant.length;
 
   return (
     <div class="strip">
       {(showsAll ? truths : relevant).map((truth) => (
         <Property key={truth.property} truth={truth} view={view} step={step} go={go} />
       ))}
-      {constantCount === 0 ? null : (
+      {hiddenCount === 0 ? null : (
         <button
           type="button"
           class="more"
           aria-expanded={showsAll}
           onClick={() => showAll(!showsAll)}
         >
-          {showsAll
-            ? "fewer"
-            : `and ${constantCount} that never ${constantCount === 1 ? "changes" : "change"}`}
+          {showsAll ? "fewer" : `and ${hiddenCount} more`}
         </button>
       )}
     </div>
@@ -42,8 +40,10 @@ export const PropertyStrip = ({ view, step, go }: Props) => {
 
 type Truth = NonNullable<TraceView["trace"]["why"]>["truths"][number];
 
-const isRelevant = ({ property, holds }: Truth, { trace: { why } }: TraceView): boolean =>
-  property === why?.property || holds.some((value) => value !== holds[0]);
+/** The witnesses that a counterexample meets are collapsed too, since they read as successes. */
+const isRelevant = ({ property, kind, holds }: Truth, { trace, isBad }: TraceView): boolean =>
+  property === trace.why?.property ||
+  (holds.some((value) => value !== holds[0]) && !(isBad && isWitnessKind(kind)));
 
 const Property = ({ truth, view, step, go }: Props & { readonly truth: Truth }) => {
   const { property, kind, holds } = truth;

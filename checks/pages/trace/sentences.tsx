@@ -1,75 +1,109 @@
-/** The sentence beside each step of the sequence diagram. */
+/** The sentence beside each row of the sequence diagram. */
 import { memo } from "preact/compat";
-import type { TraceStepView, TraceView } from "../../reports/trace/page-data.ts";
+import { useMemo } from "preact/hooks";
+import { groupedBy } from "../../base/collections.ts";
+import type { TraceView } from "../../reports/trace/page-data.ts";
 import { isWorldStep } from "../../results/narrowing.ts";
 import type { Diagram } from "./diagram/geometry.ts";
-import type { Row } from "./diagram/places.ts";
-import { HEADING_HEIGHT } from "./diagram/rows.ts";
+import { HEADING_HEIGHT, type StackedRow } from "./diagram/rows.ts";
+import { type Block, stepRangesText } from "./folding/blocks.ts";
+import { hasLie, isFault } from "./folding/key-steps.ts";
 import { withoutLongRecords } from "./values.ts";
 
 interface Props {
   readonly view: TraceView;
   readonly diagram: Diagram;
   readonly step: number;
-  readonly go: (step: number) => void;
+  /** Whether a row can be folded by itself. */
+  readonly isFoldable: boolean;
+  readonly choose: (block: Block) => void;
 }
 
 /**
- * In a trace of the simulator, sentences omit records of more characters than this. In a trace of a
- * model they omit all records, since the diagram's labels have the fields of the messages.
+ * In a trace of the simulator, the sentence of an unfolded row omits records of more characters than
+ * this. In a trace of a model it omits all records, since the diagram's labels have the fields.
  */
 const MAX_PAYLOAD = 20;
 
 /** Only the sentences that become or stop being current are re-rendered. */
-export const Sentences = ({ view, diagram, step, go }: Props) => (
-  <ol class="sentences" style={{ left: `${diagram.width}px` }}>
-    {diagram.rows.slice(1).map((row, index) => (
-      <Sentence
-        key={row.number}
-        row={row}
-        isNow={row.number === step}
-        isFaulty={row.number === view.faultyStep?.step}
-        step={view.steps[index]!}
-        go={go}
-      />
-    ))}
-  </ol>
-);
+export const Sentences = ({ view, diagram, step, isFoldable, choose }: Props) => {
+  const delays = useMemo(() => delayTextsOf(diagram), [diagram]);
+  return (
+    <ol class="sentences" style={{ left: `${diagram.width}px` }}>
+      {diagram.blocks.map((block) => (
+        <Sentence
+          key={block.steps[0]}
+          {...{ view, block, isFoldable, choose }}
+          row={diagram.rows[block.steps[0]!]!}
+          isNow={block.steps.includes(step)}
+          delay={delays.get(block)}
+        />
+      ))}
+    </ol>
+  );
+};
 
-interface SentenceProps extends Pick<Props, "go"> {
-  readonly row: Row;
+const delayTextsOf = ({ arrows, rows }: Diagram): ReadonlyMap<Block, string> => {
+  const delayed = arrows.filter(({ isDelayed }) => isDelayed).map(({ flight }) => flight);
+  return new Map(
+    Array.from(
+      groupedBy(delayed, ({ ended }) => rows[ended!]!.block),
+      ([block, flights]) => {
+        const sent = Math.min(...flights.map((flight) => flight.sent ?? 0));
+        return [block, `delayed since ${sent === 0 ? "the start" : `step ${sent}`}`];
+      },
+    ),
+  );
+};
+
+interface SentenceProps extends Pick<Props, "view" | "isFoldable" | "choose"> {
+  readonly block: Block;
+  /** The row of the block's first step. */
+  readonly row: StackedRow;
   readonly isNow: boolean;
-  readonly isFaulty: boolean;
-  readonly step: TraceStepView;
+  readonly delay: string | undefined;
 }
 
 /** Only the current sentence is in the tab order; arrow keys reach the others. */
-const Sentence = memo(({ row, isNow, isFaulty, step, go }: SentenceProps) => (
-  <li
-    class={row.isPast ? undefined : "aside"}
-    style={{
-      top: `${row.top}px`,
-      height: `${row.height}px`,
-      paddingTop: `${row.heading === null ? 0 : HEADING_HEIGHT}px`,
-    }}
-  >
-    <button
-      type="button"
-      tabIndex={isNow ? 0 : -1}
-      aria-current={isNow ? "step" : undefined}
-      onClick={() => go(row.number)}
+const Sentence = memo(({ view, block, row, isNow, isFoldable, delay, choose }: SentenceProps) => {
+  const { steps, summary } = block;
+  const { time, sentence, details } = view.steps[row.number - 1]!;
+  const step = row.step!;
+  const isStretch = summary?.isStretch ?? false;
+  const kind = isStretch ? "stretch" : hasLie(step) ? "has-lie" : isFault(step) && "has-fault";
+  const classes = [kind, row.isIdle && !isStretch && "idle", !row.isPast && "aside"];
+
+  return (
+    <li
+      class={classes.filter(Boolean).join(" ")}
+      style={{
+        top: `${row.top}px`,
+        height: `${row.height}px`,
+        paddingTop: `${row.heading === null ? 0 : HEADING_HEIGHT}px`,
+      }}
     >
-      <b>{row.number}</b> {step.time === undefined ? null : <time>{`${step.time} `}</time>}
-      <span>
-        {withoutLongRecords(
-          step.sentence ?? `${row.step!.node} is idle`,
-          isWorldStep(row.step!) ? MAX_PAYLOAD : 0,
+      <button
+        type="button"
+        tabIndex={isNow ? 0 : -1}
+        aria-current={isNow ? "step" : undefined}
+        aria-expanded={isFoldable ? summary === null : undefined}
+        onClick={() => choose(block)}
+      >
+        <b>{stepRangesText(steps)}</b> {time === undefined ? null : <time>{`${time} `}</time>}
+        <span>
+          {summary?.text ||
+            withoutLongRecords(
+              sentence ?? `${step.node} is idle`,
+              isWorldStep(step) ? MAX_PAYLOAD : 0,
+            )}
+        </span>
+        {delay && !isStretch && <em class="delay">{` ${delay}`}</em>}
+        {summary?.notes.map(({ kind, text }) => [" ", <code class={`note ${kind}`}>{text}</code>])}
+        {row.number === view.faultyStep?.step && <strong class="faulty-step"> faulty step</strong>}
+        {summary || time === undefined || details.length === 0 ? null : (
+          <small>{details.join("; ")}</small>
         )}
-      </span>
-      {isFaulty && <strong class="faulty-step"> faulty step</strong>}
-      {step.time === undefined || step.details.length === 0 ? null : (
-        <small>{step.details.join("; ")}</small>
-      )}
-    </button>
-  </li>
-));
+      </button>
+    </li>
+  );
+});

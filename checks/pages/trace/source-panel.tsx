@@ -17,7 +17,7 @@ export const SourcePanel = ({ view, step, excerpts }: Props) => {
   const rules = places.length === 1 ? "Rule" : "Rules";
 
   return (
-    <section class="panel sources" tabIndex={0} aria-label="source">
+    <section class="panel sources" aria-label="source">
       {places.length === 0 && property === null && <h2>This step has no source to show.</h2>}
       {places.length === 0 ? null : <h2>{isWorldTrace(trace) ? "Source" : rules}</h2>}
       {places.map((place) => (
@@ -30,7 +30,7 @@ export const SourcePanel = ({ view, step, excerpts }: Props) => {
       ))}
       {property === null ? null : (
         <>
-          <h2>{`Property that the trace ${view.end.replace(" ", ": ")}`}</h2>
+          <h2>Property</h2>
           <Source place={property} section={null} excerpt={excerpts[property]} />
         </>
       )}

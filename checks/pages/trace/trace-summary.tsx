@@ -1,9 +1,11 @@
 /** The summary of a trace: its outcome, the reason, and details on demand. */
+import { capitalised } from "../../base/text.ts";
 import type { Excerpts } from "../../reports/render/page.ts";
 import type { TraceView } from "../../reports/trace/page-data.ts";
 import { propertyMessageText } from "../../reports/trace/property-message.ts";
 import { TimeAxis } from "../histories/time-axis.tsx";
 import { Source } from "../parts/source.tsx";
+import { isRecorded } from "./folding/key-steps.ts";
 import { UnmatchedStep } from "./refinement.tsx";
 import { printTraceValue } from "./values.ts";
 
@@ -20,20 +22,20 @@ export const TraceSummary = ({ view, status, excerpts = {} }: Props) => {
   const { propertyDoc, end, isBad, why, trace, faults, lies, heard, commands } = view;
   const isExplained = propertyDoc !== null || trace.why?.message !== undefined;
   const excerpt = isExplained ? undefined : excerpts[trace.why?.source ?? ""];
+  // An invariant's own message says more than the step at which it fails, which is the last.
+  const isWhyFolded =
+    trace.why?.kind === "always" && trace.why.message !== undefined && !isRecorded(view);
 
   return (
     <section class={isBad ? "story is-bad" : "story"} aria-label="what happens, and why">
       <p class="why">
         {status && <b class="verdict-word">{status} </b>}
-        <strong class={isBad ? "badge bad" : "badge good"}>{end}</strong> {why}
+        <strong class={isBad ? "badge bad" : "badge good"}>{end}</strong>{" "}
+        {propertyDoc && <q>{withoutName(propertyDoc, trace.why?.property ?? "")}</q>}
       </p>
       {view.error === undefined ? null : <p class="claim">{view.error}</p>}
       <PropertyMessage view={view} />
-      {propertyDoc === null ? null : (
-        <p class="claim">
-          <b>{trace.why?.property}</b> {propertyDoc}
-        </p>
-      )}
+      {why && !isWhyFolded && <p class="claim cause">{why}</p>}
       {excerpt && excerpt.text.split("\n").length <= MAX_QUOTED_LINES && (
         <Source place={null} section={null} excerpt={excerpt} />
       )}
@@ -47,6 +49,7 @@ export const TraceSummary = ({ view, status, excerpts = {} }: Props) => {
       )}
       <details>
         <summary>Details</summary>
+        {isWhyFolded && <p>{why}</p>}
         <ObservedValues view={view} />
         <Sentences title="faults" sentences={faults} />
         <Sentences title="lies" sentences={lies} />
@@ -60,6 +63,12 @@ export const TraceSummary = ({ view, status, excerpts = {} }: Props) => {
     </section>
   );
 };
+
+/** Drops the name with which a property's comment may begin, as in `IC2: if the commander…`. */
+const withoutName = (comment: string, name: string): string =>
+  comment.toLowerCase().startsWith(`${name.toLowerCase()}: `)
+    ? capitalised(comment.slice(name.length + 2))
+    : comment;
 
 /** What the violated property says about the violation, word for word. */
 export const PropertyMessage = ({ view }: { readonly view: TraceView }) => {

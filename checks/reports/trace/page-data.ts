@@ -25,8 +25,6 @@ export interface TraceView {
   readonly heading: string;
   /** Outcome of the trace, such as `violates exclusive` or `meets commits`. */
   readonly end: string;
-  /** The values that cause the outcome, such as `replica1: executed = [a] (since step 5)`. */
-  readonly endValues?: readonly string[];
   /** Whether the trace ends in a violation. */
   readonly isBad: boolean;
   readonly trace: Counterexample;

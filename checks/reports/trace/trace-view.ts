@@ -30,7 +30,6 @@ import { evaluateCustomView } from "./stage/own-view.ts";
 import { describeAction } from "./steps-text.ts";
 import { timeTexts } from "./time-text.ts";
 import { turnDescriber } from "./turns-text.ts";
-import { closingValues } from "./violation-details.ts";
 import {
   causalPastTexts,
   faultTexts,
@@ -71,7 +70,6 @@ export const traceView = (
   return {
     heading: `${title}: ${headlineOf(trace, inRounds)}`,
     end: sanitize(end),
-    endValues: closingValues(trace).map(unformatted),
     isBad,
     trace,
     flights: sanitizeReport(flightsOf(rawTrace, circumstances)),
@@ -168,7 +166,7 @@ const stepsOf = (
 };
 
 /**
- * Explains the outcome of a trace: `exclusive holds until step 6, and step 7 violates it; violated
+ * Explains the outcome of a trace: `It holds until step 6, and step 7 violates it; violated
  * by client1 and client2.`
  */
 const whyText = ({ property, kind, truths, nodes }: Why, { steps, traitors }: Counterexample) => {
@@ -181,7 +179,7 @@ const whyText = ({ property, kind, truths, nodes }: Why, { steps, traitors }: Co
   // With traitors, the loyal nodes do not cause the violation; it is only observed at them.
   const verb = isWitnessKind(kind) ? "met by" : traitors.length > 0 ? "observed at" : "violated by";
   const nodesText = nodes.length === 0 ? "" : `; ${verb} ${listed(nodes)}`;
-  return `${property} ${fails}${nodesText}.`;
+  return `It ${truth && isWitnessKind(kind) ? "is " : ""}${fails}${nodesText}.`;
 };
 
 const quiescenceText = (steps: number): string =>

@@ -34,13 +34,6 @@ export const violationDetails = (rawTrace: Counterexample): readonly string[] =>
   ]).map(withPlainSpaces);
 };
 
-/** Returns the lines that close a sequence diagram: the property's message, and what it observes. */
-export const closingValues = (trace: Counterexample): readonly string[] =>
-  nonEmptyTexts([
-    propertyMessageText(trace.why),
-    ...(hasOnlyBareValues(trace) ? [] : firstFew(valueTexts(trace), MAX_LINES)),
-  ]);
-
 /** Whether `violationDetails` has all observed values. If not, they stay below the trace. */
 export const valuesFitEnding = (trace: Counterexample): boolean =>
   !hasOnlyBareValues(trace) &&

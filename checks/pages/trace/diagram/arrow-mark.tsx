@@ -6,7 +6,7 @@ import { arrowLabelOf, isCutShort } from "./label.ts";
 /** SVG markers for arrowheads, shared by all arrows. */
 export const Arrowheads = () => (
   <>
-    {(["plain", "lie", "hollow", "now"] as const).map((kind) => (
+    {(["plain", "lie", "hollow", "delayed", "now"] as const).map((kind) => (
       <marker
         id={`head-${kind}`}
         class={`head ${kind}`}
@@ -30,19 +30,28 @@ interface Props {
 }
 
 export const ArrowMark = ({
-  arrow: { flight, points, isPast, isOfTraitor },
+  arrow: { flight, points, isPast, isOfTraitor, isDelayed },
   isNow = false,
 }: Props) => {
   const { fate, lie } = flight;
   const tip = points.at(-1)!;
   const hasHead = fate === "delivered" || fate === "discarded";
   const head =
-    lie || isOfTraitor ? "lie" : fate === "discarded" ? "hollow" : isNow ? "now" : "plain";
+    lie || isOfTraitor
+      ? "lie"
+      : fate === "discarded"
+        ? "hollow"
+        : isDelayed
+          ? "delayed"
+          : isNow
+            ? "now"
+            : "plain";
   const classes = [
     "arrow",
     fate,
     lie && "lie",
     isOfTraitor && "of-traitor",
+    isDelayed && "delayed",
     !isPast && "aside",
     isNow && "now",
   ];

@@ -10,12 +10,13 @@ import { symbolOf } from "./symbols.ts";
 
 export interface Arrow {
   readonly flight: Flight;
-  /** The corners of the line, from the sender to the tip. The last segment is horizontal. */
+  /** The corners of the line, from the sender to the tip. */
   readonly points: readonly Point[];
   /** Whether the message's step is in the causal past of the trace's outcome. */
   readonly isPast: boolean;
   /** Whether a traitor sends the message, outside synchronous rounds. It need not be a lie. */
   readonly isOfTraitor: boolean;
+  readonly isDelayed: boolean;
 }
 
 /** An arrow leaves its sender diagonally by this many pixels, to pass below an arriving head. */
@@ -23,11 +24,17 @@ const DEPARTURE = 10;
 /** How many pixels before the receiver's lane an arrow ends. */
 const TIP = { dot: 6, fault: 9, quorum: QUORUM_RADIUS + 1, traitor: 2, undelivered: 13 } as const;
 
-export const arrowOf = (route: Route, layout: LaneLayout, rows: readonly StackedRow[]): Arrow => {
+export const arrowOf = (
+  route: Route,
+  layout: LaneLayout,
+  rows: readonly StackedRow[],
+  isDelayed: boolean,
+): Arrow => {
   const { flight, side, track } = route;
-  const { crossings, isPast, step, votes } = rows[route.row]!;
-  const crossing = crossings.find(({ routes }) => routes.includes(route))!;
-  const y = crossing.heights[crossing.routes.indexOf(route)]!;
+  const row = rows[route.row]!;
+  const { isPast, step, votes } = row;
+  const crossing = row.crossings.find(({ routes }) => routes.includes(route));
+  const y = crossing?.heights[crossing.routes.indexOf(route)] ?? row.y;
   const isOfTraitor = step?.round === null && layout.lanes[route.lane]?.isTraitor === true;
   const x = xOf(flight.from, layout);
   const isLoop = flight.from === flight.to;
@@ -36,11 +43,19 @@ export const arrowOf = (route: Route, layout: LaneLayout, rows: readonly Stacked
   const reach = flight.usedIn ? TIP.traitor : votes > 0 ? TIP.quorum : radius;
   const distance = arrives ? reach : TIP.undelivered;
   const tip = { x: xOf(flight.to, layout) + (isLoop ? side : -side) * distance, y };
+  const arrow = { flight, isPast, isOfTraitor, isDelayed };
 
   // A traitor's lie has no sending step, so it starts on the traitor's lane.
-  if (flight.sent === null) return { flight, isPast, isOfTraitor, points: [{ x, y }, tip] };
+  if (flight.sent === null) return { ...arrow, points: [{ x, y }, tip] };
 
   const start = rows[flight.sent]!.y;
+  if (crossing === undefined && !isLoop) {
+    const end = { x: xOf(flight.to, layout), y };
+    const share = distance / Math.hypot(end.x - x, y - start);
+    const before = { x: end.x - (end.x - x) * share, y: y - (y - start) * share };
+    return { ...arrow, points: [{ x, y: start }, before] };
+  }
+
   const trackX = x + side * (CLEARANCE + track * layout.pitch);
   // An arrow leaves a quorum's symbol at its rim, so as not to cover the number of votes.
   const rim = rows[flight.sent]!.votes > 0 ? QUORUM_RADIUS / Math.SQRT2 : 0;
@@ -51,5 +66,5 @@ export const arrowOf = (route: Route, layout: LaneLayout, rows: readonly Stacked
     { x: trackX, y },
     tip,
   ];
-  return { flight, isPast, isOfTraitor, points };
+  return { ...arrow, points };
 };

@@ -9,9 +9,11 @@ interface Props {
   readonly involved: readonly string[];
 }
 
-export const DiagramKey = ({ diagram: { rows, lanes }, involved }: Props) => {
+export const DiagramKey = ({ diagram: { rows, lanes, blocks }, involved }: Props) => {
   const hasNote = (kind: StateNote["kind"]): boolean =>
-    rows.some(({ notes }) => notes.some((note) => note.kind === kind));
+    [...rows, ...blocks.flatMap(({ summary }) => summary ?? [])].some(({ notes }) =>
+      notes.some((note) => note.kind === kind),
+    );
   const hasRedName = lanes.some(({ node, isTraitor }) => !isTraitor && involved.includes(node));
   return (
     <p class="diagram-key">

@@ -74,16 +74,18 @@ export const stateNotesOf = (view: TraceView): readonly (readonly StateNote[])[]
   );
 };
 
-/** Names the witnesses that a step meets for the first time, such as that Paxos chooses a value. */
+/**
+ * Names the witnesses that a step meets for the first time, such as that Paxos chooses a value. A
+ * counterexample has no such notes, since they would read as successes.
+ */
 export const witnessNotesAt = (
   { trace, isBad }: TraceView,
   number: number,
 ): readonly StateNote[] => {
+  if (isBad) return [];
   const node = trace.steps[number - 1]?.node;
-  const violated = isBad ? trace.why?.property : null;
   const texts = (trace.why?.truths ?? [])
     .filter(({ kind, holds }) => isWitnessKind(kind) && holds.indexOf(true) === number)
-    .filter(({ property }) => property !== violated)
     .map(({ property }) => `meets ${property}`);
   return node && texts.length > 0 ? [{ node, kind: "witness", texts: abridge(texts) }] : [];
 };

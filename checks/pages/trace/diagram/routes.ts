@@ -2,6 +2,7 @@
  * Routes messages orthogonally, as wires are routed in a channel. An arrow leaves its sender, runs
  * down a *track* between two lanes while the message is in flight, and crosses to the receiver at a
  * height that is reserved for it. Symbols lie only on lanes, so no arrow meets a bystander's symbol.
+ * An arrow that ends in a folded row has no label, and slants straight from its send to its receipt.
  */
 import { getOrCreate } from "../../../base/collections.ts";
 import { listed } from "../../../base/text.ts";
@@ -9,6 +10,7 @@ import { shortMessageText } from "../../../reports/trace/message-text.ts";
 import type { TraceView } from "../../../reports/trace/page-data.ts";
 import { reuseRemark, votersText } from "../../../reports/trace/quorum-text.ts";
 import type { Flight } from "../../../semantics/explanation/in-flight.ts";
+import type { Block } from "../folding/blocks.ts";
 import { arrowLabelOf } from "./label.ts";
 
 export interface Route {
@@ -35,9 +37,19 @@ export interface Route {
  */
 const MAX_LABELLED = 8;
 
-export const routesOf = (view: TraceView): readonly Route[] => {
+/** @param folded the blocks of steps whose rows are folded. */
+export const routesOf = (view: TraceView, folded: readonly Block[]): readonly Route[] => {
   const { trace } = view;
-  const flights = view.flights.filter((flight) => !isSpareVote(flight, view));
+  const blocks = new Map(folded.flatMap((block) => block.steps.map((step) => [step, block])));
+  // Folded rows show neither the messages that stay in flight nor those within a stretch.
+  const isFoldedAway = ({ sent, since, ended }: Flight): boolean => {
+    const block = blocks.get(ended ?? (since || 1));
+    if (block === undefined) return false;
+    return ended === null || (block.steps.length > 1 && block === blocks.get(sent ?? 0));
+  };
+  const flights = view.flights.filter(
+    (flight) => !isSpareVote(flight, view) && !isFoldedAway(flight),
+  );
   const nodes = Object.keys(trace.initial);
   const reused = flights.filter(({ usedIn }) => usedIn !== undefined);
   const routes = flights.map((flight) => {
@@ -60,7 +72,7 @@ export const routesOf = (view: TraceView): readonly Route[] => {
     };
   });
 
-  const tracks = assignTracks(routes);
+  const tracks = assignTracks(routes.filter(({ row }) => !blocks.has(row)));
   return routes.map((route) => ({ ...route, track: tracks.get(bundleOf(route)) ?? 0 }));
 };
 

@@ -13,19 +13,21 @@ interface Props {
 }
 
 export const RowMarks = ({ row, diagram }: Props) => {
-  const { step, y, isPast, number, votes, crossings } = row;
+  const { step, y, isPast, number, votes, crossings, block } = row;
   if (step === null) return null;
   return (
     <g class={isPast ? "marks" : "marks aside"}>
-      <text class="step-number" x={GUTTER - 2} y={y + 4}>
-        {number}
-      </text>
-      {step.duration === undefined ? null : (
+      {block.summary === null && (
+        <text class="step-number" x={GUTTER - 2} y={y + 4}>
+          {number}
+        </text>
+      )}
+      {step.duration === undefined || block.summary?.isStretch ? null : (
         <rect
           class="elapse"
-          x={GUTTER + 4}
+          x={leftOf(diagram)}
           y={y - 9}
-          width={diagram.width - GUTTER - 8}
+          width={diagram.width - leftOf(diagram) - 4}
           height={18}
           rx={4}
         />
@@ -43,17 +45,23 @@ export const RowMarks = ({ row, diagram }: Props) => {
   );
 };
 
-const Mark = ({ step, row: { y, isIdle, votes }, diagram }: Props & { readonly step: Step }) => {
+/** The left end of a symbol that crosses all lanes. Only unfolded rows have a number before it. */
+const leftOf = ({ isFolded }: Diagram): number => (isFolded ? 0 : GUTTER) + 4;
+
+const Mark = ({ step, row: { y, isIdle, block }, diagram }: Props & { readonly step: Step }) => {
   const symbol = symbolOf(step);
   const x = xOf(step.node, diagram);
   const ends = [step, ...step.partners].map(({ node }) => xOf(node, diagram));
+  const hasVotes = block.steps
+    .map((number) => diagram.rows[number]!)
+    .some((other) => other.votes > 0 && other.step?.node === step.node);
   const between = { x1: Math.min(...ends), x2: Math.max(...ends) };
 
   switch (symbol.shape) {
     case "none":
       return null;
     case "dot":
-      return votes > 0 ? null : <circle class="acts" cx={x} cy={y} r={isIdle ? 2.5 : 5} />;
+      return hasVotes ? null : <circle class="acts" cx={x} cy={y} r={isIdle ? 2.5 : 5} />;
     case "square":
       return <rect class="acts" x={x - 5} y={y - 5} width={10} height={10} rx={2} />;
     case "clock":
@@ -93,7 +101,7 @@ const Mark = ({ step, row: { y, isIdle, votes }, diagram }: Props & { readonly s
     case "heal":
       return (
         <g class={`cut ${step.action}`}>
-          <line x1={GUTTER + 4} x2={diagram.width - 4} y1={y} y2={y} />
+          <line x1={leftOf(diagram)} x2={diagram.width - 4} y1={y} y2={y} />
         </g>
       );
   }

@@ -2,11 +2,13 @@
  * The vertical layout of a sequence diagram. A step's row is a stack of bands: a heading, the
  * arrows that arrive, the step's symbol, its notes, and the arrows that end without arriving. Each
  * label has a band to itself, so it covers no other label and no arrowhead, however long it is.
+ * A folded row has only the symbols of its steps, side by side.
  */
 import { getOrCreate } from "../../../base/collections.ts";
 import { LOOP_HEADING } from "../../../reports/trace/message-text.ts";
 import type { TraceView } from "../../../reports/trace/page-data.ts";
 import type { Step } from "../../../results/trace.ts";
+import type { Block } from "../folding/blocks.ts";
 import { isCutShort, LABEL_WIDTH, type TextBlock, textBlockOf, textWidth } from "./label.ts";
 import { CLEARANCE, GUTTER, type LaneLayout } from "./lanes.ts";
 import { type StateNote, stateNotesOf, witnessNotesAt } from "./notes.ts";
@@ -15,6 +17,8 @@ import type { Route } from "./routes.ts";
 import { spansLanes, symbolOf } from "./symbols.ts";
 
 export interface StackedRow extends Row {
+  /** The steps that share this row. The initial state counts as step 0. */
+  readonly block: Block;
   /** The height at which each arrow of this row crosses the lanes, and that of its label. */
   readonly crossings: readonly Crossing[];
   /** The size of the quorum that the step acts on; 0 if there is none. */
@@ -42,14 +46,22 @@ interface Crossing {
 const BAND = { padding: 5, bare: 7, symbol: 11, idle: 8, vote: 9 } as const;
 /** A short trace gets rows of up to `row` pixels, as long as together they fit into `total`. */
 const ROOMY = { row: 50, total: 400 } as const;
+/** The least heights of folded rows: the initial state, an idle turn, and any other. */
+export const FOLDED_HEIGHT = { start: 6, idle: 8, row: 22 } as const;
 export const QUORUM_RADIUS = 8;
 export const HEADING_HEIGHT = 22;
 /** The distance from the centre of a symbol to the label beside it. */
 export const SYMBOL_MARGIN = 12;
 
-/** @param minHeights the height that the sentence of each step needs, from step 1 on. */
+const NO_LABEL = { lines: [], width: 0, height: 0 } as const;
+
+/**
+ * Returns a row for the initial state and one for each step. Those of one block coincide.
+ * @param minHeights the height that the sentence of each block needs.
+ */
 export const layOutRows = (
   view: TraceView,
+  blocks: readonly Block[],
   routes: readonly Route[],
   layout: LaneLayout,
   minHeights: readonly number[],
@@ -58,39 +70,58 @@ export const layOutRows = (
   const notes = [[], ...stateNotesOf(view)];
   const past = why && new Set([0, ...why.past]);
   const roomy = Math.min(ROOMY.row, Math.floor(ROOMY.total / steps.length));
+  const initial: Block = { steps: [0], summary: blocks[0]?.summary ?? null };
   let bottom = 0;
 
-  return [null, ...steps].map((step, number) => {
+  const factsOf = (number: number) => ({
+    number,
+    step: steps[number - 1] ?? null,
+    isIdle: view.steps[number - 1]?.sentence === null,
+    votes: view.steps[number - 1]?.quorum?.voters.length ?? 0,
+  });
+  const unfoldedBands = (number: number, start: number, minHeight: number) => {
+    const facts = factsOf(number);
+    const ending = routes.filter(({ row }) => row === number);
+    const stepNotes = [...notes[number]!, ...witnessNotesAt(view, number)];
+    const stackFrom = (y: number) => stackBands(facts, ending, stepNotes, layout, y);
+    const least = Math.max(minHeight, facts.step === null || facts.isIdle ? 0 : roomy);
+    const spare = Math.max(0, least - stackFrom(0).end);
+    const bands = stackFrom(start + Math.floor(spare / 2));
+    return { ...bands, end: bands.end + Math.ceil(spare / 2) };
+  };
+  const foldedBands = (block: Block, start: number, minHeight: number) => {
+    const { start: first, idle, row } = FOLDED_HEIGHT;
+    const isIdle = block.summary?.text === "";
+    const height = block === initial ? first : isIdle ? idle : Math.max(row, minHeight);
+    const y = start + Math.floor(height / 2);
+    const label = { ...NO_LABEL, y };
+    return { y, crossings: [], labelSides: [], label, notes: [], end: start + height };
+  };
+
+  const rows = [initial, ...blocks].flatMap((block, index) => {
+    const number = block.steps[0]!;
+    const step = steps[number - 1];
     const round = step?.round === steps[number - 2]?.round ? null : (step?.round ?? null);
     const heading = number - 1 === loop ? LOOP_HEADING : round === null ? null : `round ${round}`;
-    const isIdle = view.steps[number - 1]?.sentence === null;
-    const ending = routes.filter(({ row }) => row === number);
-    const votes = view.steps[number - 1]?.quorum?.voters.length ?? 0;
-    const stepNotes = [...notes[number]!, ...witnessNotesAt(view, number)];
-    const stackFrom = (y: number) =>
-      stackBands({ step, isIdle, votes }, ending, stepNotes, layout, y);
-
     const top = bottom;
     const start = top + (heading === null ? 0 : HEADING_HEIGHT);
-    const least = Math.max(minHeights[number - 1] ?? 0, step === null || isIdle ? 0 : roomy);
-    const spare = Math.max(0, least - stackFrom(0).end);
-    const { end, ...bands } = stackFrom(start + Math.floor(spare / 2));
-    bottom = end + Math.ceil(spare / 2);
+    const minHeight = minHeights[index - 1] ?? 0;
+    const { end, ...bands } =
+      block.summary === null
+        ? unfoldedBands(number, start, minHeight)
+        : foldedBands(block, start, minHeight);
+    bottom = end;
 
-    const isPast = past?.has(number) ?? true;
-    return {
-      number,
-      top,
-      height: bottom - top,
-      round,
-      heading,
-      step,
-      isPast,
-      isIdle,
-      votes,
-      ...bands,
-    };
+    const isPast = block.steps.some((other) => past?.has(other) ?? true);
+    const shared = { block, top, height: bottom - top, isPast, ...bands };
+    return block.steps.map((other) => ({
+      ...shared,
+      ...factsOf(other),
+      ...(other === number ? { round, heading } : { round: null, heading: null }),
+      ...(block.summary?.isStretch && { votes: 0 }),
+    }));
   });
+  return rows.toSorted((a, b) => a.number - b.number);
 };
 
 const stackBands = (

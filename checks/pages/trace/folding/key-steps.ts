@@ -1,0 +1,57 @@
+/** Finds the steps and the messages that explain the outcome of a trace. */
+import { groupedBy } from "../../../base/collections.ts";
+import type { TraceView } from "../../../reports/trace/page-data.ts";
+import { isFaultAction } from "../../../results/faults.ts";
+import { isExcerptStep, isWorldStep } from "../../../results/narrowing.ts";
+import type { Step } from "../../../results/trace.ts";
+import type { Flight } from "../../../semantics/explanation/in-flight.ts";
+
+export const isFault = ({ action, storeFault, unsent }: Step): boolean =>
+  isFaultAction(action) || storeFault !== undefined || unsent !== null;
+
+export const hasLie = ({ lie, reads }: Step): boolean => lie || reads.some((read) => read.lie);
+
+/** Whether a trace was recorded from real code, in the simulator or in logs. */
+export const isRecorded = ({ trace }: TraceView): boolean =>
+  trace.steps.some((step) => isWorldStep(step) || isExcerptStep(step));
+
+/**
+ * Returns the faulty step, the faults, the lies, the steps that last changed a field which the
+ * property reads, and the last step.
+ */
+export const keyStepsOf = ({ trace: { steps, why }, faultyStep }: TraceView): ReadonlySet<number> =>
+  new Set([
+    ...(faultyStep ? [faultyStep.step] : []),
+    ...steps.flatMap((step, index) => (isFault(step) || hasLie(step) ? [index + 1] : [])),
+    ...(why?.fields ?? []).flatMap(({ since }) => since ?? []),
+    steps.length,
+  ]);
+
+/**
+ * Returns the messages of a model that arrive late. While such a message is in flight, time passes,
+ * its sender or receiver has a timeout or a fault, or a later message overtakes it. The replies that
+ * make up a quorum do not overtake one another.
+ */
+export const delayedFlightsOf = (view: TraceView): ReadonlySet<Flight> => {
+  const { steps } = view.trace;
+  if (isRecorded(view) || steps[0]?.round !== null) return new Set();
+
+  const delivered = view.flights.filter(({ fate }) => fate === "delivered");
+  const arrivals = groupedBy(delivered, ({ ended }) => ended);
+  const isDelayed = ({ from, to, tag, sent, ended }: Flight): boolean => {
+    if (sent === null || ended === null) return false;
+    const overtakes = (other: Flight): boolean =>
+      other.to === to && (other.sent ?? 0) > sent && (other.tag !== tag || other.from === from);
+    const disturbs = (step: Step): boolean =>
+      (step.node === from || step.node === to) && (step.action === "timer" || isFault(step));
+    return steps
+      .slice(sent, ended - 1)
+      .some(
+        (step, index) =>
+          step.duration !== undefined ||
+          disturbs(step) ||
+          arrivals.get(sent + index + 1)?.some(overtakes),
+      );
+  };
+  return new Set(delivered.filter(isDelayed));
+};
