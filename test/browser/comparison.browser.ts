@@ -22,7 +22,7 @@ import { DESKTOP, PHONE, usePages, ZOOMED } from "./browser.ts";
 import { flawsIn } from "./first-screen.ts";
 import { expectToFit, widthOf } from "./fitting.ts";
 import { expectNoInjection, LONG } from "./injection.ts";
-import { toEnd } from "./shown.ts";
+import { toEnd, withTab } from "./shown.ts";
 import { focus } from "./tab-stops.ts";
 import { written } from "./written.ts";
 
@@ -43,7 +43,7 @@ it("a cell of `compare` leads to its run by keyboard alone, and back", async () 
   await page.keyboard.press("Enter");
   await page.locator(".player").waitFor();
   expect(await page.locator(".why .bad").textContent()).toBe("two nodes decide differently");
-  expect(await (await toEnd(page)).locator(".stage .wall").count()).toBe(1);
+  expect(await (await toEnd(page)).locator(".diagram .span.cut-off").count()).toBeGreaterThan(0);
   await page.keyboard.press("Shift+Tab");
   await page.keyboard.press("Enter");
   await expect.poll(() => page.locator(":focus").textContent()).toBe("three-phase-commit");
@@ -62,6 +62,7 @@ it("a cell of `split-brain` leads to the two leaders, or says that there is none
   expect(await cellsIn(page, 1)).toEqual(["one", "none", "one", "one", "one", "one"]);
   await page.locator("td.bad a").first().click();
   await page.locator(".player").waitFor();
+  await withTab(page, "Stage");
   expect(await (await toEnd(page)).locator(".actor.isCulprit").count()).toBe(2);
   await page.goBack();
   await page.getByRole("link", { name: "none" }).click();
@@ -97,7 +98,7 @@ it.each([DESKTOP, PHONE, ZOOMED])(
       const page = await open(html, { viewport });
       expect([await flawsIn(page), await widthOf(page)]).toEqual([[], viewport.width]);
       await page.locator("td.bad a").first().click();
-      await page.locator(".stage").waitFor();
+      await page.locator(".player").waitFor();
       expect([await flawsIn(page), await widthOf(page)]).toEqual([[], viewport.width]);
     }
   },

@@ -47,7 +47,7 @@ export const flawsIn = (page: Page): Promise<readonly string[]> =>
       }),
     );
     // Source code, messages and exact values need their braces, as does `Vote {term: 2}` in a sentence.
-    const exact = ".source, .player .panel, .diagram .label, .run-end code, .letter, .actor-tab";
+    const exact = ".source, .player .panel, .diagram .label, .sentences, .letter, .actor-tab";
     const json = texts
       .filter(({ node }) => !node.parentElement!.closest(exact))
       .filter(({ text }) => /^[^{]*(?<![A-Z]\w* )\{/.test(text))

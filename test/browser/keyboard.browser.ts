@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/html.ts";
 import { syntheticPage, ringTrace } from "../pages/synthetic.ts";
 import { usePages } from "./browser.ts";
-import { stepOf, toEnd, toStart } from "./shown.ts";
+import { stepOf, toEnd, toStart, withTab } from "./shown.ts";
 import { focus, stopsIn } from "./tab-stops.ts";
 import { written } from "./written.ts";
 
@@ -17,18 +17,19 @@ describe("keyboard navigation with Tab", () => {
       "Parameters",
       "colours",
       "Details",
+      "Diagram",
+      "Stage",
       "Play",
       "to the start",
       "one step back",
       "one step forward",
       "to the end",
       "step",
-      "final values",
-      "details",
       "sequence diagram",
-      "5 participant2 on expiry of CoordinatorTimeout",
-      "source",
-      "and 4 that never change",
+      expect.stringMatching(/^5 participant2 on expiry of CoordinatorTimeout/),
+      expect.stringMatching(/old all$/),
+      "details",
+      "final values",
       expect.stringContaining("Starts in idle."),
       expect.stringContaining("Starts in working."),
       "As Mermaid",
@@ -75,11 +76,12 @@ describe("without a mouse", () => {
     await page.keyboard.press("Space");
     expect(await more.isVisible()).toBe(false);
 
+    await withTab(page, "Stage");
     const properties = page.locator(".property");
     expect(await properties.count()).toBe(3);
-    await focus(page, "and 4 that never change");
+    await focus(page, "and 5 more");
     await page.keyboard.press("Enter");
-    expect(await properties.count()).toBe(7);
+    expect(await properties.count()).toBe(8);
     await page.keyboard.press("Enter");
     expect(await properties.count()).toBe(3);
   });
@@ -94,9 +96,9 @@ describe("without a mouse", () => {
     expect(await stepOf(page)).toBe(0);
   });
 
-  it("an overflowing source panel uses the vertical keys for scrolling", async () => {
+  it("the overflowing panels use the vertical keys for scrolling", async () => {
     const page = await toEnd(await open(html, { viewport: { width: 1280, height: 620 } }));
-    await focus(page, "source");
+    await focus(page, "details");
     // Use synthetic events: real key presses start smooth scrolls that would interfere.
     const left = await page.evaluate(() =>
       ["ArrowDown", "ArrowUp", "PageDown", "PageUp", "Home", "End"].filter((key) => {
@@ -116,6 +118,7 @@ describe("without a mouse", () => {
 
   it("a diagram wider than its frame scrolls sideways only", async () => {
     const page = await toEnd(await open(htmlOf(await syntheticPage(ringTrace(20, 40)))));
+    await withTab(page, "Unfold all");
     await focus(page, "sequence diagram");
     const left = () => page.evaluate(() => document.querySelector(".swimlanes")!.scrollLeft);
     const before = await left();

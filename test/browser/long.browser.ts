@@ -4,12 +4,14 @@ import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/html.ts";
 import { syntheticPage, ringTrace } from "../pages/synthetic.ts";
 import { usePages } from "./browser.ts";
-import { shownBy, stepOf, toEnd } from "./shown.ts";
+import { shownBy, stepOf, toEnd, withTab } from "./shown.ts";
 
 const open = usePages();
 
 const opened = async (nodes: number, steps: number): Promise<Page> =>
-  toEnd(await open(htmlOf(await syntheticPage(ringTrace(nodes, steps)))));
+  toEnd(
+    await withTab(await open(htmlOf(await syntheticPage(ringTrace(nodes, steps)))), "Unfold all"),
+  );
 
 /** Returns the number of DOM mutations that each key press causes. */
 const changesBy = (page: Page, keys: readonly string[]): Promise<readonly number[]> =>
@@ -56,7 +58,7 @@ describe("a trace of 200 steps", () => {
         "node4 receives Ball {lap: 198} from node3, sends Ball {lap: 199} to node1",
         "node4 balls 196 → 200",
       ],
-      words: ["safe: fails", "begins: met"],
+      words: ["safe: fails"],
     });
   });
 

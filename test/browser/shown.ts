@@ -47,11 +47,25 @@ export const stepOf = async (page: Page): Promise<number> => {
   const { count, said, row } = await shownBy(page);
   const value = await page.getByRole("slider", { name: "step" }).inputValue();
   const numbers = [/^step (\d+) of/.exec(count)?.[1], /^step (\d+):/.exec(said)?.[1], value];
-  const current = row === null ? "0" : /^\d+/.exec(row)?.[0];
+  const [from] = numbers;
+  const current = isInRow(Number(from), row ?? "0") ? from : row;
   const [number, ...others] = new Set([...numbers, current]);
   if (others.length > 0)
     throw new Error(`the page shows several steps: ${[...numbers, current].join()}`);
   return Number(number);
+};
+
+/** Whether a row that begins with step numbers, such as `3–4, 7`, has a step. */
+const isInRow = (step: number, row: string): boolean =>
+  (/^\d+(?:(?:–|, )\d+)*/.exec(row)?.[0] ?? "").split(", ").some((range) => {
+    const [first = 0, last = first] = range.split("–").map(Number);
+    return first <= step && step <= last;
+  });
+
+/** Selects a tab of the player. */
+export const withTab = async (page: Page, name: string): Promise<Page> => {
+  await page.getByRole("button", { name, exact: true }).click();
+  return page;
 };
 
 /** Goes to the last step. */

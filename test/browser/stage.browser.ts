@@ -7,11 +7,12 @@ import { violationsInBothSchemes } from "./axe.ts";
 import { DESKTOP, PHONE, usePages, ZOOMED } from "./browser.ts";
 import { flawsIn } from "./first-screen.ts";
 import { widthOf } from "./fitting.ts";
-import { stepOf, toEnd, toStart } from "./shown.ts";
+import { stepOf, toEnd, toStart, withTab } from "./shown.ts";
 import { focus } from "./tab-stops.ts";
 import { written } from "./written.ts";
 
 const open = usePages();
+const openStage: typeof open = async (...what) => withTab(await open(...what), "Stage");
 const checked = (words: string): Promise<string> => written("check", ...words.split(" "));
 
 const figure8 = await checked("figure-8 --bug commits-old-entries");
@@ -40,11 +41,14 @@ describe.each([
   it.each([DESKTOP, PHONE, ZOOMED])(
     "has no JSON and no overlap in any step: %o",
     async (viewport) => {
-      const page = await toStart(await open(html, { viewport }));
+      const page = await open(html, { viewport });
       const last = Number(await page.getByRole("slider").getAttribute("max"));
-      for (let step = 0; step <= last; step++) {
-        expect([step, await flawsIn(page)]).toEqual([step, []]);
-        await page.keyboard.press("ArrowRight");
+      for (const tab of ["Diagram", "Stage"]) {
+        await toStart(await withTab(page, tab));
+        for (let step = 0; step <= last; step++) {
+          expect([tab, step, await flawsIn(page)]).toEqual([tab, step, []]);
+          await page.keyboard.press("ArrowRight");
+        }
       }
       expect(await widthOf(page)).toBe(viewport.width);
     },
@@ -54,8 +58,8 @@ describe.each([
     const page = await open(html);
     // A trace with a faulty step opens there, and not at the violation.
     if ((await page.locator(".faulty-row").count()) > 0) await toEnd(page);
-    expect(await stepOf(page)).toBe(await page.locator(".sentences li").count());
-    for (const part of [".why", ".play", ".lanes", ".cursor", ".run-end", ".final-values"]) {
+    expect(await page.locator(".count").textContent()).toMatch(/^step (\d+) of \1$/);
+    for (const part of [".why", ".play", ".lanes", ".cursor", ".final-values"]) {
       const { y, height } = (await page.locator(part).boundingBox())!;
       expect([part, y >= 0 && y + height <= DESKTOP.height]).toEqual([part, true]);
     }
@@ -76,7 +80,7 @@ describe.each([
 });
 
 it("planted overlaps and JSON are detected", async () => {
-  const page = await open(generals);
+  const page = await openStage(generals);
   await page.evaluate(() => {
     const [first, second] = document.querySelectorAll<HTMLElement>(".actor");
     second!.style.translate = first!.style.translate;
@@ -89,13 +93,13 @@ it("planted overlaps and JSON are detected", async () => {
 
 describe("the stage shows", () => {
   it("logs as rows of boxes, in which the committed entry is missing from the leader's", async () => {
-    const page = await toEnd(await open(figure8));
+    const page = await toEnd(await openStage(figure8));
     expect(await textsOf(page, ".logs tbody tr")).toEqual(["S1 1", "S2 2", "S3 1"]);
     expect(await textsOf(page, ".logs tr:has(.is-committed) th")).toEqual(["S1"]);
   });
 
   it("three generals as a triangle, and the lie on its message", async () => {
-    const page = await toEnd(await open(generals));
+    const page = await toEnd(await openStage(generals));
     const [top, left, right] = await Promise.all(
       [0, 1, 2].map(async (at) => (await page.locator(".actor").nth(at).boundingBox())!),
     );
@@ -112,7 +116,7 @@ describe("the stage shows", () => {
   });
 
   it("four generals in the corners of a phone, with the lies between them", async () => {
-    const page = await toEnd(await open(four, { viewport: PHONE }));
+    const page = await toEnd(await openStage(four, { viewport: PHONE }));
     const cards = await Promise.all(
       (await page.locator(".actor").all()).map((one) => one.boundingBox()),
     );
@@ -123,14 +127,14 @@ describe("the stage shows", () => {
   });
 
   it("a crashed node as down", async () => {
-    const page = await toStart(await open(crash));
+    const page = await toStart(await openStage(crash));
     expect(await page.locator(".actor.is-down").count()).toBe(0);
     await toEnd(page);
     expect(await textsOf(page, ".actor.is-down b")).toEqual(["coordinator"]);
   });
 
   it("a partition as a wall", async () => {
-    const page = await toStart(await open(splitBrain));
+    const page = await toStart(await openStage(splitBrain));
     expect(await page.locator(".wall").count()).toBe(0);
     await toEnd(page);
     expect(await page.locator(".wall").count()).toBe(1);
@@ -139,7 +143,7 @@ describe("the stage shows", () => {
 
   it("all of these accessibly", async () => {
     for (const html of [figure8, splitBrain, lasso]) {
-      const page = await open(html, { viewport: ZOOMED });
+      const page = await openStage(html, { viewport: ZOOMED });
       expect(await violationsInBothSchemes(await toEnd(page))).toEqual([]);
     }
   });
@@ -181,7 +185,7 @@ describe("the play button", () => {
   });
 
   it("repeats the cycle of a lasso, and counts the laps", async () => {
-    const page = await toEnd(await open(lasso));
+    const page = await toEnd(await openStage(lasso));
     const [before = ""] = await textsOf(page, ".lasso");
     const [first = 0, last = 0] = /^steps (\d+)–(\d+) repeat forever: lap 1$/
       .exec(before)!

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Page } from "playwright-core";
 
 import { usePages } from "./browser.ts";
-import { shownBy, stepOf, toEnd } from "./shown.ts";
+import { shownBy, stepOf, toEnd, withTab } from "./shown.ts";
 import { written } from "./written.ts";
 
 const open = usePages();
@@ -109,7 +109,7 @@ describe("a page of a trace", () => {
   });
 
   it("says for which step a property holds, away from the cell of the violation", async () => {
-    const property = (await opened(0)).locator(".property:has(.main)");
+    const property = (await withTab(await opened(0), "Stage")).locator(".property:has(.main)");
     expect(await property.locator(".status").textContent()).toBe("holds at step 0");
     const status = (await property.locator(".status").boundingBox())!;
     const cells = (await property.locator(".cells").boundingBox())!;
@@ -220,7 +220,7 @@ describe("the current step changes", () => {
 
   it("with a click on a property's timeline", async () => {
     const page = await opened();
-    const cells = page.locator(".cells").first();
+    const cells = (await withTab(page, "Stage")).locator(".cells").first();
     const { width } = (await cells.boundingBox())!;
     for (const step of [0, 4, 1, 5]) {
       await cells.click({ position: { x: ((step + 0.5) * width) / (LAST + 1), y: 6 } });

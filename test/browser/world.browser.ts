@@ -37,10 +37,11 @@ describe("the page of a world", () => {
 
   it("shows each step with its time, message, line and observed values", async () => {
     const page = await toEnd(await open(await htmlOf(shop("racy"), "1; net ann>db #2=5")));
+    await page.getByRole("button", { name: "Stage" }).click();
     expect(await page.locator(".stage .mark").allTextContents()).toEqual(["sold annbob"]);
     expect(await shownBy(page)).toMatchObject({
       step: ["Step 10, at 8 ms", "db → bob: db.set returns undefined", "sold: + bob"],
-      words: ["never oversold: fails", "sells: met"],
+      words: ["never oversold: fails"],
       nodes: ["sold[ann, bob]", "ann", "bob", "db"],
     });
     for (let back = 0; back < 3; back++) await page.keyboard.press("ArrowLeft");

@@ -24,7 +24,7 @@ const opened = async (command, file) => {
   const viewport = { width: 1280, height: 720 };
   const page = await browser.newPage({ viewport, reducedMotion: "reduce" });
   await page.goto(pathToFileURL(join(cwd, file)).href);
-  await page.locator(".stage, .drawing, figure").first().waitFor();
+  await page.locator(".stage, .player, .drawing, figure").first().waitFor();
   return page;
 };
 

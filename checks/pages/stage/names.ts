@@ -36,7 +36,7 @@ export const namesOf = ({ nodes, enumerations }: Cast): Names => {
  * Abbreviates each node id to the shortest prefix that distinguishes its role, and its number:
  * `server1` becomes `S1`, but `saga` and `stock` become `Sa` and `St`.
  */
-const shortNames = (ids: readonly string[]): ReadonlyMap<string, string> => {
+export const shortNames = (ids: readonly string[]): ReadonlyMap<string, string> => {
   const nodes = ids.map((id) => ({ id, role: id.replace(/(?<=.)\d+$/, "") }));
   const shorts = nodes.map(({ id, role }) => {
     const [initial = "", ...letters] = role;

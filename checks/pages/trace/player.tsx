@@ -10,6 +10,7 @@ import type { TraceView } from "../../reports/trace/page-data.ts";
 import { Controls, Keys } from "../parts/controls.tsx";
 import { useKeys } from "../parts/keys.ts";
 import { useRoom } from "../parts/room.ts";
+import type { Size } from "../stage/boxes.ts";
 import { Stage } from "../stage/stage.tsx";
 import { Caption } from "./caption.tsx";
 import { Changes } from "./changes.tsx";
@@ -32,8 +33,11 @@ interface Props {
 
 /** Sizes in pixels. From the width `wide` on, the panels lie beside the diagram. */
 const FRAME = { wide: 960, heightBelowFirstScreen: 600 } as const;
-/** The pixels that the stage leaves to its caption and to the timeline of the property. */
-const STAGE_MARGIN = 116;
+/**
+ * Sizes in pixels. The stage leaves `margin` to its caption and to the timeline of the property. In
+ * a frame narrower than `phone`, its labels need a height that the reader may have to scroll.
+ */
+const STAGE = { margin: 116, scrollbar: 12, phone: 600, phoneHeight: 480 } as const;
 
 type Tab = "Diagram" | "Stage" | "Step" | "Specification";
 
@@ -112,12 +116,7 @@ export const Player = ({ view, excerpts }: Props) => {
           {view.ownView?.problem && <p class="view-problem">{view.ownView.problem}</p>}
           <div class="stage-frame">
             {room && tab === "Stage" && (
-              <Stage
-                cast={cast}
-                moment={moment}
-                width={room.width - SCROLLBAR_WIDTH}
-                height={room.height - STAGE_MARGIN}
-              />
+              <Stage cast={cast} moment={moment} {...stageSizeIn(room)} />
             )}
           </div>
           <PropertyStrip view={view} step={step} go={go} />
@@ -133,7 +132,10 @@ export const Player = ({ view, excerpts }: Props) => {
   );
 };
 
-const SCROLLBAR_WIDTH = 12;
+const stageSizeIn = ({ width, height }: Size): Size =>
+  width < STAGE.phone
+    ? { width, height: Math.max(height - STAGE.margin, STAGE.phoneHeight) }
+    : { width: width - STAGE.scrollbar, height: height - STAGE.margin };
 
 const sentenceAt = ({ steps }: TraceView, step: number): string =>
   step === 0 ? "before the first step" : (steps[step - 1]?.sentence ?? IDLE);

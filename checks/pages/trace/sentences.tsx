@@ -25,6 +25,9 @@ interface Props {
  */
 const MAX_PAYLOAD = 20;
 
+/** A note of up to this many characters stays on one line. */
+const MAX_UNBROKEN = 18;
+
 /** Only the sentences that become or stop being current are re-rendered. */
 export const Sentences = ({ view, diagram, step, isFoldable, choose }: Props) => {
   const delays = useMemo(() => delayTextsOf(diagram), [diagram]);
@@ -98,7 +101,10 @@ const Sentence = memo(({ view, block, row, isNow, isFoldable, delay, choose }: S
             )}
         </span>
         {delay && !isStretch && <em class="delay">{` ${delay}`}</em>}
-        {summary?.notes.map(({ kind, text }) => [" ", <code class={`note ${kind}`}>{text}</code>])}
+        {summary?.notes.map(({ kind, text }) => [
+          " ",
+          <code class={`note ${kind}${text.length > MAX_UNBROKEN ? "" : " short"}`}>{text}</code>,
+        ])}
         {row.number === view.faultyStep?.step && <strong class="faulty-step"> faulty step</strong>}
         {summary || time === undefined || details.length === 0 ? null : (
           <small>{details.join("; ")}</small>

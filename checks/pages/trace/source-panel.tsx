@@ -15,10 +15,10 @@ export const SourcePanel = ({ view, step, excerpts }: Props) => {
   const places = steps[step - 1]?.places ?? [];
   const property = step === trace.steps.length ? (trace.why?.source ?? null) : null;
   const rules = places.length === 1 ? "Rule" : "Rules";
+  if (places.length === 0 && property === null) return null;
 
   return (
     <section class="panel sources" aria-label="source">
-      {places.length === 0 && property === null && <h2>This step has no source to show.</h2>}
       {places.length === 0 ? null : <h2>{isWorldTrace(trace) ? "Source" : rules}</h2>}
       {places.map((place) => (
         <Source

@@ -136,6 +136,7 @@ const useSize = (frame: Frame, layout: string): Size => {
  * remaining width, and a second layout makes each row as tall as its sentence.
  */
 const useFittedDiagram = (view: TraceView, blocks: readonly Block[], frame: Frame, size: Size) => {
+  const padding = useRef(0);
   const [heights, setHeights] = useState<readonly number[]>([]);
   const diagram = useMemo(
     () => diagramOf(view, size.width, heights, blocks),
@@ -145,10 +146,15 @@ const useFittedDiagram = (view: TraceView, blocks: readonly Block[], frame: Fram
   useLayoutEffect(() => {
     const sentences = frame.current!.querySelectorAll<HTMLElement>(".sentences button");
     const measured = Array.from(sentences, ({ offsetHeight }) => offsetHeight);
-    const tight = diagram.isFolded && diagramOf(view, size.width, measured, blocks);
-    const spare = tight ? size.height - namesHeightOf(tight) - tight.height : 0;
-    const padding = Math.max(0, Math.min(MAX_PADDING, Math.floor(spare / blocks.length)));
-    setHeights(measured.map((height) => height + padding));
+    // The padding stays when a row unfolds, so that the rows above it do not move.
+    if (diagram.isFolded) {
+      const tight = diagramOf(view, size.width, measured, blocks);
+      const spare = size.height - namesHeightOf(tight) - tight.height;
+      padding.current = Math.max(0, Math.min(MAX_PADDING, Math.floor(spare / blocks.length)));
+    }
+    setHeights(
+      measured.map((height, index) => height + (blocks[index]?.summary ? padding.current : 0)),
+    );
   }, [view, size, blocks]);
   return diagram;
 };
@@ -168,7 +174,7 @@ const scrollToRow = (box: HTMLElement, row: Row, diagram: Diagram, showsSequel: 
   const below = row.top + row.height + headerHeight + MARGIN;
   // The top of a tall row takes precedence.
   const bottom = showsSequel ? box.scrollHeight : below;
-  const least = Math.min(row.top, bottom - box.clientHeight);
+  const least = Math.min(row.top - MARGIN / 2, bottom - box.clientHeight);
   box.scrollTop = Math.max(least, Math.min(above, box.scrollTop));
   markScrolled(box);
 
@@ -190,14 +196,14 @@ const NodeNames = ({ view, diagram }: Pick<Props, "view"> & { readonly diagram: 
       class="lanes"
       style={{ height: `${namesHeightOf(diagram)}px`, "--room": `${MAX_NAME_WIDTH}px` }}
     >
-      {lanes.map(({ node, x, isTraitor }, index) => (
+      {lanes.map(({ node, name, x, isTraitor }, index) => (
         <span
           key={node}
           class={isTraitor ? "node traitor" : involved.includes(node) ? "node involved" : "node"}
           style={{ left: `${x}px`, top: `${(index % nameLines) * nameHeight + 6}px` }}
           title={node}
         >
-          {node}
+          {name}
           {isTraitor ? <small>traitor</small> : null}
         </span>
       ))}

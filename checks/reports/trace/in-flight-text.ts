@@ -3,7 +3,7 @@ import { groupedBy } from "../../base/collections.ts";
 import type { Message, Vanished } from "../../results/trace.ts";
 import { MAX_CONSECUTIVE_NAMES, nodeRanges } from "../render/node-ranges.ts";
 import { firstFew, unbrokenIfShort } from "../render/terminal.ts";
-import { messageText } from "./message-text.ts";
+import { messageText, OBSOLETE_REMARK } from "./message-text.ts";
 
 /** Maximum number of messages to list for one receiver; the others are counted. */
 const MAX_LISTED = 6;
@@ -37,7 +37,7 @@ export const noticeTexts = (notices: readonly Message[]): readonly string[] =>
 
 const REASONS = {
   replaced: "replaced in flight",
-  obsolete: "dropped as obsolete",
+  obsolete: OBSOLETE_REMARK,
   reset: "lost, since the receiver is down",
   disconnected: "lost on the broken connection",
 } satisfies Record<Vanished["reason"], string>;

@@ -37,3 +37,6 @@ export const truthText = (truth: TaggedMessage | null, lie: TaggedMessage | null
 
 /** The heading above the cycle of a lasso, in terminal and HTML reports. */
 export const LOOP_HEADING = "loop, repeats forever:";
+
+/** Introduces the messages that leave the network because they can have no effect any more. */
+export const OBSOLETE_REMARK = "dropped as obsolete";

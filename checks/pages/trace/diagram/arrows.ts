@@ -50,10 +50,16 @@ export const arrowOf = (
 
   const start = rows[flight.sent]!.y;
   if (crossing === undefined && !isLoop) {
-    const end = { x: xOf(flight.to, layout), y };
-    const share = distance / Math.hypot(end.x - x, y - start);
-    const before = { x: end.x - (end.x - x) * share, y: y - (y - start) * share };
-    return { ...arrow, points: [{ x, y: start }, before] };
+    const across = xOf(flight.to, layout) - x;
+    const length = Math.hypot(across, y - start);
+    const points = [
+      rows[flight.sent]!.votes > 0 ? QUORUM_RADIUS : TIP.dot - 1,
+      length - distance,
+    ].map((along) => ({
+      x: x + (across * along) / length,
+      y: start + ((y - start) * along) / length,
+    }));
+    return { ...arrow, points };
   }
 
   const trackX = x + side * (CLEARANCE + track * layout.pitch);

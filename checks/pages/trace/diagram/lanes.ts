@@ -3,6 +3,7 @@
  * lies between two lanes, and an arrow runs down it while its message is in flight.
  */
 import type { Counterexample } from "../../../results/trace.ts";
+import { shortNames } from "../../stage/names.ts";
 import { LABEL_WIDTH, widestOf } from "./label.ts";
 import type { Places } from "./places.ts";
 import type { Route } from "./routes.ts";
@@ -24,9 +25,9 @@ export const CLEARANCE = 19;
 export const MAX_NAME_WIDTH = 220;
 /** The least width that the steps' sentences need beside the diagram. */
 export const MIN_SENTENCE_WIDTH = 250;
-export const MIN_FOLDED_SENTENCE_WIDTH = 170;
+export const MIN_FOLDED_SENTENCE_WIDTH = 160;
 /** Folded rows have no labels, so their lanes take only a `share` of the width. */
-const FOLDED = { share: 0.38, minGap: 24, maxGap: 120 } as const;
+const FOLDED = { share: 0.38, minGap: 24, maxGap: 120, maxNameLines: 2 } as const;
 const PITCH = { min: 3, max: 9 } as const;
 const COMFORTABLE_GAP = 190;
 /** The sentences stay beside the diagram as long as they leave the lanes this far apart. */
@@ -56,7 +57,7 @@ export const layOutLanes = (
       .reduce((count, { track }) => Math.max(count, track + 1), 0);
   const tracks = Math.max(1, ...nodes.map((_, lane) => tracksAt(lane, 1) + tracksAt(lane + 1, -1)));
 
-  const { name, margins, gaps } = measuresOf(trace, GUTTER);
+  const { name, margins, gaps } = measuresOf(nodes, GUTTER);
   const least = 2 * CLEARANCE + PITCH.min * tracks;
   const wanted = Math.max(COMFORTABLE_GAP, name, 2 * CLEARANCE + PITCH.max * tracks + label + 8);
   const besideSentences = (room - MIN_SENTENCE_WIDTH - margins) / gaps;
@@ -66,7 +67,7 @@ export const layOutLanes = (
     isAlone ? Math.max(least, (room - margins) / gaps) : Math.min(widest, besideSentences),
   );
 
-  const layout = lanesAt(trace, gap, GUTTER);
+  const layout = lanesAt(trace, nodes, gap, GUTTER);
   return {
     ...layout,
     width: Math.floor(Math.max(layout.width, GUTTER + LABEL_WIDTH + 8, isAlone ? room : 0)),
@@ -74,37 +75,49 @@ export const layOutLanes = (
   };
 };
 
-/** Lays out the lanes of a diagram whose rows are all folded. */
+/** Lays out the lanes of a diagram whose rows are all folded. Crowded names are abbreviated. */
 export const foldedLanesOf = (cast: Cast, room: number): LaneLayout => {
-  const { margins, gaps } = measuresOf(cast, 0);
-  const gap = Math.floor((room * FOLDED.share - margins) / gaps);
-  return lanesAt(cast, Math.max(FOLDED.minGap, Math.min(FOLDED.maxGap, gap)), 0);
+  const layoutWith = (names: readonly string[]): LaneLayout => {
+    const { margins, gaps } = measuresOf(names, 0);
+    const gap = Math.floor((room * FOLDED.share - margins) / gaps);
+    return lanesAt(cast, names, Math.max(FOLDED.minGap, Math.min(FOLDED.maxGap, gap)), 0);
+  };
+  const nodes = Object.keys(cast.initial);
+  const layout = layoutWith(nodes);
+  return layout.nameLines <= FOLDED.maxNameLines
+    ? layout
+    : layoutWith([...shortNames(nodes).values()]);
 };
 
 /** The height of the header that has the nodes' names. */
 export const namesHeightOf = ({ nameLines, nameHeight }: LaneLayout): number =>
   nameLines * nameHeight + 13;
 
-const measuresOf = ({ initial }: Cast, gutter: number) => {
-  const nodes = Object.keys(initial);
-  const name = Math.min(MAX_NAME_WIDTH, widestOf(nodes) * NAME_SCALE + 12);
+const measuresOf = (names: readonly string[], gutter: number) => {
+  const name = Math.min(MAX_NAME_WIDTH, widestOf(names) * NAME_SCALE + 12);
   const left = Math.max(gutter + 22, name / 2 + 4);
   const margins = left + Math.max(22, name / 2 + 4);
-  return { nodes, name, left, margins, gaps: Math.max(1, nodes.length - 1) };
+  return { name, left, margins, gaps: Math.max(1, names.length - 1) };
 };
 
-const lanesAt = (cast: Cast, gap: number, gutter: number): LaneLayout => {
-  const { nodes, name, left, margins, gaps } = measuresOf(cast, gutter);
+const lanesAt = (
+  { initial, traitors }: Cast,
+  names: readonly string[],
+  gap: number,
+  gutter: number,
+): LaneLayout => {
+  const { name, left, margins, gaps } = measuresOf(names, gutter);
   return {
-    lanes: nodes.map((node, index) => ({
+    lanes: Object.keys(initial).map((node, index) => ({
       node,
+      name: names[index]!,
       x: Math.round(left) + gap * index,
-      isTraitor: cast.traitors.includes(node),
+      isTraitor: traitors.includes(node),
     })),
     gap,
     width: Math.floor(margins + gap * gaps),
     pitch: 0,
     nameLines: Math.ceil(Math.floor(name) / gap),
-    nameHeight: cast.traitors.length > 0 ? 32 : 19,
+    nameHeight: traitors.length > 0 ? 32 : 19,
   };
 };

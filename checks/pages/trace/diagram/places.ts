@@ -12,6 +12,8 @@ export interface Places {
 
 interface Lane {
   readonly node: string;
+  /** The node's name, or its abbreviation. */
+  readonly name: string;
   readonly x: number;
   readonly isTraitor: boolean;
 }

@@ -15,6 +15,10 @@ interface Props {
 export const RowMarks = ({ row, diagram }: Props) => {
   const { step, y, isPast, number, votes, crossings, block } = row;
   if (step === null) return null;
+  if (block.summary?.isStretch)
+    return step.node === null ? null : (
+      <circle class="acts stretch" cx={xOf(step.node, diagram)} cy={y} r={4} />
+    );
   return (
     <g class={isPast ? "marks" : "marks aside"}>
       {block.summary === null && (
@@ -22,7 +26,7 @@ export const RowMarks = ({ row, diagram }: Props) => {
           {number}
         </text>
       )}
-      {step.duration === undefined || block.summary?.isStretch ? null : (
+      {step.duration === undefined ? null : (
         <rect
           class="elapse"
           x={leftOf(diagram)}

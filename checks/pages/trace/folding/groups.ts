@@ -27,8 +27,8 @@ export const groupsOf = (view: TraceView): readonly (readonly number[])[] => {
   const deliveryOf = (number: number): Delivery => {
     const step = stepAt(number);
     const { sent = null } = arrivals.get(number)?.find(({ from }) => from === step.from) ?? {};
-    const isReply = sent !== null && steps[sent - 1]?.from === step.node;
-    return { ...step, sent, isVote: isReply || voteTags.has(step.message?.tag) };
+    const request = arrivals.get(sent)?.find(({ from }) => sent !== null && from === step.node);
+    return { ...step, sent, poll: voteTags.has(step.message?.tag) ? "votes" : request?.sent };
   };
   const belongsTo = (group: readonly number[], number: number): boolean =>
     group.every((other) => isOrdinary(other) && !isCause(other, number)) &&
@@ -65,19 +65,23 @@ const isPlainDelivery = (step: Step): boolean =>
 interface Delivery extends Step {
   /** The step that sent the message; null for a lie. */
   readonly sent: number | null;
-  /** Whether the message answers its receiver, or is of a type that quorums are made of. */
-  readonly isVote: boolean;
+  /**
+   * What the message is collected for: `votes` if quorums are made of its type, or else the step of
+   * its receiver that it answers, if any.
+   */
+  readonly poll: "votes" | number | null | undefined;
 }
 
 /** Whether deliveries make up one node's quorum, or the broadcasts of one message. */
 const areAlike = (deliveries: readonly Delivery[]): boolean => {
   const countOf = (keyOf: (delivery: Delivery) => unknown): number =>
     new Set(deliveries.map((delivery) => JSON.stringify(keyOf(delivery)))).size;
-  const isQuorum = countOf(({ node }) => node) === 1 && deliveries.every(({ isVote }) => isVote);
+  const isPoll = countOf(({ poll }) => poll) === 1 && (deliveries[0]?.poll ?? null) !== null;
+  const isQuorum = countOf(({ node }) => node) === 1 && isPoll;
   const isBroadcast =
     countOf(({ message }) => message?.payload) === 1 &&
     countOf(({ from, sent }) => [from, sent]) === countOf(({ from }) => from) &&
-    (countOf(({ from }) => from) === 1 || deliveries.every(({ isVote }) => isVote));
+    (countOf(({ from }) => from) === 1 || isPoll);
   return (
     (isQuorum || isBroadcast) &&
     countOf(({ message, lie }) => [message?.tag, lie]) === 1 &&

@@ -16,16 +16,20 @@ export const isRecorded = ({ trace }: TraceView): boolean =>
   trace.steps.some((step) => isWorldStep(step) || isExcerptStep(step));
 
 /**
- * Returns the faulty step, the faults, the lies, the steps that last changed a field which the
- * property reads, and the last step.
+ * Returns the faulty step and those whose votes it counts, the faults, the lies, the steps that last
+ * changed a field which the property reads, and the last step.
  */
-export const keyStepsOf = ({ trace: { steps, why }, faultyStep }: TraceView): ReadonlySet<number> =>
-  new Set([
-    ...(faultyStep ? [faultyStep.step] : []),
+export const keyStepsOf = (view: TraceView): ReadonlySet<number> => {
+  const { steps, why } = view.trace;
+  const faulty = view.faultyStep ? [view.faultyStep.step] : [];
+  const voters = faulty.flatMap((number) => view.steps[number - 1]?.quorum?.voters ?? []);
+  return new Set([
+    ...faulty,
     ...steps.flatMap((step, index) => (isFault(step) || hasLie(step) ? [index + 1] : [])),
-    ...(why?.fields ?? []).flatMap(({ since }) => since ?? []),
+    ...[...voters, ...(why?.fields ?? [])].flatMap(({ since }) => since ?? []),
     steps.length,
   ]);
+};
 
 /**
  * Returns the messages of a model that arrive late. While such a message is in flight, time passes,

@@ -2,7 +2,7 @@
 import { groupedBy } from "../../../base/collections.ts";
 import { listed, nonEmptyTexts } from "../../../base/text.ts";
 import { nodeRanges } from "../../../reports/render/node-ranges.ts";
-import { messageText, truthText } from "../../../reports/trace/message-text.ts";
+import { messageText, OBSOLETE_REMARK, truthText } from "../../../reports/trace/message-text.ts";
 import type { TraceView } from "../../../reports/trace/page-data.ts";
 import type { Step } from "../../../results/trace.ts";
 import { stateNotesOf, witnessNotesAt } from "../diagram/notes.ts";
@@ -43,7 +43,8 @@ export const summariser = (view: TraceView) => {
   };
 
   const stepText = (number: number, { hasSends }: Detail): string => {
-    const { sentence, details } = view.steps[number - 1]!;
+    const { sentence, details: all } = view.steps[number - 1]!;
+    const details = all.filter((detail) => !detail.startsWith(OBSOLETE_REMARK));
     const step = stepAt(number);
     if (sentence === null) return "";
     if (hasSends || step.round !== null) return [sentence, ...details].join(", ");
@@ -51,9 +52,24 @@ export const summariser = (view: TraceView) => {
     return nonEmptyTexts([action, sendsText([step]), ...details]).join(", ");
   };
 
+  /** Under `countsVotes`, each step receives a whole quorum: `r1, r3 each count 3 × Prepare`. */
+  const quorumsText = (numbers: readonly number[]): string | null => {
+    const steps = numbers.map(stepAt);
+    const [quorum, ...others] = distinct(
+      numbers.map((number) => {
+        const { vote, voters = [] } = view.steps[number - 1]?.quorum ?? {};
+        return vote ? `${voters.length} × ${messageText(vote)}` : null;
+      }),
+    );
+    if (!quorum || others.length > 0) return null;
+    const action = `${nodeRanges(receiversOf(steps))} each count ${quorum}`;
+    return nonEmptyTexts([action, sendsText(steps)]).join(", ");
+  };
+
   return (numbers: readonly number[], detail: Detail): Summary => {
     const steps = numbers.map(stepAt);
-    const text = steps.length > 1 ? groupText(steps) : stepText(numbers[0]!, detail);
+    const text =
+      steps.length > 1 ? (quorumsText(numbers) ?? groupText(steps)) : stepText(numbers[0]!, detail);
     return {
       text: withShortRecords(text, detail.maxRecord),
       notes: [...steps.flatMap(lieNotesOf), ...notesOf(numbers, detail)],
@@ -65,7 +81,7 @@ export const summariser = (view: TraceView) => {
 /** The most kinds of steps that the summary of a stretch names. */
 const MAX_NAMED = 5;
 
-/** Summarises several rows, such as `6 steps: Propose, Prepare, Promise`. */
+/** Summarises several rows, such as `Propose, Prepare, Promise (6 steps)`. */
 export const stretchSummary = ({ trace }: TraceView, numbers: readonly number[]): Summary => {
   const names = distinct(
     numbers.flatMap((number) => {
@@ -76,7 +92,7 @@ export const stretchSummary = ({ trace }: TraceView, numbers: readonly number[])
     }),
   );
   const shown = names.length > MAX_NAMED ? [...names.slice(0, MAX_NAMED), "…"] : names;
-  const text = nonEmptyTexts([`${numbers.length} steps`, shown.join(", ")]).join(": ");
+  const text = nonEmptyTexts([shown.join(", "), `(${numbers.length} steps)`]).join(" ");
   return { text, notes: [], isStretch: true };
 };
 
