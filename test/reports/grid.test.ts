@@ -55,6 +55,17 @@ const wholeText = (grid: Grid): string =>
 const linesOf = (text: string): readonly string[] => text.trimEnd().split("\n");
 
 describe("the text of a grid", () => {
+  it("has one footnote for each mark", () => {
+    const assuming = [
+      cell(3, 1, { method: null, assumptions: ["a", "b"] }),
+      cell(4, 1, { method: "composition", assumptions: ["c"] }),
+    ];
+    expect(linesOf(wholeText(gridOf(assuming))).filter((line) => /^[*†]/.test(line))).toEqual([
+      "* by composition of recursive calls, 10 decision vectors in all, assuming that c",
+      "† assuming that a, and that b",
+    ]);
+  });
+
   it("has verdicts by nodes and traitors, a legend, and a command for each counterexample", () => {
     expect(linesOf(wholeText(gridOf(cells)))).toEqual([
       "oral-messages: verdicts by nodes and traitors",

@@ -36,8 +36,9 @@ const MAX_PADDING = 24;
 export const Swimlanes = ({ view, step, go, layout }: Props) => {
   const frame = useRef<HTMLDivElement>(null);
   const size = useSize(frame, layout);
-  const { blocks, isUnfolded, toggle, toggleAll } = useFolding(view, size, step);
-  const diagram = useFittedDiagram(view, blocks, frame, size);
+  const folding = useFolding(view, size, step);
+  const { blocks, isUnfolded, toggle, toggleAll } = folding;
+  const diagram = useFittedDiagram(view, folding, frame, size);
   const { rows, width, height } = diagram;
   const row = rows[step]!;
   const faultyRow = view.faultyStep && rows[view.faultyStep.step];
@@ -135,7 +136,12 @@ const useSize = (frame: Frame, layout: string): Size => {
  * Lays out the diagram for the width of its frame. The browser then wraps the sentences in the
  * remaining width, and a second layout makes each row as tall as its sentence.
  */
-const useFittedDiagram = (view: TraceView, blocks: readonly Block[], frame: Frame, size: Size) => {
+const useFittedDiagram = (
+  view: TraceView,
+  { blocks, tighten }: ReturnType<typeof useFolding>,
+  frame: Frame,
+  size: Size,
+) => {
   const padding = useRef(0);
   const [heights, setHeights] = useState<readonly number[]>([]);
   const diagram = useMemo(
@@ -150,6 +156,7 @@ const useFittedDiagram = (view: TraceView, blocks: readonly Block[], frame: Fram
     if (diagram.isFolded) {
       const tight = diagramOf(view, size.width, measured, blocks);
       const spare = size.height - namesHeightOf(tight) - tight.height;
+      if (spare < 0) tighten(-spare);
       padding.current = Math.max(0, Math.min(MAX_PADDING, Math.floor(spare / blocks.length)));
     }
     setHeights(

@@ -190,6 +190,8 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
   const composed = cells.filter(({ method }) => method === "composition");
   const vectors = composed.reduce((sum, { states }) => sum + states, 0);
   const others = cells.some(({ method }) => method === "search") ? "; the others by search" : "";
+  const remarksOf = (marked: readonly Cell[]): string =>
+    assumptionsText(marked) === "" ? others : `, ${assumptionsText(marked)}${others}`;
   const unchecked = [...new Set(cells.flatMap((cell) => cell.unchecked ?? []))];
   const searched = cells.filter(({ method }) => method !== "composition" && method !== "proof");
   const proved = cells.filter(
@@ -199,16 +201,15 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
 
   return nonEmptyTexts([
     composed.length > 0 &&
-      `* by composition of recursive calls, ${counted(vectors, "decision vector")} in all${others}`,
-    ...assumptionFootnotes("*", composed),
-    proved.length > 0 && `‡ by the solver, whose runs are replayed but not minimal${others}`,
-    ...assumptionFootnotes("‡", proved),
+      `* by composition of recursive calls, ${counted(vectors, "decision vector")} in all${remarksOf(composed)}`,
+    proved.length > 0 &&
+      `‡ by the solver, whose runs are replayed but not minimal${remarksOf(proved)}`,
     ...new Set(
       proved.flatMap(({ sampled = [] }) =>
         sampled.map((part) => `sampled: no proof, because of ${partText(part)}: ${part.reason}`),
       ),
     ),
-    ...assumptionFootnotes("†", searched),
+    assumptionsText(searched) !== "" && `† ${assumptionsText(searched)}`,
     cells.some(({ verdict, method }) => verdict === "holds-within-bounds" && method !== "proof") &&
       "holds: no violation at this size; larger sizes are not covered",
     unchecked.length > 0 && `not checked in this scenario: ${listed(unchecked)}`,
@@ -223,10 +224,11 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
   ]);
 };
 
-const assumptionFootnotes = (mark: string, cells: readonly Cell[]): readonly string[] =>
-  [...new Set(cells.flatMap(({ assumptions = [] }) => assumptions))].map(
-    (assumption) => `${mark} assuming that ${assumption}`,
-  );
+/** Joins the assumptions of cells, so that each mark of the table has one footnote. */
+const assumptionsText = (cells: readonly Cell[]): string =>
+  [...new Set(cells.flatMap(({ assumptions = [] }) => assumptions))]
+    .map((assumption, index) => `${index === 0 ? "assuming" : "and"} that ${assumption}`)
+    .join(", ");
 
 const TOO_FEW_LOYAL = "n/a: fewer than two loyal nodes, so agreement is trivial";
 const NOT_ALLOWED = "n/a: the model does not allow these values together";

@@ -84,7 +84,9 @@ export const foldedLanesOf = (cast: Cast, room: number): LaneLayout => {
   };
   const nodes = Object.keys(cast.initial);
   const layout = layoutWith(nodes);
-  return layout.nameLines <= FOLDED.maxNameLines
+  // Only plain words are recognised by their initials.
+  const arePlain = nodes.every((node) => /^[a-z][\w-]*$/.test(node));
+  return layout.nameLines <= FOLDED.maxNameLines || !arePlain
     ? layout
     : layoutWith([...shortNames(nodes).values()]);
 };

@@ -10,8 +10,14 @@ import { fitBlocks } from "./fit.ts";
 import { groupsOf } from "./groups.ts";
 import { delayedFlightsOf, isRecorded } from "./key-steps.ts";
 
+/** How often the rows are folded anew because their text takes more room than was estimated. */
+const MAX_REFITS = 4;
+
 /** @param step the current step, which is never left inside a stretch. */
-export const useFolding = (view: TraceView, { width, height }: Size, step: number) => {
+export const useFolding = (view: TraceView, size: Size, step: number) => {
+  const { width, height } = size;
+  const [refit, setRefit] = useState({ size, count: 0, reserve: 0 });
+  const { count, reserve } = refit.size === size ? refit : { count: 0, reserve: 0 };
   const [choice, choose] = useState<"folded" | "unfolded" | null>(null);
   const [opened, setOpened] = useState<ReadonlySet<number>>(new Set());
   const [mayMerge, setMayMerge] = useState(true);
@@ -25,9 +31,9 @@ export const useFolding = (view: TraceView, { width, height }: Size, step: numbe
   const folded = useMemo(() => {
     if (isUnfolded) return unfoldedBlocks(view);
     const lanes = foldedLanesOf(view.trace, width);
-    const rowsHeight = height - namesHeightOf(lanes) - FOLDED_HEIGHT.start;
+    const rowsHeight = height - namesHeightOf(lanes) - FOLDED_HEIGHT.start - reserve;
     return fitBlocks(view, { width: width - lanes.width, height: rowsHeight }, mayMerge);
-  }, [view, width, height, mayMerge, isUnfolded]);
+  }, [view, width, height, reserve, mayMerge, isUnfolded]);
   const blocks = useMemo(
     () =>
       folded.flatMap((block) =>
@@ -51,6 +57,15 @@ export const useFolding = (view: TraceView, { width, height }: Size, step: numbe
   return {
     blocks,
     isUnfolded,
+    /** Folds further, since the rows are so many pixels too tall. */
+    tighten: (excess: number): void => {
+      if (mayMerge && count < MAX_REFITS)
+        setRefit({
+          size,
+          count: count + 1,
+          reserve: reserve + Math.max(excess, FOLDED_HEIGHT.row),
+        });
+    },
     toggleAll: (): void => setAll(isUnfolded ? "folded" : "unfolded"),
     /** Unfolds or folds the row that has a step. */
     toggle: (number: number): void => {
