@@ -37,6 +37,24 @@ export const lineError = (line: number, problem: string): UsageError => {
 /** The arguments with which `lineError` has created an error; undefined for any other error. */
 export const faultyLineOf = (error: UsageError) => faultyLines.get(error);
 
+const modelRefusals = new WeakSet<object>();
+
+/** Marks a `UsageError` as being about a model's source, and not about how it was called. */
+export const asModelRefusal = <E>(error: E): E => {
+  if (error instanceof UsageError) modelRefusals.add(error);
+  return error;
+};
+
+export const isModelRefusal = (error: unknown): error is UsageError =>
+  modelRefusals.has(Object(error));
+
+/** Runs a validation of a model's source, and marks its error with `asModelRefusal`. */
+export const refusingModel = <T>(validate: () => T): T => {
+  const result = catchError(UsageError, validate);
+  if (result instanceof UsageError) throw asModelRefusal(result);
+  return result;
+};
+
 /** Tests for a `UsageError`. Unlike `instanceof`, it also works across copies of this package. */
 export const isUsageError = (error: unknown): error is UsageError =>
   error instanceof UsageError || Reflect.get(Object(error), "name") === "UsageError";
@@ -81,6 +99,14 @@ export interface DefectLocation {
   readonly field?: string;
 }
 
+/** What a report tells the author of a defective model. */
+export interface DefectAdvice {
+  /** The defect in a plain sentence that names the function. */
+  readonly summary?: string;
+  /** What to write instead, in the imperative. */
+  readonly remedy?: string;
+}
+
 /**
  * The error for a defect in a model, such as a rule that throws or leaves its schema. `check`
  * reports it as the verdict `invalid-model`.
@@ -94,9 +120,16 @@ export class InvalidModel extends Error {
   readonly event: string | null;
   /** The field that has the defect, if known. */
   readonly field: string | null;
+  /** The defect in plain words, and what to write instead, if it is a common mistake. */
+  readonly advice: DefectAdvice;
   /** @param options its `cause` is what the model's code has thrown, if anything. */
-  constructor(message: string, place: DefectLocation, options?: ErrorOptions) {
+  constructor(
+    message: string,
+    place: DefectLocation,
+    options?: ErrorOptions & { readonly advice?: DefectAdvice | undefined },
+  ) {
     super(message, options);
+    this.advice = options?.advice ?? {};
     this.rule = place.rule;
     this.event = place.event?.() ?? null;
     this.field = place.field ?? null;
@@ -109,7 +142,12 @@ export class SchemaOverflow extends InvalidModel {}
 /** The error for a function of the model that gives two results for the same input. */
 export const notDeterministic = (place: DefectLocation, of: "calls" | "runs"): InvalidModel => {
   const how = of === "calls" ? "return different results" : "on equal input differ";
-  return new InvalidModel(`it is not deterministic: two ${of} ${how}`, place);
+  const remedy =
+    "compute the result from the arguments alone, without Math.random, Date or an outer variable; " +
+    "a rule can choose with oneOf";
+  return new InvalidModel(`it is not deterministic: two ${of} ${how}`, place, {
+    advice: { remedy },
+  });
 };
 
 /**
@@ -124,11 +162,15 @@ export class WrongCall extends Error {
 export class OutsideSchema extends Error {
   override readonly name = "OutsideSchema";
   readonly path: string;
+  readonly expected: string;
+  readonly actual: string;
   /** Whether the value has the right type, but is too large. */
   readonly isOverflow: boolean;
   constructor(path: string, expected: string, actual: string, isOverflow = false) {
     super(`${path === "" ? "" : `${path}: `}expected ${expected}, actual ${actual}`);
     this.path = path;
+    this.expected = expected;
+    this.actual = actual;
     this.isOverflow = isOverflow;
   }
 }

@@ -145,7 +145,9 @@ const dispatchSimulate = async (name: string, flags: Flags<"simulate">): Promise
   refuseOptions(
     flags,
     WORLD_SIMULATION_OPTIONS,
-    (option) => `${option} is for worlds only, and ${name} is a model`,
+    (option) =>
+      `${option} is for worlds only, and ${name} is a model` +
+      (option === "--fault" ? "; check takes it for a model" : ""),
   );
   return (await import("./actions/simulate.ts")).runSimulate(name, loaded, flags);
 };

@@ -7,6 +7,7 @@ import { isInterruptPending } from "../base/host/watchdog/stuck-calls.ts";
 import { discardingOnError } from "../io/files/destination.ts";
 import { type Interrupt, onInterrupt } from "../io/process/interrupt.ts";
 import { printError } from "../io/process/print-error.ts";
+import { isSameOutput } from "../io/process/same-output.ts";
 import { beforeEnding, type Ending, endingText } from "../reports/render/ending.ts";
 import { progressLine, type ProgressLine } from "../reports/render/progress.ts";
 import { jsonText } from "../reports/render/json-text.ts";
@@ -84,6 +85,8 @@ interface OutcomeFields {
   readonly page?: () => ReportPage;
   /** Messages for standard error, which follow the body of the report, and precede its ending. */
   readonly errors?: readonly string[];
+  /** Errors that the ending states too. Standard error gets them only if it has another reader. */
+  readonly defects?: readonly string[];
   /** A last step, which runs after printing so that an error in it cannot lose the report. */
   readonly finish?: () => void;
 }
@@ -127,6 +130,7 @@ export const execute = async (
   const [body, ending = ""] = await outputOf(outcome, format, saved);
   if (body !== "") process.stdout.write(body);
   outcome.errors?.forEach(printError);
+  if (ending === "" || !isSameOutput()) outcome.defects?.forEach(printError);
   if (ending !== "") process.stdout.write(ending);
 
   outcome.finish?.();

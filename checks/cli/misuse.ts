@@ -8,6 +8,11 @@ import { commandLine } from "../base/text.ts";
 import { withoutUndefined } from "../base/values.ts";
 import { catalogueNames } from "../io/loaders/catalogue.ts";
 import { commandAlias, isVersion, optionAlias } from "./aliases.ts";
+import {
+  CHECK_ALL_OPTIONS,
+  FOR_ALL_OPTIONS,
+  WORLD_SIMULATION_OPTIONS,
+} from "./commands/checking.ts";
 import { currentSpelling } from "./options/declaration.ts";
 
 export const misuseText = async (
@@ -58,11 +63,19 @@ const unknownOptionText = (option: string, command: Command, program: Command): 
 const suggestOtherCommand = (option: string, program: Command): string | null => {
   if (isVersion(option)) return "strategos --version";
 
-  const owners = program.commands.filter(({ options }) =>
-    options.some(({ long }) => long === option),
-  );
-  const owner = owners.find((command) => command.name() === "check") ?? owners[0];
-  return owner === undefined ? null : `strategos ${owner.name()} ${option}`;
+  const owners = program.commands.flatMap((command) => {
+    const name = command.options.find(({ long }) => long === option)?.attributeName();
+    return name === undefined ? [] : [invocationOf(command.name(), name)];
+  });
+  const owner = owners.find((words) => words.startsWith("check")) ?? owners[0];
+  return owner === undefined ? null : `strategos ${owner} ${option}`;
+};
+
+/** Names a command together with the mode in which it takes an option, since it refuses it in others. */
+const invocationOf = (command: string, option: string): string => {
+  if (command === "check" && option in CHECK_ALL_OPTIONS) return "check --all";
+  if (command === "bounds" && option in FOR_ALL_OPTIONS) return "bounds --for-all";
+  return command === "simulate" && option in WORLD_SIMULATION_OPTIONS ? "simulate WORLD" : command;
 };
 
 const unknownCommandText = async (word: string, program: Command): Promise<string> => {

@@ -1,11 +1,13 @@
-/** Runs one command line, and returns its exit status. Every error is reported in one line. */
+/** Runs one command line, and returns its exit status. An error without a report is printed in one line. */
 import { writeSync } from "node:fs";
 import { type Command, CommanderError } from "commander";
-import { InvalidParameter } from "../base/errors.ts";
+import { InvalidModel, InvalidParameter, isModelRefusal } from "../base/errors.ts";
 import { readManifest } from "../base/host/paths.ts";
 import { type StuckCall, watchCalls } from "../base/host/watchdog/stuck-calls.ts";
 import { errorLine, printError } from "../io/process/print-error.ts";
 import { INTERRUPTED, reportError } from "../io/process/process-exit.ts";
+import { isSameOutput } from "../io/process/same-output.ts";
+import { progressLine } from "../reports/render/progress.ts";
 import { isVersion } from "./aliases.ts";
 import { misuseText } from "./misuse.ts";
 import { programOf } from "./program.ts";
@@ -24,12 +26,59 @@ export const run = async (typedArgs: readonly string[]): Promise<number> => {
     return (await parseWatchingCalls(program, args)) ?? status;
   } catch (error) {
     if (error instanceof CommanderError && error.exitCode === 0) return 0;
+    if ((await printRefusal(error, program)) && isSameOutput()) return 2;
     if (error instanceof CommanderError) printError(await misuseText(error, program, args));
     else if (error instanceof InvalidParameter)
       printError(`${flagOfParameter(error.parameter, args)}${error.fault}`);
     else return reportStuckOrError(error);
     return 2;
   }
+};
+
+/** The commands whose first operand is a model, and whose text report has an ending. */
+const REPORTING = [
+  "check",
+  "simulate",
+  "witness",
+  "cover",
+  "bounds",
+  "prove",
+  "conform",
+  "validate",
+  "scenes",
+];
+
+/**
+ * If a model was refused before it had a report, prints the ending that any other error of a model
+ * has. Returns whether it did.
+ */
+const printRefusal = async (error: unknown, program: Command): Promise<boolean> => {
+  if (!isModelRefusal(error) && !(error instanceof InvalidModel)) return false;
+  const command = program.commands.find((known) => known.name() === program.args[0]);
+  if (command === undefined || !REPORTING.includes(command.name())) return false;
+  const { format = "text", json } = command.opts<{ format?: string; json?: true }>();
+  if (format !== "text" || json) return false;
+
+  const [{ problemEnding, refusalEnding }, { endingText }] = await Promise.all([
+    import("../reports/check/problem-ending.ts"),
+    import("../reports/render/ending.ts"),
+  ]);
+  const [name = "the model"] = command.args;
+  const { message } = error;
+  const ending =
+    error instanceof InvalidModel
+      ? problemEnding(name, {
+          ...error.advice,
+          message,
+          rule: error.rule,
+          field: error.field,
+          event: null,
+          source: null,
+        })
+      : refusalEnding(name, message);
+  progressLine("").clear();
+  process.stdout.write(endingText("invalid", ending));
+  return true;
 };
 
 /**

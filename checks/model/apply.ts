@@ -30,6 +30,14 @@ import { firstDifference } from "./first-difference.ts";
 import { isMutation } from "./freeze.ts";
 import { refuseMergedCounts, refuseMergedCountsInRule } from "./merged-counts.ts";
 import { isModelPart } from "./model-part.ts";
+import {
+  asyncAdvice,
+  INITIAL_ADVICE,
+  mutationAdvice,
+  resultAdvice,
+  schemaAdvice,
+  thrownAdvice,
+} from "./remedies.ts";
 import { describeValue } from "./schema/print.ts";
 
 export type AnyRule = Rule<object, object, Context>;
@@ -146,7 +154,7 @@ export const callModel = <T>(call: () => T, place: DefectLocation): T => {
     endCall();
   }
 
-  if (detectAndSilencePromise(result)) throw new InvalidModel("it is asynchronous", place);
+  if (detectAndSilencePromise(result)) throw asynchronous(place);
   if (hasReadClockOrRandom()) expectDeterministic(result, call, place);
   return result;
 };
@@ -167,6 +175,9 @@ export const asModelCode = <T>(rule: string, run: () => T): T => {
     endCall();
   }
 };
+
+const asynchronous = (place: DefectLocation): InvalidModel =>
+  new InvalidModel("it is asynchronous", place, { advice: asyncAdvice(place) });
 
 /** Whether a function gets only observed values, and no context. */
 const lacksContext = ({ rule }: DefectLocation): boolean =>
@@ -198,13 +209,14 @@ const toInvalidModel = (
   const text = error instanceof Error ? explainedMessage(error) : thrownText(error);
   if (lacksContext(place) && READS_CONTEXT.test(text))
     return new InvalidModel(`it throws: ${text.replace(/\.$/, "")}; ${NO_CONTEXT}`, place, thrown);
-  if (!isMutation(error)) return new InvalidModel(`it throws: ${text}`, place, thrown);
+  if (!isMutation(error))
+    return new InvalidModel(`it throws: ${text}`, place, { ...thrown, advice: thrownAdvice(text) });
 
   const field = findMutatedField() ?? place.field ?? /property '?([A-Za-z_]\w*)/.exec(text)?.[1];
   return new InvalidModel(
     `it mutates its input: ${text}`,
     { ...place, ...(field && { field }) },
-    thrown,
+    { ...thrown, advice: mutationAdvice(place, field) },
   );
 };
 
@@ -214,12 +226,19 @@ const toInvalidModel = (
  */
 export const validateRuleResult = (result: unknown, place: DefectLocation): RuleResult => {
   if (result === null) return null;
-  if (detectAndSilencePromise(result)) throw new InvalidModel("it is asynchronous", place);
+  if (detectAndSilencePromise(result)) throw asynchronous(place);
   if (isOutcome(result)) return result;
   const isList = Array.isArray(result) && !isModelPart(place.rule, "initial");
   const advice = isList ? `; ${HOW_TO_CHOOSE}` : "";
   const actual = Array.isArray(result) && result.some(isOutcome) ? "a list" : describeValue(result);
-  throw new InvalidModel(`expected null or become(...), actual ${actual}${advice}`, place);
+  throw new InvalidModel(`expected null or become(...), actual ${actual}${advice}`, place, {
+    advice: isList
+      ? {
+          summary: `${place.rule} returns a list, but must return null or become(...)`,
+          remedy: HOW_TO_CHOOSE,
+        }
+      : resultAdvice(place, result),
+  });
 };
 
 const HOW_TO_CHOOSE =
@@ -266,18 +285,28 @@ export const explainedMessage = ({ message }: Error): string => {
 
 /**
  * Runs an encoder. Turns `OutsideSchema` into an `InvalidModel` that names the rule and the field.
+ * @param tag the message, if the encoded value is its payload.
  */
-export const withSchemaErrors = <T>(field: string, place: DefectLocation, encode: () => T): T => {
+export const withSchemaErrors = <T>(
+  field: string,
+  place: DefectLocation,
+  encode: () => T,
+  tag?: string,
+): T => {
   try {
     return encode();
   } catch (error) {
     if (!(error instanceof OutsideSchema)) throw error;
     const path = error.path === "" ? field : `${field}.${error.path}`;
     const Defect = error.isOverflow ? SchemaOverflow : InvalidModel;
-    throw new Defect(`${field} is outside its schema: ${error.message}`, {
-      ...place,
-      field: path,
-    });
+    throw new Defect(
+      `${field} is outside its schema: ${error.message}`,
+      {
+        ...place,
+        field: path,
+      },
+      { advice: schemaAdvice(place, error, field, tag) },
+    );
   }
 };
 
@@ -296,7 +325,9 @@ export const initialOutcomesOfNode = (
   const secondOutcomes = callModel(() => model.initial[role]!(context), place);
   if (firstDifference(outcomes, secondOutcomes) !== null) throw notDeterministic(place, "calls");
   if (!Array.isArray(outcomes) || outcomes.length === 0)
-    throw new InvalidModel("expected a list of one outcome or more", place);
+    throw new InvalidModel("expected a list of one outcome or more", place, {
+      advice: INITIAL_ADVICE,
+    });
 
   return outcomes.map((outcome) => requireOutcome(outcome, place));
 };

@@ -7,7 +7,13 @@
 import type { SizeMeaning } from "../../models/language/merged-votes.ts";
 import type { Bug, Context, Model, Scenario, Setting } from "../../models/language/protocol.ts";
 import { storesOf } from "../../models/language/store-names.ts";
-import { type DefectLocation, rewordUsageError, UsageError } from "../base/errors.ts";
+import {
+  asModelRefusal,
+  type DefectLocation,
+  refusingModel,
+  rewordUsageError,
+  UsageError,
+} from "../base/errors.ts";
 import { inheritFile } from "../base/host/host.ts";
 import { withoutUndefined } from "../base/values.ts";
 import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
@@ -174,29 +180,36 @@ export const instanceOf = (
   choice: Choice,
   trace?: Pick<Choice, "without" | "timing">,
 ): Instance => {
-  validateModel(writtenModel);
+  refusingModel(() => validateModel(writtenModel));
   const model = inheritFile(withStoreClients(withFactRecords(writtenModel)), writtenModel);
 
   const bug =
     choice.bug === undefined ? null : lookUpModelPart("bug", model.bugs, choice.bug, model);
-  if (choice.bug !== undefined) validateBug(model, choice.bug);
+  const bugName = choice.bug ?? null;
+  if (bugName !== null) refusingModel(() => validateBug(model, bugName));
 
   if (Object.keys(model.scenarios).length === 0)
-    throw new UsageError(`${model.name} has no scenario, so the number of nodes is undefined`);
+    throw asModelRefusal(
+      new UsageError(`${model.name} has no scenario, so the number of nodes is undefined`),
+    );
   const scenarioName = chosenScenario(model, choice);
   const scenario = withParametersOf(
     bug,
     lookUpModelPart("scenario", model.scenarios, scenarioName, model),
   );
-  validateScenario(model, scenarioName);
+  refusingModel(() => validateScenario(model, scenarioName));
 
+  const overrides = choice.parameters ?? {};
+  const readParameters = () => parametersOf(model, scenario.parameters, overrides);
   const parameters = deepFreeze(
-    parametersOf(model, scenario.parameters, choice.parameters ?? {}),
+    Object.keys(overrides).length === 0 ? refusingModel(readParameters) : readParameters(),
   ) as Record<string, unknown>;
-  const chosen = { model, scenarioName, bugName: choice.bug ?? null, bug, parameters };
+  const chosen = { model, scenarioName, bugName, bug, parameters };
   const { timing, without } = trace ?? choice;
   const impliedSize = choice.impliedSize ?? (trace === undefined ? "undecided" : "signers");
-  return instanceWithout({ ...chosen, impliedSize, timing: timing ?? {} }, without ?? []);
+  return refusingModel(() =>
+    instanceWithout({ ...chosen, impliedSize, timing: timing ?? {} }, without ?? []),
+  );
 };
 
 /**

@@ -3,6 +3,7 @@ import type { Model, Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel, type DefectLocation } from "../base/errors.ts";
 import { withSchemaErrors } from "./apply.ts";
 import type { Instance } from "./instance.ts";
+import { receiverAdvice, tagAdvice } from "./remedies.ts";
 
 /** Interns an envelope (message, sender, receiver) and returns its id. @throws OutsideSchema */
 export type InternEnvelope = (
@@ -37,14 +38,32 @@ export const envelopesOf = (
         isDeclared(model, tag)
       )
         continue;
-      if (receiver === undefined || tagIndex === undefined)
-        throw new InvalidModel(`it sends ${tag} to ${String(id)}, who does not receive it`, {
-          ...place,
-          field: `sends[${at}]`,
-        });
+      if (receiver === undefined || tagIndex === undefined) {
+        const role = nodes[receiver ?? -1]?.role;
+        const advice =
+          role === undefined
+            ? receiverAdvice(place, tag, String(id))
+            : tagAdvice(
+                place,
+                tag,
+                role,
+                Object.keys(model.vocabulary.roles[role]?.receives ?? {}),
+              );
+        const location = { ...place, field: `sends[${at}]` };
+        throw new InvalidModel(
+          `it sends ${tag} to ${String(id)}, who does not receive it`,
+          location,
+          { advice },
+        );
+      }
 
       envelopes.push(
-        withSchemaErrors(`sends[${at}]`, place, () => intern(sender, receiver, tagIndex, payload)),
+        withSchemaErrors(
+          `sends[${at}]`,
+          place,
+          () => intern(sender, receiver, tagIndex, payload),
+          tag,
+        ),
       );
     }
   });

@@ -241,6 +241,10 @@ export interface PropertyReport extends Decoded<typeof propertyReportFields> {}
 const problemFields = {
   /** What is wrong with the model, in words. */
   message: S.String,
+  /** The same in a plain sentence that names the function; absent unless it is a common mistake. */
+  summary: optional(S.String, "The defect in a plain sentence that names the function."),
+  /** What to write instead; absent unless it is a common mistake. */
+  remedy: optional(S.String, "What to write instead."),
   /** The defective function, such as `participant.Prepare` or `initial.participant`. */
   rule: S.String,
   /** The event that the rule was called with. */

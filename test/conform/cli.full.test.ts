@@ -168,7 +168,6 @@ describe("strategos conform", () => {
 });
 
 describe("strategos conform rejects bad input with exit status 2 and a one-line error", () => {
-  const known = Object.keys(implementations).join(", ");
   const file = (name: string, ...lines: readonly string[]): string => write(folder, name, ...lines);
   const node = "() => ({ take: () => [], state: () => ({ count: 0 }) })";
 
@@ -177,8 +176,7 @@ describe("strategos conform rejects bad input with exit status 2 and a one-line 
     [["conform", "two-phase-comit"], 'did you mean "two-phase-commit"?'],
     [
       ["conform", model],
-      `counter has no bundled implementation (available: ${known}); ` +
-        "name a module that exports an adapter: --impl PATH",
+      "conform needs --impl PATH, a module that exports an adapter; npx strategos init --adapter ",
     ],
     [["conform", model, "--impl", "nowhere.ts"], "nowhere.ts: no such file"],
     [["conform", model, "--impl", "test"], "test: not a file"],

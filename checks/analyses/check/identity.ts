@@ -76,11 +76,11 @@ const NOT_SOUGHT = "only check and simulate look for it";
 
 /** Converts an error in a model to a verdict and a `problem`, with the rule's source location. */
 const defectOf = ({ rules, bugs }: Model, bug: string | undefined, error: InvalidModel) => {
-  const { message, rule, event, field } = error;
+  const { message, advice, rule, event, field } = error;
   const [role = "", tag = ""] = rule.split(".");
   const ruleFunction = bugs[bug ?? ""]?.rules?.[role]?.[tag] ?? rules[role]?.[tag];
   const source = ruleFunction === undefined ? null : (locateRules([ruleFunction])[0] ?? null);
-  const problem = { message, rule, event, field, source, untraced: NOT_SOUGHT };
+  const problem = { message, ...advice, rule, event, field, source, untraced: NOT_SOUGHT };
   if (!(error instanceof Stuck)) return { verdict: "invalid-model", problem } as const;
 
   const located = { ...problem, source: error.source ?? source };

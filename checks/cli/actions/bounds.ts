@@ -16,6 +16,7 @@ import { withoutUndefined } from "../../base/values.ts";
 import { modelSourceText } from "../../io/loaders/catalogue.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { printWarning } from "../../io/process/print-error.ts";
+import { isSameOutput } from "../../io/process/same-output.ts";
 import { checkRunnerFor } from "../../jobs/kinds/checks.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
@@ -28,7 +29,8 @@ import { gridMarkdown } from "../../reports/bounds/grid-markdown.ts";
 import { gridText } from "../../reports/bounds/grid-text.ts";
 import { cellCommand } from "../../reports/bounds/cell-command.ts";
 import { gridOf } from "../../reports/bounds/grid.ts";
-import { problemEnding, problemText } from "../../reports/check/failure-text.ts";
+import { problemText } from "../../reports/check/failure-text.ts";
+import { problemEnding } from "../../reports/check/problem-ending.ts";
 import { problemLine } from "../../reports/check/stop-text.ts";
 import { refusalText, withRefusals } from "../../reports/check/strict-ending.ts";
 import { overridesOf, subjectOfCheck } from "../../reports/check/titles.ts";
@@ -232,7 +234,7 @@ const checkGrid = async (
 
     const [label, last] = [...reports].at(-1) ?? [];
     if (!(error instanceof InvalidModel) || !last?.problem) throw error;
-    printWarning(`${label}: ${problemLine(last.problem)}`);
+    if (!session.isText || !isSameOutput()) printWarning(`${label}: ${problemLine(last.problem)}`);
     if (session.isText)
       session.print(
         withEnding(

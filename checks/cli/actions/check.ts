@@ -171,7 +171,8 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
       ...(mutation && { annotations: mutation.annotations }),
       ...(printed && { printedHeadline: printed }),
       files: (folder) => drawn?.ownFiles ?? traceFiles(folder),
-      errors: errorsOf(result, session.isText),
+      errors: session.isText ? [] : mismatchErrors(result),
+      defects: problemErrors(report),
       finish: () => graphFile?.write(report),
     };
   });
@@ -270,17 +271,11 @@ interface CheckRun {
   readonly differences: readonly string[];
 }
 
-/**
- * Returns the error messages for stderr. For an invalid model they describe the defect, unless the
- * text report already shows the defect on the terminal. For a valid model they say how the result
- * differs from the expected result, unless a text report lists the differences.
- */
-const errorsOf = (run: CheckRun, isText: boolean): readonly string[] => {
+/** Says for standard error how the result of a valid model differs from the expected one. */
+const mismatchErrors = (run: CheckRun): readonly string[] => {
   const { report, differences } = run;
   const reasons = [...differences, ...refusalsOf(run).map(refusalText)];
-  if (report.problem === null)
-    return isText ? [] : reasons.map((reason) => errorOfCheck(report, reason));
-  return isText && process.stdout.isTTY && process.stderr.isTTY ? [] : problemErrors(report);
+  return report.problem === null ? reasons.map((reason) => errorOfCheck(report, reason)) : [];
 };
 
 /**
@@ -337,7 +332,6 @@ const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<Ch
         saved,
       ),
     }),
-    ...(report.problem?.trace && { next: nextAfterViolation([commandOf(name, flags)], saved) }),
     ...(report.verdict === "holds-within-bounds" && {
       passRemedies: passRemedies(model, report),
       beyondPass: beyondBounds(model, report),

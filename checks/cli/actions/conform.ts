@@ -30,8 +30,8 @@ export const runConform = async (name: string, flags: Flags<"conform">): Promise
   if ((flags.trace ?? flags.path ?? flags.bug) !== undefined)
     return (await import("./reproduce.ts")).runReproduce(name, flags);
 
-  const { model } = await loadModel(name);
-  const { adapter, impl } = await loadAdapter(model.name, flags.impl);
+  const { model, module } = await loadModel(name);
+  const { adapter, impl } = await loadAdapter(model.name, module, flags.impl);
   const { compared, skipped } = scenariosOf(model, flags);
   const tooLarge = skipped.filter((scenario) => model.scenarios[scenario]!.method !== undefined);
   const nightly = skipped.filter((scenario) => !tooLarge.includes(scenario));
@@ -85,7 +85,7 @@ export const runConform = async (name: string, flags: Flags<"conform">): Promise
           commandOf: ({ scenario, random }) => rerunCommandOf(scenario, random?.seed),
         }),
       files: () => ({ schema: "conform", texts: {} }),
-      errors: results.flatMap(({ scenario, problem }) =>
+      defects: results.flatMap(({ scenario, problem }) =>
         problem === null ? [] : [`${model.name}, ${scenario}: ${problemLine(problem)}`],
       ),
     };

@@ -56,7 +56,7 @@ export const runCover = async (name: string, flags: Flags<"cover">): Promise<Exi
       text: () => coverText(report, context),
       ending: () => coverEnding(report, context),
       files: (folder) => (report.runs.length === 0 ? "no runs" : outFilesOf(files, folder)),
-      errors: problemErrors(report),
+      defects: problemErrors(report),
     };
   });
 };

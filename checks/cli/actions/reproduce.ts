@@ -24,8 +24,8 @@ export const runReproduce = async (name: string, flags: Flags<"conform">): Promi
       `a counterexample is one run: drop --${flags.nightly ? "nightly" : "runs"}`,
     );
 
-  const { model } = await loadModel(name);
-  const { adapter, impl } = await loadAdapter(model.name, flags.impl);
+  const { model, module } = await loadModel(name);
+  const { adapter, impl } = await loadAdapter(model.name, module, flags.impl);
   const trace = flags.trace === undefined ? undefined : traceIn(readJson(flags.trace));
   const configuration = await configurationFromFlags(model, flags);
 

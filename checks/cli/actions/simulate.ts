@@ -9,7 +9,8 @@ import { isNamed } from "../../model/instance/for-each.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
 import { beyondBounds } from "../../reports/check/beyond-bounds.ts";
 import { scopeOf } from "../../reports/check/bounds-text.ts";
-import { problemEnding, problemText } from "../../reports/check/failure-text.ts";
+import { problemText } from "../../reports/check/failure-text.ts";
+import { problemEnding } from "../../reports/check/problem-ending.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
 import { passRemedies } from "../../reports/check/pass-remedies.ts";
 import { overridesOf, subjectOfCheck } from "../../reports/check/titles.ts";
@@ -89,11 +90,7 @@ export const runSimulate = async (
       ending: (saved) =>
         problem === null
           ? simulateEnding(report, contextOf(saved))
-          : problemEnding(
-              subjectOfCheck(report, { overrides }),
-              problem,
-              problem.trace && nextAfterViolation(commands, saved),
-            ),
+          : problemEnding(subjectOfCheck(report, { overrides }), problem),
       files: violationFiles(
         report,
         loaded,
@@ -101,7 +98,7 @@ export const runSimulate = async (
         searchCommand,
         replayCommandsOf,
       ),
-      errors: problemErrors(report),
+      defects: problemErrors(report),
     };
   });
 };

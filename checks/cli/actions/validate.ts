@@ -46,7 +46,7 @@ export const runValidate = async (
           paths.length === 1 && paths[0] !== "-" ? paths[0] : undefined,
         ),
       page: () => pageOfValidation(report, limits, commandOf(name, paths, flags)),
-      errors: report.problem === null ? [] : [`${report.model}: ${problemLine(report.problem)}`],
+      defects: report.problem === null ? [] : [`${report.model}: ${problemLine(report.problem)}`],
     };
   });
 };

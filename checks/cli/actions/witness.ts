@@ -6,7 +6,8 @@ import { commandLine } from "../../base/text.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { assertWitness } from "../../model/properties/witnesses.ts";
 import { scopeOf } from "../../reports/check/bounds-text.ts";
-import { problemEnding, problemText } from "../../reports/check/failure-text.ts";
+import { problemText } from "../../reports/check/failure-text.ts";
+import { problemEnding } from "../../reports/check/problem-ending.ts";
 import { savingCommand } from "../../reports/check/next-command.ts";
 import { overridesOf, subjectOfCheck } from "../../reports/check/titles.ts";
 import { witnessEnding } from "../../reports/check/witness-ending.ts";
@@ -36,7 +37,7 @@ export const runWitness = async (
     const warn = () => warnIfNightly(model, name, flags, ["witness", name, property]);
     const label = `${model.name} ${property}`;
     const report = await checkWithProgress(session, model, options, label, warn);
-    const errors = problemErrors(report);
+    const defects = problemErrors(report);
     const searchCommand = commandLine("witness", name, property, ...choiceWords(flags));
     const { problem } = report;
     const overrides = overridesOf(model, report);
@@ -46,7 +47,7 @@ export const runWitness = async (
         text: () => problemText(problem, { verbose: flags.verbose === true }),
         ending: () => problemEnding(subjectOfCheck(report, { overrides }), problem),
         files: violationFiles(report, loaded, { schema: "check" }, searchCommand),
-        errors,
+        defects,
       };
 
     const witnessReport = witnessOf(report, property);
@@ -75,7 +76,7 @@ export const runWitness = async (
         const texts = witnessFiles(model, witnessReport, witness, captions, `${property} is met`);
         return { schema: "witness", texts };
       },
-      errors,
+      errors: defects,
     };
   });
 };

@@ -4,6 +4,7 @@ import { pathToFileURL } from "node:url";
 import type { Adapter } from "../../../impl/adapter.ts";
 import type { AsyncAdapter } from "../../conform/async/async-adapter.ts";
 import { UsageError } from "../../base/errors.ts";
+import { commandLine } from "../../base/text.ts";
 import { implFiles } from "../../base/host/paths.ts";
 import { defaultExportOf, importUserModule } from "./load-model.ts";
 
@@ -11,11 +12,13 @@ const ADAPTER = /^strategos\/impl\/adapters\/[^/]+\/([^/]+)$/;
 
 /**
  * Loads the adapter at `path`, or else the bundled adapter for the model.
+ * @param module the model's file; null for a model of the catalogue.
  * @returns the adapter, and as `impl` its relative path, which is null for a bundled adapter.
  * @throws UsageError if the model has no bundled adapter, or the module does not export one.
  */
 export const loadAdapter = async (
   model: string,
+  module: string | null,
   path: string | undefined,
 ): Promise<{ adapter: Adapter | AsyncAdapter; impl: string | null }> => {
   if (path !== undefined)
@@ -27,11 +30,9 @@ export const loadAdapter = async (
   if (file !== undefined)
     return { adapter: (await import(pathToFileURL(file).href)).default, impl: null };
 
-  const { implementations } = await import("../../../impl/index.ts");
-  const known = Object.keys(implementations).join(", ");
+  const init = commandLine("init", "--adapter", module ?? model);
   throw new UsageError(
-    `${model} has no bundled implementation (available: ${known}); ` +
-      "name a module that exports an adapter: --impl PATH",
+    `conform needs --impl PATH, a module that exports an adapter; ${init} writes one`,
   );
 };
 

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
-import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
+import { asModelRefusal, refusingModel, SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
 import { exportReference, splitReference } from "../../base/export-reference.ts";
 import { encodingOf } from "../../base/host/encoding.ts";
 import { loadedFrom } from "../../base/host/locate-model.ts";
@@ -66,7 +66,7 @@ export const isFolderOperand = async (name: string): Promise<boolean> =>
 const loadModelFile = async (reference: string): Promise<Loaded> => {
   const { file: path, exported } = splitReference(reference);
   // The validators are imported concurrently with the user's module, to save time.
-  const [exports] = await Promise.all([importUserModule(path), importValidators()]);
+  const [exports] = await Promise.all([importModelModule(path), importValidators()]);
   const names = await modelExportsOf(exports);
   const chosen = path === reference && names.length === 1 ? names[0]! : exported;
   const loaded = await modelIn(exports, path, chosen);
@@ -80,12 +80,20 @@ const loadModelFile = async (reference: string): Promise<Loaded> => {
   }
 
   const { worldsIn } = await import("./exported-worlds.ts");
-  throw new UsageError(
-    worldsIn(exports).size > 0
-      ? `${path} exports a world, not a model; try: ${commandLine("simulate", path)}`
-      : `${path} exports no model: its default export must be the result of model({ ... })`,
+  if (worldsIn(exports).size > 0)
+    throw new UsageError(
+      `${path} exports a world, not a model; try: ${commandLine("simulate", path)}`,
+    );
+  throw asModelRefusal(
+    new UsageError(`${path} exports no model: write export default model({ ... })`),
   );
 };
+
+/** Like `importUserModule`, but an error in the module's own code counts as a refusal of the model. */
+export const importModelModule = (path: string): Promise<unknown> =>
+  importUserModule(path).catch((error: unknown) => {
+    throw isFile(path) && isModule(path) ? asModelRefusal(error) : error;
+  });
 
 /** @throws UsageError for a named export, which generated code and pages do not import. */
 export const assertDefaultExport = ({ module }: Loaded, command: string): void => {
@@ -118,7 +126,7 @@ export const modelIn = async (
   const model = exportOf(exports, exported);
   const [{ isModel }, { validateParts }] = await importValidators();
   if (!isModel(model)) return null;
-  validateParts(model);
+  refusingModel(() => validateParts(model));
   loadedFrom.set(model, resolve(path));
   return { model, module: exportReference(relative("", resolve(path)), exported) };
 };

@@ -6,7 +6,14 @@ import { unknownName } from "../../base/names.ts";
 import type { World } from "../../sim/world/world.ts";
 import { textAt } from "../files/text.ts";
 import { worldsIn } from "./exported-worlds.ts";
-import { importUserModule, isPath, type Loaded, loadModel, modelIn } from "./load-model.ts";
+import {
+  importModelModule,
+  importUserModule,
+  isPath,
+  type Loaded,
+  loadModel,
+  modelIn,
+} from "./load-model.ts";
 
 export interface LoadedWorld {
   readonly world: World;
@@ -32,7 +39,7 @@ export const loadModelOrWorld = async (
   exported: string | undefined,
 ): Promise<Loaded | LoadedWorld> => {
   if (!isPath(name) || splitReference(name).file !== name) return loadModel(name);
-  const exports = await importUserModule(name).catch((error: unknown) => {
+  const exports = await importModelModule(name).catch((error: unknown) => {
     throw testFileError(name) ?? error;
   });
 

@@ -43,10 +43,14 @@ export const settingOf = (model: Model, parameters: object, bug: Bug | null): Se
 
 const nodeIdsOf = (role: string, count: number | undefined): readonly NodeId[] => {
   if (count === undefined || !Number.isInteger(count) || count < 0)
-    throw new InvalidModel(`expected a whole number of nodes, actual ${String(count)}`, {
-      rule: "population",
-      field: role,
-    });
+    throw new InvalidModel(
+      `expected a whole number of nodes, actual ${String(count)}`,
+      {
+        rule: "population",
+        field: role,
+      },
+      { advice: { remedy: `let population return a count for each role, as in { ${role}: 1 }` } },
+    );
   return range(count).map((index) => `${role}${count === 1 ? "" : index + 1}` as NodeId);
 };
 

@@ -30,10 +30,25 @@ export const validateModel = (model: Model): void => {
   const roundRules = model.vocabulary.synchronous ? ["Round"] : [];
   for (const [role, { receives, timers, requests }] of Object.entries(model.vocabulary.roles)) {
     if (typeof model.initial[role] !== "function")
-      throw new InvalidModel("it has no initial state", { rule: `initial.${role}` });
+      throw new InvalidModel(
+        "it has no initial state",
+        { rule: `initial.${role}` },
+        {
+          advice: { remedy: `add ${role}: () => [become({ ... })] to initial` },
+        },
+      );
     for (const tag of [...Object.keys({ ...receives, ...timers, ...requests }), ...roundRules])
       if (typeof model.rules[role]?.[tag] !== "function")
-        throw new InvalidModel("it has no rule", { rule: `${role}.${tag}` });
+        throw new InvalidModel(
+          "it has no rule",
+          { rule: `${role}.${tag}` },
+          {
+            advice: {
+              summary: `${role} has no rule for ${tag}`,
+              remedy: `add one to the rules of ${role}; ${tag}: (node) => become(node) ignores the event`,
+            },
+          },
+        );
   }
 
   validateObservations(model);

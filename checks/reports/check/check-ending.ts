@@ -13,7 +13,7 @@ import { caveatPhrases, warningParts } from "./caveats.ts";
 import type { CheckTextOptions } from "./check-text.ts";
 import { withEarlyAnswer } from "./early-answer.ts";
 import { withExpectation } from "./expectation-ending.ts";
-import { problemEnding } from "./failure-text.ts";
+import { problemEnding } from "./problem-ending.ts";
 import { problemLine, stopRemedy, stopText } from "./stop-text.ts";
 import { scopeParts, subjectOfCheck } from "./titles.ts";
 import { unexaminedNotes } from "./unexamined-text.ts";
@@ -95,7 +95,7 @@ const verdictEnding = (report: CheckReport, options: CheckTextOptions): Ending =
       );
     }
     case "invalid-model":
-      return problemEnding(subject, report.problem!, advice.next ?? options.next);
+      return problemEnding(subject, report.problem!, advice.next);
   }
 };
 

@@ -3,13 +3,11 @@ import { counted } from "../../base/text.ts";
 import { print } from "../../model/schema/print.ts";
 import { BEFORE_ANY_RUN } from "../../results/constants.ts";
 import type { Counterexample, Problem } from "../../results/report.ts";
-import type { Ending, NextStep } from "../render/ending.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { rowLines } from "../render/summary-text.ts";
 import { filledRows } from "../render/summary.ts";
 import { paint, stripColours } from "../render/terminal.ts";
 import { type TraceCaptions, type TraceLayout, traceText } from "../trace/counterexample-text.ts";
-import { problemLine } from "./stop-text.ts";
 
 /**
  * Renders an error and its run. The problem must already be escaped by `sanitizeReport`.
@@ -20,6 +18,7 @@ export const problemLines = (problem: Problem, layout: TraceLayout): readonly st
   const lacksRun = untraced !== undefined && untraced !== BEFORE_ANY_RUN;
   const rows = filledRows([
     ["problem", !layout.hasEnding && message],
+    ["remedy", !layout.hasEnding && (problem.remedy ?? null)],
     ...Object.entries({ rule, event, field, source }),
     ["thrown at", thrownAt ?? null],
     ["state", node !== undefined && `${node} ${print(state)}`],
@@ -32,13 +31,6 @@ export const problemLines = (problem: Problem, layout: TraceLayout): readonly st
 /** Renders an error and its run as the body of a report that ends with `problemEnding`. */
 export const problemText = (rawProblem: Problem, layout: TraceLayout): string =>
   `${problemLines(sanitizeReport(rawProblem), { ...layout, hasEnding: true }).join("\n")}\n`;
-
-export const problemEnding = (subject: string, problem: Problem, next?: NextStep): Ending => ({
-  subject,
-  result: "invalid model, so no property was checked",
-  details: [problemLine(problem)],
-  next: next ?? { text: `correct ${problem.rule}` },
-});
 
 /** Renders an error and its run without colours, for an exception or a result of the library. */
 export const plainProblemText = (rawProblem: Problem, layout: TraceLayout): string =>

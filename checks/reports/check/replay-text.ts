@@ -11,14 +11,14 @@ export const followedPathText = (
   followed: Followed,
   context: Pick<ReportContext, "inRounds" | "bounds" | "verbose">,
 ): string => {
-  const { outcome, property, trace } = followed;
+  const { outcome, property, trace, faultyStep } = followed;
   const name = sanitize(property ?? "");
   const captions = {
     violates: { title: "counterexample", end: paint("bad", `violates ${name}`) },
     meets: { title: "witness", end: paint("good", `meets ${name}`) },
     holds: { title: "trace", end: "the run ends" },
   }[outcome];
-  const layout = { verbose: context.verbose, hasEnding: outcome === "violates" };
+  const layout = { verbose: context.verbose, hasEnding: outcome === "violates", faultyStep };
   return `${paragraphs([
     scenarioHeadLines(followed, context),
     traceText(sanitizeReport(trace), captions, context.inRounds, layout),

@@ -3,7 +3,8 @@ import { counted, listed, nonEmptyTexts } from "../../base/text.ts";
 import type { LimitOptions } from "../../results/check-options.ts";
 import { conclusionOfConformance, isSampledPass } from "../../results/conclusion.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
-import { stopText } from "../check/stop-text.ts";
+import { problemRemedy } from "../check/problem-ending.ts";
+import { problemLine, stopText } from "../check/stop-text.ts";
 import type { Ending } from "../render/ending.ts";
 import { differenceSentence } from "./difference-text.ts";
 
@@ -71,12 +72,15 @@ const partsOf = (results: Results, context: ConformContext): Parts => {
         next: command ? { text: `${text}, and compare again:`, lines: [command] } : { text },
       };
     }
-    case "invalid":
+    case "invalid": {
+      const invalid = withVerdict(results, "invalid-model");
+      const problem = invalid[0]!.problem!;
       return {
-        result: `the model is invalid in ${namesOf(withVerdict(results, "invalid-model"))}`,
-        details,
-        next: { text: "correct the error above" },
+        result: `the model is invalid in ${namesOf(invalid)}`,
+        details: [...details, problemLine(problem)],
+        next: problemRemedy(problem),
       };
+    }
     case "vacuous":
       return {
         result: "no event was compared, so the test is vacuous",

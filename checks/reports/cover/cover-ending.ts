@@ -1,7 +1,7 @@
 /** Words the ending of the report of `cover`: what the runs cover, and what they do not. */
 import { counted, grouped, listed, nonEmptyTexts } from "../../base/text.ts";
 import type { CoverReport, UncoveredTarget } from "../../results/cover-report.ts";
-import { problemEnding } from "../check/failure-text.ts";
+import { problemEnding } from "../check/problem-ending.ts";
 import type { ReportContext } from "../check/report-context.ts";
 import { problemLine, stopText } from "../check/stop-text.ts";
 import { scopeParts, subjectOfCheck } from "../check/titles.ts";

@@ -2,7 +2,6 @@
 import { commandLine, listed, nonEmptyTexts } from "../../base/text.ts";
 import { partText } from "../../proofs/prove/fragment.ts";
 import { faultSizeText } from "../../proofs/prove/sizes.ts";
-import { picked } from "../../base/values.ts";
 import type {
   FamilyReport,
   PropertyProof,
@@ -64,10 +63,11 @@ const endingOf = (
   [result, ...sentences]: Wording,
   next: NextStep | undefined,
 ): Ending => {
+  const { model, scenario, bug } = report;
   const trace = report.violation?.counterexample;
   return extendEnding(
     {
-      subject: subjectOfCheck(picked(report, "model", "scenario", "bug")),
+      subject: subjectOfCheck({ model, scenario, bug }),
       result: result + roundingCaveat(report),
       ...(report.sampled && { kind: "sample" }),
       details: [...(trace ? violationDetails(trace) : []), ...sentences],

@@ -37,7 +37,11 @@ export const simulateText = (report: SimulateReport, options: SimulateTextOption
       : []),
     counterexample === null
       ? []
-      : traceText(sanitizeReport(counterexample), captions, inRounds, { verbose, hasEnding: true }),
+      : traceText(sanitizeReport(counterexample), captions, inRounds, {
+          verbose,
+          hasEnding: true,
+          faultyStep: report.faultyStep,
+        }),
     commandLinesOf(options),
   ])}\n`;
 };

@@ -19,12 +19,14 @@ export const tracesText = (
   inRounds: boolean,
   layout: TraceLayout,
 ): readonly (readonly string[])[] => {
-  const { counterexample, others, samples, property } = report;
+  const { counterexample, others, samples, property, faultyStep } = report;
   const end = paint("bad", `violates ${property ?? "nothing"}`);
   const shown = counterexample === null ? [] : [counterexample];
   const whole = { ...layout, hasEnding: false };
   return [
-    ...shown.map((trace) => traceText(trace, { title: "counterexample", end }, inRounds, layout)),
+    ...shown.map((trace) =>
+      traceText(trace, { title: "counterexample", end }, inRounds, { ...layout, faultyStep }),
+    ),
     ...others.map((trace) =>
       traceText(trace, { title: "another counterexample", end }, inRounds, whole),
     ),
@@ -47,6 +49,8 @@ export interface TraceLayout {
   readonly width?: number;
   /** Whether the report ends with this trace's `violationDetails`, which are then left out here. */
   readonly hasEnding?: boolean;
+  /** The step at which a bug first acts. Its message is always printed with its fields. */
+  readonly faultyStep?: { readonly step: number } | undefined;
 }
 
 /** Renders a trace and its end. The caller must have escaped the trace with `sanitizeReport`. */
@@ -54,9 +58,9 @@ export const traceText = (
   trace: Counterexample,
   { title, end }: TraceCaptions,
   inRounds: boolean,
-  { verbose, width = REPORT_WIDTH, hasEnding = false }: TraceLayout = { verbose: true },
+  { verbose, width = REPORT_WIDTH, hasEnding = false, faultyStep }: TraceLayout = { verbose: true },
 ): readonly string[] => {
-  const messages = new MessageReferences();
+  const messages = new MessageReferences(faultyStep && trace.steps[faultyStep.step - 1]?.message);
   return [
     headingOf(trace, title, inRounds),
     ...runDiagram(verbose ? trace : withoutObsolete(trace), inRounds, width, messages),

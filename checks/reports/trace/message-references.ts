@@ -12,8 +12,16 @@ export class MessageReferences {
   /** The tag of each message that `textOf` has returned in full since the last `record`. */
   readonly #tags = new Map<string, string>();
 
+  readonly #unabridged: string | null;
+
+  /** @param unabridged a message whose fields matter, and are therefore always repeated. */
+  constructor(unabridged?: Parameters<typeof messageText>[0] | null) {
+    this.#unabridged = unabridged ? messageText(unabridged) : null;
+  }
+
   readonly textOf: typeof messageText = (message) => {
     const text = messageText(message);
+    if (text === this.#unabridged) return text;
     const reference = this.#references.get(text);
     if (reference === undefined) this.#tags.set(text, message.tag);
     return reference ?? text;

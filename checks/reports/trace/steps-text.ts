@@ -141,10 +141,13 @@ export const foldingDescriber = (trace: DrawnTrace, textOf: typeof messageText):
 export const sentenceOf = (step: Step): string => sentenceWith(step, messageText);
 
 /** Like `sentenceOf`, but formats the step's message with `textOf`. */
-export const sentenceWith = (step: Step, textOf: typeof messageText): string =>
-  step.action === "elapse"
-    ? actionPhrase(step)
-    : `${step.node ?? "the network"} ${actionPhrase(step, textOf)}`;
+export const sentenceWith = (step: Step, textOf: typeof messageText): string => {
+  const { action, message, from, node } = step;
+  if (action === "elapse") return actionPhrase(step);
+  if (action === "duplicate" && message !== null)
+    return `the network duplicates ${textOf(message)} from${NO_BREAK_SPACE}${from} to${NO_BREAK_SPACE}${node}`;
+  return `${node ?? "the network"} ${actionPhrase(step, textOf)}`;
+};
 
 /** Describes a crash in the middle of a step, with the messages that were not sent. */
 const crashText = ({ unsent, interrupted }: Step, textOf: typeof messageText): string => {

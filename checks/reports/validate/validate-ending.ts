@@ -4,6 +4,7 @@ import type { LimitOptions } from "../../results/check-options.ts";
 import { logCaveatPhrases } from "../../results/log-caveats.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
 import { assumedPhrases } from "../render/assumption-list.ts";
+import { problemRemedy } from "../check/problem-ending.ts";
 import type { Ending } from "../render/ending.ts";
 import { checkedInLogs, logPlaceText, validateSummary } from "./validate-summary.ts";
 
@@ -64,7 +65,7 @@ const partsOf = (report: ValidateReport, limits: LimitOptions): Parts => {
       return {
         result: `the model ${model} is invalid`,
         details,
-        next: { text: "correct that error" },
+        next: problemRemedy(report.problem!),
       };
   }
 };

@@ -76,8 +76,8 @@ export const problemFieldsOf = ({
 
 /** Describes a failure that the reference interpreter has met outside a check. */
 export const problemOfFailure = (failure: Failure): Problem => {
-  const { message, rule, event, field } = failure.error;
+  const { message, advice, rule, event, field } = failure.error;
   const last = failure.trace.steps.at(-1);
   const source = last?.fails && last.rule === rule ? last.source : null;
-  return { message, rule, event, field, source, ...problemFieldsOf(failure) };
+  return { message, ...advice, rule, event, field, source, ...problemFieldsOf(failure) };
 };
