@@ -136,7 +136,11 @@ export const expectDeterministic = (
       }
 
       if (firstDifference(result, trialResult) !== null)
-        throw new InvalidModel(`it is not deterministic: its result depends on ${source}`, place);
+        throw new InvalidModel(`it is not deterministic: its result depends on ${source}`, place, {
+          advice: {
+            remedy: `remove ${source}; a rule can choose with oneOf, and measure time with a countdown`,
+          },
+        });
     }
   } finally {
     trial = 0;

@@ -8,8 +8,9 @@ import { isModelPart } from "./model-part.ts";
 
 export const asyncAdvice = ({ rule }: DefectLocation): DefectAdvice => ({
   summary: `${rule} is asynchronous`,
-  remedy:
-    "remove async and await; to wait for something, send a message, and give the reply a rule",
+  remedy: /^(?!initial\.)\w+\.\w+$/.test(rule)
+    ? "remove async and await; to wait for something, send a message, and give the reply a rule"
+    : "remove async and await",
 });
 
 /** @param field the path of the field that was written, such as `state.acked`. */

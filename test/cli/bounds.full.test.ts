@@ -257,7 +257,7 @@ describe("bounds of a user's model", () => {
     write(folder, "strays.ts", ...voters('traitors: "traitors",', strays));
     const { status, out, err } = await strategosHere(["bounds", "./strays.ts"], { cwd: folder });
     expect(status).toBe(2);
-    expect(out).toMatch(/\nvoter\.Round fails in step 1,[^]*\nERROR .*invalid model/);
+    expect(out).toMatch(/\nvoter\.Round fails in step 1,[^]*\nERROR .*voter\.Round/);
     expect(err).toMatch(
       /^strategos: voters, nodes 2, traitors \d: [^\n]*strays\.ts:8: voter\.Round: [^\n]*\n$/,
     );

@@ -235,7 +235,7 @@ describe("a user's model", () => {
       const { status, out, err } = await strategosHere(["check", "./stray.ts"], { cwd: folder });
       // Standard error holds only the escape codes that cleared the progress line.
       expect({ status, err: stripVTControlCharacters(err).trim() }).toEqual({ status: 2, err: "" });
-      expect(out.match(/stray\.ts:10: one\.Add: .*count/g)).toHaveLength(1);
+      expect(out.match(/stray\.ts:10: .*one\.Add.* outside its schema/g)).toHaveLength(1);
     } finally {
       for (const [at, stream] of streams.entries()) stream.isTTY = before[at]!;
     }

@@ -10,7 +10,7 @@ import { conclusionOfCheck, worstConclusion } from "../../checks/results/conclus
 import type { CheckOptions, CheckReport } from "../../checks/index.ts";
 import type { CheckResult } from "../../checks/results/check-all-report.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
-import { strategosHere } from "./strategos.ts";
+import { strategosHere, temporaryFolder } from "./strategos.ts";
 
 const shown = async (...args: readonly string[]): Promise<string> =>
   (await strategosHere(["check", "two-phase-commit", ...args])).out;
@@ -32,7 +32,13 @@ describe("the report of a model's default scenario", () => {
   });
 
   it("names a model by its path as the user typed it", async () => {
-    const { out } = await strategosHere(["check", "models/commit/two-phase-commit.ts"]);
+    // With a checkpoint, no trial follows the pass, whose command would be the next step.
+    const { out } = await strategosHere([
+      "check",
+      "models/commit/two-phase-commit.ts",
+      "--checkpoint",
+      temporaryFolder(),
+    ]);
     expect(out).toContain(" npx strategos check --all models/commit/two-phase-commit.ts\n");
   });
 });

@@ -113,7 +113,7 @@ describe("the metrics of a model", () => {
   });
 });
 
-describe("bounds exits with 2 and a one-line error for", () => {
+describe("bounds exits with 2 and an error for", () => {
   const place = 'invalid model: figure "odds" for {dice: 1, sides: 5, most: 2}';
 
   it.each([
@@ -131,7 +131,7 @@ describe("bounds exits with 2 and a one-line error for", () => {
   ])("%s", async (_, figure, message) => {
     write(folder, "odd.ts", ...dice(figure));
     const { status, out, err } = await boundsOf("odd");
-    expect({ status, out }).toEqual({ status: 2, out: "" });
+    expect({ status, out }).toEqual({ status: 2, out: expect.stringMatching(/^ERROR /) });
     expect(err).toMatch(/^strategos: [^\n]*\n$/);
     expect(err).toContain(place);
     expect(err).toContain(message);

@@ -234,7 +234,7 @@ describe("a module that cannot be loaded as a model", () => {
   ])("is rejected with the position of the error: %s", async (name, lines, message) => {
     write(folder, name, ...lines);
     const { status, out, err } = await strategos(["check", `./${name}`], { cwd: folder });
-    expect({ status, out }).toEqual({ status: 2, out: "" });
+    expect({ status, out }).toEqual({ status: 2, out: expect.stringMatching(/^ERROR /) });
     expect(err).toContain(message);
   });
 });

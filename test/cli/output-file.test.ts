@@ -55,7 +55,7 @@ describe("--output-file", () => {
     const into = ["--output-file", "absent/deep/x.json"];
     expect(await run("nosuch", ...into)).toMatchObject({ status: 2, out: "" });
     write(folder, "odd.ts", "export default 1;");
-    expect(await run("odd", ...into)).toMatchObject({ status: 2, out: "" });
+    expect(await run("odd", ...into)).toMatchObject({ status: 2 });
     expect(existsSync(join(folder, "absent"))).toBe(false);
   });
 

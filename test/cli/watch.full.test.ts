@@ -82,7 +82,7 @@ describe("check --watch", () => {
     expect(held).toMatch(/^\nparts\/limit\.ts changed:\ncounter, scenario one\n/);
     expect(held).toMatch(/\nPASS[^]*watching counter\.ts, parts\/limit\.ts;/);
     save("parts/limit.ts", "export const limit = ;");
-    expect(await watch.nextOutput()).toContain("strategos: parts/limit.ts:1:");
+    expect(await watch.nextOutput()).toContain("ERROR  parts/limit.ts:1:");
     save("parts/limit.ts", "export const limit = 5;");
     expect(await watch.nextOutput()).toMatch(/^FAIL .*\bfew\b/m);
     rmSync(join(folder, "counter.ts"));

@@ -52,7 +52,7 @@ it("names the encoding of a module in UTF-16, which compilers cannot read", asyn
   writeFileSync(join(folder, "wide.ts"), Buffer.from(MARK + text, "utf16le"));
   expect(await run("check", "wide.ts")).toEqual({
     status: 2,
-    out: "",
+    out: "ERROR  wide.ts: encoded in UTF-16LE\n  next  save it as UTF-8\n",
     err: "strategos: wide.ts: encoded in UTF-16LE; save it as UTF-8\n",
   });
 });

@@ -42,7 +42,7 @@ interface CheckedScenario {
 }
 
 /** The phrases that describe a scenario, sorted into the rows of a report. */
-export interface Scope {
+export interface ScenarioScope {
   readonly bounds: readonly string[];
   /**
    * The bounds as the ending of a pass words them. They say that no other faults were tried, and
@@ -61,7 +61,7 @@ export const boundsOf = (model: Model, checked: CheckedScenario): readonly strin
   return [...bounds, ...assumed, ...notes];
 };
 
-export const scopeOf = (model: Model, checked: CheckedScenario): Scope => {
+export const scopeOf = (model: Model, checked: CheckedScenario): ScenarioScope => {
   const { parameters, fallbacks = [], normalisedVersions, uncappedEvents } = checked;
   const scenario = model.scenarios[checked.scenario];
   if (scenario === undefined) return { bounds: [] };

@@ -36,7 +36,7 @@ export const refusalEnding = (name: string, message: string): Ending => {
 };
 
 /** Matches the punctuation between a mistake and the advice with which many messages end. */
-const BEFORE_ADVICE = /[;:] (?=(?:write|did you mean|add|use|give|make|name|remove|export) )/;
+const BEFORE_ADVICE = /[;:] (?=(?:write|did you mean|add|use|give|make|name|remove|save|export) )/;
 
 const withoutAdvice = (message: string): readonly [mistake: string, advice?: string] => {
   const at = message.search(BEFORE_ADVICE);

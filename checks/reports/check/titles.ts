@@ -11,7 +11,7 @@ import type { Ending } from "../render/ending.ts";
 import { headLines } from "../render/summary-text.ts";
 import { filledRows, type Row } from "../render/summary.ts";
 import { unbrokenIfShort } from "../render/terminal.ts";
-import { parametersText, type Scope } from "./bounds-text.ts";
+import { parametersText, type ScenarioScope } from "./bounds-text.ts";
 
 /** Formats a title: `two-phase-commit, scenario nobody-crashes, bug decides-on-first-vote`. */
 export const instanceTitle = (instance: Instance): string => {
@@ -27,7 +27,7 @@ export type CheckSubject = Pick<
   "model" | "scenario" | "bug" | "parameters" | "faults" | "mutant"
 >;
 
-export interface ScenarioContext extends Scope {
+export interface ScenarioContext extends ScenarioScope {
   /** The parameters that differ from those of the scenario, as `overridesOf` words them. */
   readonly overrides?: readonly string[];
 }
@@ -49,7 +49,7 @@ export const overridesOf = (
 /** Returns the rows of an ending that say for which runs a pass is valid. */
 export const scopeParts = (
   { parameters }: CheckSubject,
-  { bounds, boundsOfPass = bounds, assumed = [], notes = [] }: Scope,
+  { bounds, boundsOfPass = bounds, assumed = [], notes = [] }: ScenarioScope,
 ): Partial<Ending> => ({
   bounds: [...parametersText(parameters), ...boundsOfPass].map(unbrokenIfShort),
   assumed,
