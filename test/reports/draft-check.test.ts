@@ -45,7 +45,7 @@ describe("a hint that does not fit the rules", () => {
   it("is an error in the model's own text", async () => {
     const { ending } = await resultOf(wrongObsolete, false);
     expect(ending.status).toBe("ERROR");
-    expect(ending.details.join()).toContain("obsolete.acceptor");
+    expect(ending.headline).toContain("obsolete.acceptor");
   });
 
   it("violates a witness in the model's own text, which is not drawn as a success", async () => {
