@@ -36,7 +36,7 @@ export const run = async (typedArgs: readonly string[]): Promise<number> => {
 };
 
 /** The commands whose first operand is a model, and whose text report has an ending. */
-const REPORTING = [
+const REPORTING: ReadonlySet<string> = new Set([
   "check",
   "simulate",
   "witness",
@@ -46,7 +46,7 @@ const REPORTING = [
   "conform",
   "validate",
   "scenes",
-];
+]);
 
 /**
  * If a model was refused before it had a report, prints the ending that any other error of a model
@@ -55,7 +55,7 @@ const REPORTING = [
 const printRefusal = async (error: unknown, program: Command): Promise<boolean> => {
   if (!isModelRefusal(error) && !(error instanceof InvalidModel)) return false;
   const command = program.commands.find((known) => known.name() === program.args[0]);
-  if (command === undefined || !REPORTING.includes(command.name())) return false;
+  if (command === undefined || !REPORTING.has(command.name())) return false;
   const { format = "text", json } = command.opts<{ format?: string; json?: true }>();
   if (format !== "text" || json) return false;
 
