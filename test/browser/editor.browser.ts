@@ -72,7 +72,7 @@ describe("the editor", () => {
     for (const key of [")", "Enter", "Escape", "ControlOrMeta+Shift+K"])
       await page.keyboard.press(key);
     await shows(page, "Out of date");
-    expect(await check(page)).toMatch(/^FAIL\spaxos > two-ballots: .*agreement.* 14 steps/);
+    expect(await check(page)).toMatch(/^FAIL paxos > two-ballots: .*agreement.* 14 steps/);
     expect(await page.getByText("Out of date").count()).toBe(0);
     expect(await page.locator(".removed").innerText()).toContain("if (latest !== null)");
     const picture = await page.locator(".swimlanes").textContent();
@@ -87,7 +87,7 @@ describe("the editor", () => {
     );
     await press(page, "Reset");
     await page.getByRole("combobox", { name: /^bug/ }).selectOption("skips-phase-1");
-    expect(await check(page)).toMatch(/^FAIL\s.*skips-phase-1.* 6 steps/);
+    expect(await check(page)).toMatch(/^FAIL .*skips-phase-1.* 6 steps/);
     expect(complaints).toEqual([]);
   });
 
@@ -108,7 +108,7 @@ describe("the editor", () => {
     expect(
       await page
         .locator(".run-result")
-        .getByText(/is violated/)
+        .getByText(/violate[sd]/)
         .filter({ visible: true })
         .count(),
     ).toBe(1);

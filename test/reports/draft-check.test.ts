@@ -42,6 +42,25 @@ describe("a hint that does not fit the rules", () => {
     expect(ending.details.join()).toContain(`ignored ${name}`);
   });
 
+  it("is dropped from an edited text: recursion", async () => {
+    const text = editorTextOf("oral-messages")
+      .replace("composedAbove: 1_000", "composedAbove: 1")
+      .replace("relays: ({ m }) => m,", "relays: () => -1,");
+    const { ending } = await checkEditedText("oral-messages", text);
+    expect(ending.status).toBe("PASS");
+    expect(ending.details.join()).toContain("ignored recursion");
+  });
+
+  it("is not blamed for an error of the rules", async () => {
+    const { ending } = await replacing(
+      "oral-messages",
+      "if (round > m) return",
+      "if (false) return",
+    );
+    expect(ending.status).toBe("ERROR");
+    expect(ending.details.join()).not.toContain("ignored");
+  });
+
   it("is an error in the model's own text", async () => {
     const { ending } = await resultOf(wrongObsolete, false);
     expect(ending.status).toBe("ERROR");
@@ -65,6 +84,30 @@ describe("the search for an edit's harm", () => {
     const { ending } = await replacing("raft", guard);
     expect(ending.headline).toBe("raft > two-terms: election-safety is violated after 6 steps");
     expect(ending.details).toEqual(["Also violated: votes-once."]);
+  });
+
+  it.for([
+    ["oral-messages", "if (from !== senderOf(path, nodes.commander)) return null;", "ic1"],
+    ["raft", "if (!isUpToDate(lastEntry, node.log)) return null;", "leader-completeness"],
+    ["pbft-one-slot", 'if (node.phase !== "waiting") return null;', "agreement"],
+  ] as const)("finds that of a guard of %s, and its step", async ([name, guard, property]) => {
+    const { ending, page } = await replacing(name, guard);
+    expect(ending.headline).toContain(`${property} is violated`);
+    expect(page!.traces[0].faultyStep).toBeDefined();
+  });
+
+  it("quotes the comment of the violated property, and of no other", async () => {
+    const docAfter = async (name: string, guard: string) =>
+      (await replacing(name, guard)).page!.traces[0].propertyDoc;
+    expect(
+      await docAfter("oral-messages", "if (from !== senderOf(path, nodes.commander)) return null;"),
+    ).toBe("IC1: all loyal lieutenants obey the same order.");
+    expect(
+      await docAfter(
+        "paxos",
+        "if (!atLeast(parameters.accept, votes, { ballot })) return become({ ...node, votes });",
+      ),
+    ).toBeNull();
   });
 
   it("goes on to a scenario that can show it", async () => {

@@ -10,7 +10,7 @@ import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { check } from "../check/check.ts";
 
-export interface HintedModel {
+interface HintedModel {
   readonly model: Model;
   /** Names the hints that the model has lost, such as `obsolete.acceptor.Accept`. */
   readonly dropped: readonly string[];
@@ -63,9 +63,12 @@ const unfitOutOfReach = (model: Model, report: CheckReport): UnfitHint | null =>
   return { name: `${met} in outOfReach`, without: { ...model, scenarios } };
 };
 
-/** If a rule departs from `recursion`, the error may name either. */
+/** If a rule departs from `recursion`, the error of a composition may name either. */
 const unfitRecursion = (
   { recursion, ...without }: Model,
-  { problem }: CheckReport,
-): UnfitHint | null =>
-  recursion === undefined || problem === null ? null : { name: "recursion", without };
+  report: CheckReport,
+): UnfitHint | null => {
+  const { problem, method } = report;
+  const isSuspect = problem !== null && (problem.rule === "recursion" || method === "composition");
+  return recursion !== undefined && isSuspect ? { name: "recursion", without } : null;
+};

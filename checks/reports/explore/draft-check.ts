@@ -62,7 +62,7 @@ export const checkDraft = async (
 
   return {
     ending: endingView(conclusionOf(report.verdict), ending),
-    page: page && withPropertyDoc(page),
+    page: page && withPropertyDoc(page, draft),
     error: problem && {
       message: sanitize(problemLine({ ...problem, source: null })),
       line:
@@ -140,13 +140,20 @@ const pageOf = (model: Model, report: CheckReport, command: string): TracePage |
     : pageOfFailure(report, { ...problem, trace }, instance, command);
 };
 
-/** A browser has no parser that finds a property's comment, so it is read from the excerpt. */
-const withPropertyDoc = (page: TracePage): TracePage => {
+/** A browser has no parser that finds a property's comment, so the text is searched for it. */
+const withPropertyDoc = (page: TracePage, draft: DraftFile): TracePage => {
   const [view] = page.traces;
-  const excerpt = page.excerpts[view.trace.why?.source ?? ""]?.text ?? "";
-  const doc = /^\s*\/\*\*([^]*?)\*\//
-    .exec(excerpt)?.[1]
-    ?.replaceAll(/\s*\n\s*\*?/g, " ")
-    .trim();
-  return doc ? { ...page, traces: [{ ...view, propertyDoc: doc }] } : page;
+  const property = view.trace.why?.property;
+  const doc = property === undefined ? null : commentOfProperty(draft, property);
+  return doc === null ? page : { ...page, traces: [{ ...view, propertyDoc: sanitize(doc) }] };
+};
+
+const commentOfProperty = (draft: DraftFile, name: string): string | null => {
+  const lines = draft.text.split("\n").map((line) => line.trim());
+  const at = (lineOfPart(draft, `property ${name}`) ?? 1) - 1;
+  const isDeclaration = lines[at]?.replaceAll(/["']/g, "").startsWith(`${name}:`);
+  const start = lines.slice(0, at).findLastIndex((line) => !line.startsWith("*"));
+  const comment = lines.slice(start, at).join("\n");
+  const body = /^\/\*\*([^]*)\*\/$/.exec(comment)?.[1];
+  return isDeclaration && body ? body.replaceAll(/\n\*?\s*/g, " ").trim() : null;
 };

@@ -1,7 +1,7 @@
 /** Compares two texts by their lines, and describes an edit briefly. */
 
 /** Adjacent lines that an edit has replaced. Both positions count from 0. */
-export interface Hunk {
+interface Hunk {
   readonly oldStart: number;
   readonly removed: readonly string[];
   readonly newStart: number;
