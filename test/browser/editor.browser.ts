@@ -178,7 +178,7 @@ describe("the editor", () => {
       ]);
       expect(await page.locator(".cm-line.error").getAttribute("data-error")).toContain(message);
     }
-    expect(await page.locator(".swimlanes").innerText()).toContain("fails in step 1 (errors.ts:8)");
+    expect(await page.locator(".swimlanes").innerText()).toContain("on request Tick, and fails");
     expect(await page.locator(".ending").innerText()).toContain("errors.ts:8: clock.Tick");
   });
 
