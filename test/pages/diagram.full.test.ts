@@ -6,6 +6,7 @@ import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 import { diagramOf, type Diagram } from "../../checks/pages/trace/diagram/geometry.ts";
 import { messageText } from "../../checks/reports/trace/message-text.ts";
 import { spansOf } from "../../checks/pages/trace/diagram/spans.ts";
+import { fitBlocks } from "../../checks/pages/trace/folding/fit.ts";
 import type { Step } from "../../checks/results/trace.ts";
 import { blankStep } from "../support/blank-step.ts";
 import { violations } from "../semantics/explanation/violations.ts";
@@ -189,4 +190,25 @@ describe("the diagram", () => {
       }
     },
   );
+});
+
+describe("the folded diagram", () => {
+  it.each(violations)("has each step once, and keeps causality: %s", async (_, model, choice) => {
+    const view = await viewOf(model, choice);
+    for (const height of [200, 2000]) {
+      const blocks = fitBlocks(view, { width: 400, height });
+      const { rows, arrows, lanes } = diagramOf(view, 680, [], blocks);
+      expect(rows.map(({ number }) => number)).toEqual([0, ...view.steps.map((_, at) => at + 1)]);
+      for (const { node } of lanes) {
+        const heights = rows.filter(({ step }) => step?.node === node).map(({ y }) => y);
+        expect(heights).toEqual(heights.toSorted((a, b) => a - b));
+      }
+      const broken = arrows.filter(
+        ({ flight: { sent, ended }, points }) =>
+          rows[sent ?? 0]!.y > rows[ended!]!.y ||
+          points.some(({ x, y }) => !Number.isFinite(x + y)),
+      );
+      expect(broken).toEqual([]);
+    }
+  });
 });

@@ -64,6 +64,14 @@ describe("a row", () => {
   });
 });
 
+it("an arrow bends around the symbol of a node that it does not concern", () => {
+  const { rows, arrows, lanes } = diagramOf(ownValue, 900, [], fitBlocks(ownValue, ROOMY));
+  // The Prepare of step 1 would reach acceptor1 in a straight line through proposer2's step 2.
+  const [, bend, tip] = arrows.find(({ flight }) => flight.ended === 3)!.points;
+  expect(tip).toBeDefined();
+  expect(Math.hypot(bend!.x - lanes[1]!.x, bend!.y - rows[2]!.y)).toBeCloseTo(13);
+});
+
 describe("if room is short", () => {
   it("the faults and the last step keep their rows", () => {
     expect(rangesIn(forgetful, CRAMPED)).toEqual(["1–4", "5", "6", "7–13, 15", "14, 16"]);

@@ -50,16 +50,15 @@ export const arrowOf = (
 
   const start = rows[flight.sent]!.y;
   if (crossing === undefined && !isLoop) {
-    const across = xOf(flight.to, layout) - x;
-    const length = Math.hypot(across, y - start);
-    const points = [
-      rows[flight.sent]!.votes > 0 ? QUORUM_RADIUS : TIP.dot - 1,
-      length - distance,
-    ].map((along) => ({
-      x: x + (across * along) / length,
-      y: start + ((y - start) * along) / length,
-    }));
-    return { ...arrow, points };
+    const from = { x, y: start };
+    const to = { x: xOf(flight.to, layout), y };
+    const bystanders = rows
+      .filter(({ step, isIdle, y: at }) => step?.node && !isIdle && at > start && at < y)
+      .map(({ step, y: at }) => ({ x: xOf(step?.node ?? null, layout), y: at }));
+    const bends = bendsAround(bystanders, from, to);
+    const departure = rows[flight.sent]!.votes > 0 ? QUORUM_RADIUS : TIP.dot - 1;
+    const first = towards(from, bends[0] ?? to, departure);
+    return { ...arrow, points: [first, ...bends, towards(to, bends.at(-1) ?? from, distance)] };
   }
 
   const trackX = x + side * (CLEARANCE + track * layout.pitch);
@@ -73,4 +72,28 @@ export const arrowOf = (
     tip,
   ];
   return { ...arrow, points };
+};
+
+const towards = (from: Point, to: Point, distance: number): Point => {
+  const share = distance / Math.hypot(to.x - from.x, to.y - from.y);
+  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+};
+
+/** A slanted arrow that would come nearer than `least` to a symbol passes it at `wanted` pixels. */
+const DETOUR = { least: 9, wanted: 13 } as const;
+
+/** Returns the points at which a line bends, so that it does not seem to end at a symbol on its way. */
+const bendsAround = (symbols: readonly Point[], from: Point, to: Point): readonly Point[] => {
+  const length = Math.hypot(to.x - from.x, to.y - from.y);
+  const normal = { x: (from.y - to.y) / length, y: (to.x - from.x) / length };
+  return symbols
+    .filter(({ x }) => (x - from.x) * (to.x - x) > 0)
+    .flatMap(({ x, y }) => {
+      const offset = (from.x - x) * normal.x + (from.y - y) * normal.y;
+      const shift = offset < 0 ? -DETOUR.wanted : DETOUR.wanted;
+      return Math.abs(offset) < DETOUR.least
+        ? { x: x + shift * normal.x, y: y + shift * normal.y }
+        : [];
+    })
+    .toSorted((a, b) => Math.abs(a.x - from.x) - Math.abs(b.x - from.x));
 };

@@ -93,7 +93,7 @@ const clearestOf = (
   layout: LaneLayout,
 ): number => {
   const tracks = arrows.flatMap(({ points: [, , top, bottom] }) =>
-    top && bottom && top.y < y + height / 2 && bottom.y > y ? [top.x] : [],
+    top && bottom?.x === top.x && top.y < y + height / 2 && bottom.y > y ? [top.x] : [],
   );
   // An arrow's line counts twice, since it is harder to follow behind a label than a node's line.
   const lines = [...tracks, ...tracks, ...layout.lanes.map(({ x }) => x)];

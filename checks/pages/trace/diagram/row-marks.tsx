@@ -14,7 +14,7 @@ interface Props {
 
 export const RowMarks = ({ row, diagram }: Props) => {
   const { step, y, isPast, number, votes, crossings, block } = row;
-  if (step === null) return null;
+  if (step === null || (row.isIdle && block.summary !== null)) return null;
   if (block.summary?.isStretch)
     return step.node === null ? null : (
       <circle class="acts stretch" cx={xOf(step.node, diagram)} cy={y} r={4} />

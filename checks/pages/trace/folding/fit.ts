@@ -13,7 +13,7 @@ import { type Detail, stretchSummary, summariser } from "./summaries.ts";
 const FULL: Detail = { maxRecord: 150, hasPlainNotes: true, hasSends: true };
 const NOTED: Detail = { maxRecord: 90, hasPlainNotes: true, hasSends: false };
 const BRIEF: Detail = { maxRecord: 60, hasPlainNotes: false, hasSends: false };
-const BARE: Detail = { ...BRIEF, maxRecord: 24 };
+const BARE: Detail = { ...BRIEF, maxRecord: 32 };
 
 /** The detail of the rows of each rank, from the most generous to the tersest. */
 const LEVELS: readonly Readonly<Record<Rank, Detail>>[] = [
@@ -41,6 +41,8 @@ export const fitBlocks = (view: TraceView, room: Size, mayMerge = true): readonl
   const summaryOf = summariser(view);
   const delayed = new Set(Array.from(delayedFlightsOf(view), ({ ended }) => ended));
 
+  const isDelayed = ({ steps }: Block): boolean => steps.some((step) => delayed.has(step));
+
   const rowsAt = (level: (typeof LEVELS)[number]): readonly Row[] =>
     groups.map((steps) => {
       const isKey = steps.some((step) => keySteps.has(step));
@@ -50,7 +52,7 @@ export const fitBlocks = (view: TraceView, room: Size, mayMerge = true): readonl
   const heightOf = ({ steps, summary }: Row): number => {
     const marks =
       Number(steps[0] === view.faultyStep?.step) +
-      Number(!summary.isStretch && steps.some((step) => delayed.has(step)));
+      Number(!summary.isStretch && isDelayed({ steps, summary }));
     const hasHeading =
       beginsSection(view, steps[0]!) && (steps[0]! > 1 || view.trace.steps[0]?.round !== null);
     return estimatedHeight(summary, marks, room.width) + (hasHeading ? HEADING_HEIGHT : 0);
@@ -62,7 +64,7 @@ export const fitBlocks = (view: TraceView, room: Size, mayMerge = true): readonl
   for (const level of LEVELS) if (fits((rows = rowsAt(level)))) return rows;
   if (!mayMerge) return rows;
 
-  const order = mergeOrder(view, rows);
+  const order = mergeOrder(view, rows, isDelayed);
   const mergedUpTo = (count: number) => merged(view, rows, new Set(order.slice(0, count)));
   const stride = Math.ceil(order.length / MAX_TRIES);
   for (let count = stride; count < order.length; count += stride)
@@ -74,15 +76,19 @@ export const fitBlocks = (view: TraceView, room: Size, mayMerge = true): readonl
 const MAX_TRIES = 60;
 
 /**
- * Lists the rows that may be merged, those farthest from a key row first. If the faulty step is
- * known, the other key rows follow, except for the last.
+ * Lists the rows that may be merged, those farthest from a key row first. A delayed message counts
+ * as near. If the faulty step is known, the other key rows follow, except for the last.
  */
-const mergeOrder = ({ faultyStep }: TraceView, rows: readonly Row[]): readonly Row[] => {
+const mergeOrder = (
+  { faultyStep }: TraceView,
+  rows: readonly Row[],
+  isDelayed: (row: Row) => boolean,
+): readonly Row[] => {
   const keyIndices = rows.flatMap(({ rank }, index) => (rank === "routine" ? [] : [index]));
   const distanceOf = (index: number): number =>
     keyIndices.reduce((least, key) => Math.min(least, Math.abs(key - index)), Infinity);
   const routine = rows
-    .map((row, index) => ({ row, distance: distanceOf(index) }))
+    .map((row, index) => ({ row, distance: isDelayed(row) ? 1 : distanceOf(index) }))
     .filter(({ row }) => row.rank === "routine")
     .toSorted((a, b) => b.distance - a.distance)
     .map(({ row }) => row);

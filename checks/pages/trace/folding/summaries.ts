@@ -11,7 +11,7 @@ import type { Note, Summary } from "./blocks.ts";
 
 /** How much a row says. */
 export interface Detail {
-  /** A message's fields are cut after this many characters; 0 leaves them out. */
+  /** A message's fields are cut after this many characters. */
   readonly maxRecord: number;
   /** Whether it has notes on the fields that the property does not read. */
   readonly hasPlainNotes: boolean;
@@ -47,6 +47,10 @@ export const summariser = (view: TraceView) => {
     const details = all.filter((detail) => !detail.startsWith(OBSOLETE_REMARK));
     const step = stepAt(number);
     if (sentence === null) return "";
+    if (step.reads.length > 0) {
+      const others = details.filter((detail) => !detail.startsWith("sends "));
+      return nonEmptyTexts([sentence, ...others, sendsText([step])]).join(", ");
+    }
     if (hasSends || step.round !== null) return [sentence, ...details].join(", ");
     const [action] = sentence.split(", sends ");
     return nonEmptyTexts([action, sendsText([step]), ...details]).join(", ");
