@@ -82,7 +82,12 @@ describe("the diagram", () => {
     });
     const heal: Step = { ...blankStep, action: "heal" };
     const steps = [cut("partition", "a"), cut("one-way", "b"), heal, cut("one-way", "a")];
-    const lanes = ["a", "b"].map((node, at) => ({ node, x: 50 + 100 * at, isTraitor: false }));
+    const lanes = ["a", "b"].map((node, at) => ({
+      node,
+      name: node,
+      x: 50 + 100 * at,
+      isTraitor: false,
+    }));
     const rows = [null, ...steps].map((step, number) => ({ ...ROW, step, number, y: 10 * number }));
     const spans = spansOf({ lanes, rows, gap: 100, height: 60 }, {});
     expect(spans.map(({ kind, node, top, bottom }) => [kind, node, top, bottom])).toEqual([
@@ -93,7 +98,7 @@ describe("the diagram", () => {
   });
 
   it("shades an initially down node from the top to its restart", () => {
-    const lanes = [{ node: "a", x: 50, isTraitor: false }];
+    const lanes = [{ node: "a", name: "a", x: 50, isTraitor: false }];
     const restart: Step = { ...blankStep, action: "restart", node: "a" };
     const rows = [null, restart].map((step, number) => ({ ...ROW, step, number, y: 10 + number }));
     expect(spansOf({ lanes, rows, gap: 100, height: 60 }, { down: ["a"] })).toMatchObject([
@@ -102,7 +107,12 @@ describe("the diagram", () => {
   });
 
   it("shades initially partitioned nodes from the top to the heal, or to the end", () => {
-    const lanes = ["a", "b", "c"].map((node, at) => ({ node, x: 50 + 100 * at, isTraitor: false }));
+    const lanes = ["a", "b", "c"].map((node, at) => ({
+      node,
+      name: node,
+      x: 50 + 100 * at,
+      isTraitor: false,
+    }));
     const heal: Step = { ...blankStep, action: "heal" };
     const rows = [null, heal].map((step, number) => ({ ...ROW, step, number, y: 10 + number }));
     const spans = (shown: typeof rows) =>

@@ -11,7 +11,10 @@ import paxos from "../../models/consensus/paxos.ts";
 import oral from "../../models/traitors/oral-messages.ts";
 import { viewOf } from "./views.ts";
 
-const withoutFaultyStep = ({ faultyStep: _, ...view }: TraceView): TraceView => view;
+const withoutFaultyStep = (view: TraceView): TraceView => {
+  const { faultyStep: _, ...rest } = view;
+  return rest;
+};
 const ownValue = withoutFaultyStep(await viewOf(paxos, { bug: "proposes-its-own-value" }));
 const forgetful = withoutFaultyStep(await viewOf(paxos, { bug: "forgets-its-promise" }));
 const duel = await viewOf(duelingProposers, { scenario: "two-proposers" });
