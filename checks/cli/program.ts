@@ -1,7 +1,6 @@
 /** Builds the `commander` program from the declared commands, and defines the top-level help. */
 import { Command } from "commander";
 import { UsageError } from "../base/errors.ts";
-import { picked } from "../base/values.ts";
 import { DECLARED_COMMANDS } from "./commands/all.ts";
 import { ACTIONS } from "./dispatch.ts";
 import { configureCommand, type DeclaredCommand, underHeading } from "./options/declaration.ts";
@@ -79,9 +78,10 @@ const shortenHelp = (command: Command, declared: DeclaredCommand): void => {
   command.helpInformation = (context) => {
     if (command.parent?.args[0] === "help") return fullHelp(context);
 
+    const { commonOptions: common = [] } = declared;
     const options = underHeading(
       `Common options ("strategos help ${command.name()}" lists all):`,
-      picked(declared.options, ...(declared.commonOptions ?? [])),
+      Object.fromEntries(common.map((key) => [key, declared.options[key]!])),
     );
     const short = new Command(`strategos ${command.name()}`).helpOption(false);
     return configureCommand(short, { ...declared, options }).helpInformation(context);

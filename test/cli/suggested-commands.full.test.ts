@@ -1,5 +1,5 @@
 /** Tests that no advice leads to a refusal, by running each command that a report prints. */
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { counter } from "./counter.ts";
 import { strategosHere, temporaryFolder, write } from "./strategos.ts";
 import { TALLY } from "./tally.ts";
@@ -65,6 +65,8 @@ it.each([
 });
 
 it("each violation of a trial has a row, and a command that shows it", async () => {
+  vi.stubEnv("STRATEGOS_TRIAL_SECONDS", "60");
+  onTestFinished(() => void vi.unstubAllEnvs());
   const cwd = project();
   const { status, out } = await run("check tally.ts", cwd);
   expect([status, out.slice(out.indexOf("PASS"))]).toMatchInlineSnapshot(`

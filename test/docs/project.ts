@@ -63,7 +63,13 @@ export class Project {
     const path = [this.#programs, process.env["PATH"]].join(delimiter);
     const shell = start("sh", ["-c", `exec 2>&1\n${script}`], {
       cwd: this.folder,
-      env: { ...process.env, PATH: path, NO_COLOR: "1", FORCE_COLOR: undefined },
+      env: {
+        ...process.env,
+        PATH: path,
+        NO_COLOR: "1",
+        FORCE_COLOR: undefined,
+        STRATEGOS_TRIAL_SECONDS: "60",
+      },
       stdio: ["ignore", "pipe", "inherit"],
     });
     return (await ended(shell)).out;

@@ -58,6 +58,7 @@ import { inModelNames } from "../options/assignments.ts";
 import { wordsOfFlags } from "../options/declaration.ts";
 import { faultsFromFlags } from "../options/fault-flags.ts";
 import { configurationFromFlags, limitsFromFlags } from "../options/given.ts";
+import { seconds } from "../options/values.ts";
 import { prepareGraphFile } from "../output/graph-file.ts";
 import { violationFiles, withModule } from "../output/trace-files.ts";
 import { checkWithProgress, errorOfCheck, problemErrors } from "../run-checks.ts";
@@ -235,12 +236,17 @@ const printPass = async (session: CommandSession, run: CheckRun): Promise<string
   return headline;
 };
 
+/** The environment variable that gives trials more time, so that a slow machine finishes the same ones. */
+const TRIAL_SECONDS = "STRATEGOS_TRIAL_SECONDS";
+
 const trialsOf = async (
   { model, options, report }: CheckRun,
   signal: AbortSignal,
 ): Promise<readonly FurtherTrial[]> => {
   const { tryFurther } = await import("../../analyses/check/diagnosis/further.ts");
-  return tryFurther(model, { ...options, signal }, report);
+  const given = process.env[TRIAL_SECONDS];
+  const limit = given ? seconds(given, TRIAL_SECONDS) : undefined;
+  return tryFurther(model, { ...options, signal }, report, limit);
 };
 
 const optionsOf = async (
