@@ -1,9 +1,11 @@
 /** Words the step of a counterexample at which the correct rules would have acted otherwise. */
+import { equal } from "../../../models/language/protocol.ts";
 import { distinctBy } from "../../base/collections.ts";
 import { listed, nonEmptyTexts } from "../../base/text.ts";
+import { isRecord } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
 import type { FaultyStep } from "../../results/faulty-step-report.ts";
-import type { Counterexample, Sent } from "../../results/report.ts";
+import type { Counterexample, Json, Sent } from "../../results/report.ts";
 import { clip } from "../render/terminal.ts";
 import { messageText } from "./message-text.ts";
 
@@ -25,17 +27,35 @@ const deedText = ({ isDeclined, node, fields, missing, surplus }: FaultyStep): s
   if (isDeclined) return "not have taken this step";
   if (missing.length > 0)
     return nonEmptyTexts([
-      `have sent ${sendsText(missing)}`,
-      surplus.length > 0 && `not ${sendsText(surplus)}`,
+      `have sent ${sendsText(missing, surplus)}`,
+      surplus.length > 0 && `not ${sendsText(surplus, missing)}`,
     ]).join(", ");
-  if (surplus.length > 0) return `not have sent ${sendsText(surplus)}`;
+  if (surplus.length > 0) return `not have sent ${sendsText(surplus, [])}`;
 
   const { node: owner, name, actual, correct } = fields[0]!;
   const [right, wrong] = [correct, actual].map((value) => clip(print(value), MAX_VALUE_LENGTH));
   return `have left ${owner === node ? name : `${owner}.${name}`} = ${right}, not ${wrong}`;
 };
 
-const sendsText = (sends: readonly Sent[]): string =>
+/** @param others what the other rules send instead. */
+const sendsText = (sends: readonly Sent[], others: readonly Sent[]): string =>
   listed(
-    distinctBy(sends, ({ tag }) => tag).map((sent) => clip(messageText(sent), MAX_VALUE_LENGTH)),
+    distinctBy(sends, ({ tag }) => tag).map((sent) => {
+      const other = others.find(({ tag }) => tag === sent.tag);
+      // Clipping could cut off the very difference, so a long message keeps only what differs.
+      const payload =
+        other && [sent, other].some((each) => messageText(each).length > MAX_VALUE_LENGTH)
+          ? differingPart(sent.payload, other.payload)
+          : sent.payload;
+      return clip(messageText({ ...sent, payload }), MAX_VALUE_LENGTH);
+    }),
   );
+
+/** Leaves out the fields, at any depth, in which a value equals another. */
+const differingPart = (value: Json, other: Json | undefined): Json => {
+  if (!isRecord(value) || !isRecord(other)) return value;
+  const differing = Object.entries(value).filter(([name, part]) => !equal(part, other[name]));
+  return Object.fromEntries(
+    differing.map(([name, part]) => [name, differingPart(part, other[name])]),
+  );
+};

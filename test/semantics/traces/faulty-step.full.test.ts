@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { check, follow, simulate } from "../../../checks/index.ts";
 import { modelNamed } from "../../../checks/io/loaders/catalogue.ts";
+import { faultyStepText } from "../../../checks/reports/trace/faulty-step-text.ts";
 
 const faultyStepOf = async (name: string, bug: string) =>
   (await check((await modelNamed(name))!, { bug })).faultyStep;
@@ -49,4 +50,13 @@ it.for([
 ] as const)("names a step of %s with the bug %s", async ([name, bug, expected]) => {
   const { counterexample, faultyStep } = await check((await modelNamed(name))!, { bug });
   expect(counterexample!.steps[faultyStep!.step - 1]).toMatchObject(expected);
+});
+
+it("words only the fields that differ in a long message", async () => {
+  const { faultyStep, counterexample } = await check((await modelNamed("pbft"))!, {
+    bug: "shows-no-certificates",
+  });
+  expect(faultyStepText(faultyStep!, counterexample!)).toMatch(
+    /sent ViewChange {vote: {prepared: \[\[1, .*, not ViewChange {vote: {prepared: \[\]}}$/,
+  );
 });
