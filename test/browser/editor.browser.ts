@@ -102,6 +102,7 @@ describe("the editor", () => {
     await page.locator(".cm-scroller").evaluate((scroller) => scroller.scrollBy(0, 600));
     await page.getByTitle("latest !== null is always false").click();
     expect(await page.locator(".ending").innerText()).toMatch(/^FAIL[^]*faulty step 12/);
+    expect(await page.locator(".ending pre").textContent()).toMatch(/check paxos --mutant \d+b /);
     expect(await page.locator(".cm-line.mutant").innerText()).toContain("if (latest !== null)");
     for (const part of [".cm-line.mutant", ".ending", ".faulty-row"])
       expect(await isOnScreen(part), part).toBe(true);

@@ -117,7 +117,10 @@ describe("the search for an edit's harm", () => {
   });
 
   it("simulates a scenario that is too large to search", async () => {
-    const { ending } = await replacing("raft", "Math.min(commit, index)", "commit");
+    const { ending, page } = await replacing("raft", "Math.min(commit, index)", "commit");
+    expect(page!.traces[0].commands.join()).toContain(
+      "check raft.ts --scenario heartbeats --property state-machine-safety --fastest",
+    );
     expect(ending.headline).toMatch(/^raft > heartbeats: state-machine-safety is violated/);
   });
 

@@ -125,6 +125,8 @@ export interface DraftFile {
   readonly text: string;
   /** Whether the text differs from the model's own. */
   readonly isEdited: boolean;
+  /** The id of the mutant, if the text is one of the model's mutants. */
+  readonly mutant?: string;
 }
 
 export type DraftNames = Pick<ModelView, "scenarios" | "bugs">;

@@ -52,9 +52,8 @@ export const checkDraft = async (
   const { model, report: checked } = harm.worst;
   // Only the page names the faulty step, since the editor shows it right below the ending.
   const { faultyStep: _, ...report } = checked;
-  const { problem, scenario, bug } = report;
-  const bugWords = bug === null ? [] : ["--bug", bug];
-  const command = commandLine("check", draft.file, "--scenario", scenario, ...bugWords);
+  const { problem, scenario } = report;
+  const command = commandOf(draft, setting, harm);
   const nodes =
     report.adversary === null ? 0 : instanceOf(model, { ...selection, scenario }).nodes.length;
   const ending = extendEnding(endingOf(model, report, nodes, command), harmParts(harm));
@@ -70,6 +69,20 @@ export const checkDraft = async (
         lineOfPart(draft, problem.rule),
     },
   };
+};
+
+/** The command that finds the same result in a terminal. A mutant is in no file, so it goes by its id. */
+const commandOf = ({ file, mutant }: DraftFile, { model }: PlaySetting, harm: Harm): string => {
+  const { scenario, bug, property, method } = harm.worst.report;
+  return commandLine(
+    "check",
+    ...(mutant === undefined ? [file] : [model, "--mutant", mutant]),
+    "--scenario",
+    scenario,
+    ...(bug === null ? [] : ["--bug", bug]),
+    ...(property === null || harm.others.length === 0 ? [] : ["--property", property]),
+    ...(method === "simulation" ? ["--fastest"] : []),
+  );
 };
 
 const checkAsWritten = async (model: Model, options: CheckOptions): Promise<Harm> => ({

@@ -73,7 +73,7 @@ export const Editor = ({ page, link, model, original, source, draftKey }: Props)
     const mutated = patched(text, mutant.patch);
     if (model === undefined || mutated === null) return;
     start("check", {
-      draft: { file, text: mutated, isEdited: true },
+      draft: { file, text: mutated, isEdited: true, mutant: mutant.id },
       link: { model: model.name, scenario: model.editorScenario, moves: [] },
       mutant,
     });
