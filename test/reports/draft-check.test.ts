@@ -4,7 +4,14 @@ import { editorTextOf } from "../../checks/cli/playground/margins.ts";
 import { witnessNotesAt } from "../../checks/pages/trace/diagram/notes.ts";
 import { checkDraft } from "../../checks/reports/explore/draft-check.ts";
 import paxos from "../../models/consensus/paxos.ts";
-import type { Model } from "../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  type Model,
+  Schema as S,
+  vocabulary,
+} from "../../models/language/protocol.ts";
 import { CLOCK } from "../pages/clock-draft.ts";
 import { checkEditedText } from "../support/edited.ts";
 
@@ -164,4 +171,22 @@ describe("the search for an edit's harm", () => {
       expect(ending.status).toBe("FAIL");
     });
   });
+});
+
+it("reports an error that only the simulation of a large scenario meets", async () => {
+  const { model, observe } = vocabulary({
+    roles: { shop: { state: S.Struct({ sold: int(0, 2) }), requests: { Buy: {} } } },
+  });
+  const shop = model({
+    name: "shop",
+    population: () => ({ shop: 1 }),
+    initial: { shop: () => [become({ sold: 0 })] },
+    rules: { shop: { Buy: ({ sold }) => become({ sold: sold + 1 }) } },
+    properties: { few: always(observe({ shop: ({ sold }) => sold }), (seen) => seen.shop[0]! < 9) },
+    scenarios: { small: { limits: { Buy: 1 } }, large: { limits: { Buy: 6 }, nightly: true } },
+    bugs: { other: { breaks: "few", in: "large", rules: { shop: { Buy: () => null } } } },
+  });
+  const draft = { file: "shop.ts", text: "", isEdited: true };
+  const { error } = await checkDraft(shop, draft, { model: "shop", scenario: "small" }, {});
+  expect(error?.message).toContain("outside its schema");
 });

@@ -10,6 +10,8 @@ interface WorkShare {
 
 export interface SimulationRequest extends WorkShare {
   readonly method: "simulation";
+  /** Set if no search follows, so that the simulation itself must report an error of the model. */
+  readonly isAlone?: true;
 }
 
 export interface LemmaRequest extends WorkShare {

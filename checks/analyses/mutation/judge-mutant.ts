@@ -34,9 +34,9 @@ const NO_RESTART = "no node restarts in the scenarios that were used";
 /** If a mutant has different outcomes in its scenarios and trials, the first in this list is reported. */
 const PRECEDENCE: readonly MutantFinding["outcome"][] = [
   "unnoticed",
+  "undecided",
   "invalid",
   "vacuous",
-  "undecided",
   "progress",
   "unneeded",
 ];
@@ -77,17 +77,20 @@ export const judgeMutant = async (
   const survivals: MutantFinding[] = [
     { outcome: "unneeded", scenario: own.scenario, ...(isUntried && { reason: NO_RESTART }) },
   ];
+  // An overflow in a larger scenario does not excuse the properties that missed the slip before.
+  const isUnnoticed = (): boolean => survivals.some(({ outcome }) => outcome === "unnoticed");
   for (const baseline of differing) {
     const finding = findingOf(await checkAgainst(baseline), baseline, site);
-    if (["violated", "vacuous", "invalid"].includes(finding.outcome)) return finding;
+    if (finding.outcome === "violated" || finding.outcome === "vacuous") return finding;
+    if (finding.outcome === "invalid" && !isUnnoticed()) return finding;
     survivals.push(finding);
   }
 
   if (survivals.some(({ outcome }) => outcome === "undecided")) {
-    const request = { method: "simulation", maxWork: SIMULATION_WORK } as const;
+    const request = { method: "simulation", maxWork: SIMULATION_WORK, isAlone: true } as const;
     const simulated = await checkWithin(await mutant(), own, deadline, { request });
     const verdict = simulated?.report.verdict;
-    if (verdict === "violated" || verdict === "invalid-model")
+    if (verdict === "violated" || (verdict === "invalid-model" && !isUnnoticed()))
       return findingOf(simulated, own, site);
   }
 
@@ -128,7 +131,7 @@ const findingOf = (
     case "violated":
       return violationOf(report);
     case "vacuous": {
-      // That a property holds beyond expectation does not show that anything needs the line.
+      // A check is also vacuous if a property in `outOfReach` holds, but no property fails then.
       const reason = report.vacuity.find((text) => !text.endsWith(DESPITE_OUT_OF_REACH));
       return reason === undefined
         ? { ...survivalOf(checked, baseline, site), scenario }

@@ -18,7 +18,7 @@ const MAX_PINNED_STATES = 60_000;
 /** The most states of all further searches together. */
 const MAX_TOTAL_STATES = 150_000;
 /** The simulation of one large scenario takes about a second. */
-const SIMULATION = { method: "simulation", maxWork: 300 } as const;
+const SIMULATION = { method: "simulation", maxWork: 300, isAlone: true } as const;
 
 /** The states after which a search gives way to the next. An edit often makes a scenario larger. */
 const shareOf = (scenario: Scenario | undefined): number => {
@@ -77,7 +77,8 @@ const searchFurther = async (first: HintedCheck, options: CheckOptions): Promise
     }
     reports.push(latest.report);
     statesLeft -= latest.report.states;
-    const counts = only.properties === undefined || isMain(latest.report);
+    const { problem } = latest.report;
+    const counts = only.properties === undefined || isMain(latest.report) || problem !== null;
     if (counts && severityOf(latest.report) > severityOf(worst.report)) worst = latest;
   };
   // Invariants alone allow more reductions, so they may be decided where all properties were not.

@@ -10,10 +10,10 @@ export const withoutConditionOf = ({ callee, arguments: given }: BabelNode): str
   const standIn = (method: string): string => `(store) => ({ ${operation}: ${method} })`;
   const members: readonly BabelNode[] = given[0]?.properties ?? [];
 
-  if (operation === "compareAndSwap" && given.length === 3)
-    return standIn("(key, _, value) => store.write(key, value)");
-  if (operation === "putIfAbsent" && given.length === 2)
-    return standIn("(key, value) => store.write(key, value)");
+  if (operation === "compareAndSwap" && given.length >= 3)
+    return standIn("(key, _, ...written) => store.write(key, ...written)");
+  if (operation === "putIfAbsent" && given.length >= 2)
+    return standIn("(...written) => store.write(...written)");
   if (operation === "delete" && given.length === 2) return standIn("(key) => store.delete(key)");
   if (operation === "transact" && members.some((member) => memberKeyOf(member) === "if"))
     return standIn("({ if: _, ...request }) => store.transact(request)");

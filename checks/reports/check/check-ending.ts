@@ -36,7 +36,7 @@ export const checkEnding = (
       assumed: caveatPhrases(report),
       notes: isValid ? [...refinementNotes(report), ...unexaminedNotes(report)] : [],
     },
-    // After the assumptions of the report, since the next step may refer to the first one.
+    // These may add assumptions. They follow the report's own, since `next` may explain the first assumption.
     report.verdict === "holds-within-bounds" ? scopeParts(report, options) : {},
     warningParts(report.warnings),
     // The next step is that of a warning, if there is one.

@@ -48,7 +48,7 @@ const storeFaultsText = (faults: StoreFaults): readonly string[] =>
     return Object.entries(amounts)
       .filter(([, limit]) => limit > 0)
       .map(([store, limit]) => {
-        // A node's messages are replies too, so the text says that these are a store's.
+        // "A lost reply" alone could be read as a node's message, which this budget never loses.
         const anyStore = key === "lostReply" ? " of a store" : "";
         const where = store === "times" ? anyStore : ` of ${store}`;
         return `${atMost(limit, singular, plural)}${where}${extent}`;

@@ -71,7 +71,10 @@ export const checkDraft = async (
   };
 };
 
-/** The command that finds the same result in a terminal. A mutant is in no file, so it goes by its id. */
+/**
+ * The command that repeats the check in a terminal, where a hint that the edit contradicts is an error.
+ * A mutant is in no file, so it goes by its id.
+ */
 const commandOf = ({ file, mutant }: DraftFile, { model }: PlaySetting, harm: Harm): string => {
   const { scenario, bug, property, method } = harm.worst.report;
   return commandLine(

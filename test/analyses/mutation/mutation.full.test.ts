@@ -349,3 +349,57 @@ describe("other ways to write a rule", () => {
     expect(withChange(mutants, "holder: from is left out").outcome).toBe("violated");
   });
 });
+
+/** Writes a model as `lock.ts` of a new project. */
+const projectOf = (text: string) => {
+  const cwd = temporaryFolder();
+  write(
+    cwd,
+    "lock.ts",
+    'import { always, become, int, Schema as S, vocabulary } from "strategos/model";',
+    text,
+  );
+  return { cwd };
+};
+
+it("keeps a mutant unnoticed although it overflows in a larger scenario", async () => {
+  const project = projectOf(`
+    const { model, observe } = vocabulary({
+      roles: { shop: { state: S.Struct({ sold: int(0, 4) }), requests: { Buy: {} } } },
+    });
+    export default model({
+      name: "shop",
+      population: () => ({ shop: 1 }),
+      initial: { shop: () => [become({ sold: 0 })] },
+      rules: { shop: { Buy: ({ sold }) => (sold === 1 ? null : become({ sold: sold + 1 })) } },
+      properties: { weak: always(observe({ shop: (n) => n.sold }), ({ shop }) => shop[0] < 9) },
+      scenarios: { small: { limits: { Buy: 2 } }, large: { limits: { Buy: 6 } } },
+    });`);
+  const { mutants } = await mutationOf(project);
+  expect(withChange(mutants, "sold === 1 is always false").outcome).toBe("unnoticed");
+});
+
+it("takes the condition from a write that expires", async () => {
+  const project = projectOf(`
+    const key = S.Literal("lock");
+    const { model, observe, stores } = vocabulary({
+      stores: { etcd: { key, value: S.Boolean, expiring: key } },
+      roles: { client: { state: S.Struct({ holds: S.Boolean }), requests: { Lock: {} } } },
+    });
+    const client = {
+      Lock: (node) => become(node, stores.etcd.putIfAbsent("lock", true, { expires: true })),
+      EtcdWritten: () => become({ holds: true }),
+      EtcdConflict: (node) => become(node),
+    };
+    const holders = observe({ client: ({ holds }) => holds });
+    export default model({
+      name: "lock",
+      population: () => ({ client: 2 }),
+      initial: { etcd: () => [], client: () => [become({ holds: false })] },
+      rules: { client },
+      properties: { exclusive: always(holders, ({ client }) => client.includes(false)) },
+      scenarios: { two: { limits: { Lock: 2, EtcdLease: 0 } } },
+    });`);
+  const { mutants } = await mutationOf(project);
+  expect(withChange(mutants, "stores.etcd.putIfAbsent has no condition").outcome).toBe("violated");
+});

@@ -61,27 +61,27 @@ describe("a checkpoint of an earlier wording of a catalogue model", () => {
   const copyCheckpoint = (name: string, cwd: string): void =>
     cpSync(new URL(`reworded/${name}`, import.meta.url), join(cwd, "saved"), { recursive: true });
 
+  it("is resumed at once for raft", async () => {
+    const cwd = temporaryFolder();
+    copyCheckpoint("raft", cwd);
+    const args = ["check", "raft", "--bug=votes-twice", ...RESUME, "--json"];
+    const { out, err } = await strategos(args, { cwd });
+
+    expect(err).toContain("resuming from 30 states");
+    expect(err).not.toMatch(/has changed|searching again/);
+    expect(JSON.parse(out)).toMatchObject({ verdict: "violated", counterexample: { length: 6 } });
+  });
+
   it.each([
-    ["paxos", "--scenario=two-ballots", { states: 315 }],
-    ["raft", "--bug=votes-twice", { verdict: "violated", counterexample: { length: 6 } }],
-  ])("is resumed at once for %s", async (name, choice, expected) => {
+    ["paxos", "--scenario=two-ballots", 315],
+    ["pbft", "--scenario=one-view", 382],
+  ])("is searched again for %s, which has a newer property", async (name, choice, states) => {
     const cwd = temporaryFolder();
     copyCheckpoint(name, cwd);
     const { out, err } = await strategos(["check", name, choice, ...RESUME, "--json"], { cwd });
 
-    expect(err).toContain("resuming from 30 states");
-    expect(err).not.toContain("has changed");
-    expect(JSON.parse(out)).toMatchObject({ verdict: "holds-within-bounds", ...expected });
-  });
-
-  it("is searched again for pbft, since its states were not checked for a newer property", async () => {
-    const cwd = temporaryFolder();
-    copyCheckpoint("pbft", cwd);
-    const args = ["check", "pbft", "--scenario=one-view", ...RESUME, "--json"];
-    const { out, err } = await strategos(args, { cwd });
-
-    expect(err).toContain("searching again through 30 states");
-    expect(JSON.parse(out)).toMatchObject({ verdict: "holds-within-bounds", states: 382 });
+    expect(err).toMatch(/searching again through 30 states[^]*resuming from 30 states/);
+    expect(JSON.parse(out)).toMatchObject({ verdict: "holds-within-bounds", states });
   });
 
   it("is replaced for oral-messages, whose traitors can now repeat themselves", async () => {

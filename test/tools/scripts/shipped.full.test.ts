@@ -65,6 +65,11 @@ describe("the built package", () => {
     expect(new Set(paths)).toEqual(new Set(Object.keys(exports)));
   });
 
+  it("keeps the script that builds it from a git URL, which an interrupted npm pack removes", () => {
+    const { scripts } = JSON.parse(readFileSync(join(inject("installed"), "package.json"), "utf8"));
+    expect(scripts.prepare).toBe(scripts.build);
+  });
+
   it("exports every model of the catalogue under its name", () => {
     const names = catalogue.map(({ name }) => name);
     expect(names.map((name) => expected[`strategos/models/${name}`]?.model)).toEqual(names);

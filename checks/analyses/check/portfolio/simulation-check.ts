@@ -25,8 +25,8 @@ import { verifyTime } from "../time/verify-time.ts";
 import { isRefutableBySimulation } from "./refutable.ts";
 
 const SEED = 1;
-/** Errors that end a simulation with no verdict. An invalid model is left for the search to report. */
-const INCONCLUSIVE = [Interrupted, OutOfMemory, NotReducible, InvalidModel];
+/** Errors that end a simulation with no verdict. */
+const INCONCLUSIVE = [Interrupted, OutOfMemory, NotReducible];
 
 export const refuteBySimulation = async (
   task: CheckTask,
@@ -35,6 +35,8 @@ export const refuteBySimulation = async (
   const simulation = new SimulationCheck(task, request);
   const result = await simulation.run().catch((error: unknown) => {
     if (INCONCLUSIVE.some((kind) => error instanceof kind)) return null;
+    // A search reports an invalid model better, with a shortest run to the error.
+    if (error instanceof InvalidModel && request.isAlone !== true) return null;
     throw error;
   });
   return result ?? resultOfLedger(openLedger(task), task, simulation.statistics);
