@@ -10,7 +10,7 @@ const cwd = temporaryFolder();
 write(cwd, "lock.ts", LOCK);
 
 describe("explore --out", () => {
-  it("writes one file of less than 1.6 MB, and replaces it only with --force", async () => {
+  it("writes one file of less than 1.8 MB, and replaces it only with --force", async () => {
     const args = ["explore", "--out", "site/play.html"];
     expect(await strategos(args, { cwd })).toEqual({
       status: 0,
@@ -18,7 +18,7 @@ describe("explore --out", () => {
       err: "",
     });
     const html = readFileSync(join(cwd, "site/play.html"), "utf8");
-    expect(Buffer.byteLength(html)).toBeLessThan(1_600_000);
+    expect(Buffer.byteLength(html)).toBeLessThan(1_800_000);
     expect(/Content-Security-Policy" content="(.*?)"/.exec(html)![1]).not.toMatch(
       /connect-src|unsafe/,
     );

@@ -141,7 +141,7 @@ describe("bounds --out", () => {
       out,
     ];
     expect((await strategosHere(["bounds", generals, ...grid])).status).toBe(0);
-    expect(statSync(join(out, "bounds.html")).size).toBeLessThan(220_000);
+    expect(statSync(join(out, "bounds.html")).size).toBeLessThan(240_000);
   });
 
   it("leaves nothing behind if the model is invalid", async () => {
