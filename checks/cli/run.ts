@@ -63,7 +63,7 @@ const printRefusal = async (error: unknown, program: Command): Promise<boolean> 
     import("../reports/check/problem-ending.ts"),
     import("../reports/render/ending.ts"),
   ]);
-  const [name = "the model"] = command.args;
+  const name = command.args[0] ?? (await soleModelOfProject());
   const { message } = error;
   const ending =
     error instanceof InvalidModel
@@ -79,6 +79,13 @@ const printRefusal = async (error: unknown, program: Command): Promise<boolean> 
   progressLine("").clear();
   process.stdout.write(endingText("invalid", ending));
   return true;
+};
+
+/** Names the model of a command without an operand. Among several models, a refusal is only a row. */
+const soleModelOfProject = async (): Promise<string> => {
+  const { selectModels } = await import("../io/loaders/select-models.ts");
+  const { names } = await selectModels(["."]).catch(() => ({ names: [] }));
+  return names.length === 1 ? names[0]! : "the model";
 };
 
 /**

@@ -87,3 +87,8 @@ it.each([TYPO, UNKNOWN_LIMIT])(
     expect((await strategosHere(["check", "tally.js"], { cwd })).err).toBe(err);
   },
 );
+
+it("names the only model of a project, which the command has not named", async () => {
+  const { out, status } = await strategosHere(["check"], { cwd: projectWith(...UNKNOWN_LIMIT) });
+  expect([status, out]).toEqual([2, expect.stringMatching(/^ERROR +tally\.js/m)]);
+});

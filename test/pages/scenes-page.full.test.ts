@@ -91,13 +91,15 @@ describe("the page of an indistinguishability chain", () => {
       ...page.sentences,
       ...looked,
       doubt,
-      impossibility,
       ...chain.flatMap(({ titles, lieCount, lies }) => [...titles, lieCount, ...lies]),
       ...argument.map(({ sentence }) => sentence),
       ...duties.map(({ name, text: condition }) => `${name} ${condition}`),
     ];
     expect(chain).toHaveLength(4);
     expect(sentences.filter((sentence) => !text.includes(sentence ?? "nothing"))).toEqual([]);
+    // The terminal's headline states the impossibility, so only its limit is worded alike.
+    for (const said of [impossibility, text])
+      expect(said).toContain("other messages, such as signed ones");
   });
 
   it("uses the names of the model", async () => {

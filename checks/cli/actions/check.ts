@@ -66,6 +66,10 @@ import { checkWithProgress, errorOfCheck, problemErrors } from "../run-checks.ts
 /** The number of sample traces that `--samples` shows if it is given without a number. */
 const DEFAULT_SAMPLES = 3;
 
+const AFTER_SURVIVOR: NextStep = {
+  text: "no property notices this mutant here; if its slip matters, add one until this check fails",
+};
+
 export const runCheck = async (name: string, flags: Flags<"check">): Promise<ExitStatus> => {
   const { force, ...unforced } = flags;
   if (force && flags.out === undefined && flags.dump === undefined)
@@ -164,11 +168,12 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
         const text = checkText(report, await optionsFor(saved));
         return mutation ? beforeEnding(text) + mutation.text : text;
       },
-      ending: async (saved) =>
-        withRefusals(
-          checkEnding(report, await optionsFor(saved), mutation?.ending ?? further),
-          refusalsOf(result),
-        ),
+      ending: async (saved) => {
+        const ending = checkEnding(report, await optionsFor(saved), mutation?.ending ?? further);
+        const hasSurvived = flags.mutant !== undefined && report.verdict === "holds-within-bounds";
+        const next = hasSurvived ? (further.next ?? AFTER_SURVIVOR) : ending.next;
+        return withRefusals({ ...ending, next }, refusalsOf(result));
+      },
       ...(mutation && { annotations: mutation.annotations }),
       ...(printed && { printedHeadline: printed }),
       files: (folder) => drawn?.ownFiles ?? traceFiles(folder),

@@ -72,6 +72,14 @@ describe("the mutants of a lock", async () => {
     expect(outcomeOf(mutated.report)).toEqual(outcomeOf(edited.report));
   });
 
+  it("ask for a property if one of them passes", async () => {
+    const { id } = withChange(mutants, "grants: node.grants + 1 is left out");
+    const args = ["check", "lock.ts", "--mutant", id, "--expect", "holds-within-bounds"];
+    expect(unwrapped((await strategosHere(args, project)).out)).toMatch(
+      /next +no property notices/,
+    );
+  });
+
   it("leave the model as it was", async () => {
     expect(readFileSync(join(project.cwd, "lock.ts"), "utf8")).toBe(`${sourceOf("lock.ts")}\n`);
     expect((await strategosHere(["check", "lock.ts"], project)).status).toBe(0);
