@@ -47,6 +47,7 @@ const WRONG_PASSES = [
   "test/analyses/check/unexamined.test.ts",
   "test/analyses/compare/cuts.full.test.ts",
   "test/analyses/cover/cover.full.test.ts",
+  "test/analyses/mutation/mutation.full.test.ts",
   "test/analyses/play/game.test.ts",
   "test/analyses/play/random.full.test.ts",
   "test/analyses/simulate/guided.test.ts",

@@ -35,6 +35,14 @@ try {
   await play.locator(".is-over").waitFor();
   await play.screenshot({ path: join(root, "docs/images/explore.png") });
 
+  await play.setViewportSize({ width: 1366, height: 768 });
+  await play.goto(`${pathToFileURL(join(cwd, "play.html")).href}#edit=paxos`);
+  await play.locator(".cm-line", { hasText: "const propose =" }).waitFor();
+  await play.locator(".cm-scroller").evaluate((scroller) => scroller.scrollBy(0, 600));
+  await play.getByTitle("latest !== null is always false").click();
+  await play.locator(".faulty-row").waitFor();
+  await play.screenshot({ path: join(root, "docs/images/editor.png") });
+
   const command = "check two-phase-commit --scenario coordinator-crashes --out trace";
   const trace = await opened(command, "trace/trace.html");
   await trace.locator(".final-values").waitFor();
