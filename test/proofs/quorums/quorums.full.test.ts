@@ -24,7 +24,9 @@ describe("prove --quorums", () => {
     const folder = temporaryFolder();
     const { status, out } = await run("paxos", "--out", folder);
     expect(status).toBe(0);
-    expect(out).toMatch(/lemma about quorums holds whenever n > 2t\n.*the protocol is not proved/);
+    expect(out).toMatch(
+      /lemma about quorums holds whenever n > 2t\n +not covered +the protocol itself/,
+    );
     const read = (extension: string) => readFileSync(join(folder, `quorums.${extension}`), "utf8");
     const { verdict } = S.decodeUnknownSync(QuorumsDocument)(JSON.parse(read("json")));
     expect(verdict).toBe("lemma-holds");
