@@ -311,6 +311,7 @@ export default model({
         message: ({ history: values }) => `the values ${values.join(" and ")} are both chosen`,
       }),
     ),
+    /** A learner or a client learns only a value that a majority has accepted in one ballot. */
     "learns-what-is-chosen": always(chosen, (seen) =>
       [...seen.learner, ...seen.client].every(
         (value) => value === null || seen.history.includes(value),
