@@ -63,7 +63,7 @@ const printRefusal = async (error: unknown, program: Command): Promise<boolean> 
     import("../reports/check/problem-ending.ts"),
     import("../reports/render/ending.ts"),
   ]);
-  const name = command.args[0] ?? (await soleModelOfProject());
+  const name = await nameOfModel(command.args[0]);
   const { message } = error;
   const ending =
     error instanceof InvalidModel
@@ -81,11 +81,11 @@ const printRefusal = async (error: unknown, program: Command): Promise<boolean> 
   return true;
 };
 
-/** Names the model of a command without an operand. Among several models, a refusal is only a row. */
-const soleModelOfProject = async (): Promise<string> => {
+/** Names the only model in the operand's folder or, without an operand, in the project. */
+const nameOfModel = async (operand: string | undefined): Promise<string> => {
   const { selectModels } = await import("../io/loaders/select-models.ts");
-  const { names } = await selectModels(["."]).catch(() => ({ names: [] }));
-  return names.length === 1 ? names[0]! : "the model";
+  const { names } = await selectModels([operand ?? "."]).catch(() => ({ names: [] }));
+  return names.length === 1 ? names[0]! : (operand ?? "the model");
 };
 
 /**

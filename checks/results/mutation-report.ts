@@ -15,7 +15,7 @@ const mutantFields = {
   /**
    * What the checks of the mutant have shown:
    * - `violated`: it violates `property` in `scenario`;
-   * - `violated-beyond`: it violates `property` only with the further fault or bound `beyond`;
+   * - `violated-beyond`: it violates `property` with the further fault or bound `beyond`, and was not found to do so without it;
    * - `vacuous`: too little happens in it for a pass;
    * - `invalid`: it leaves a schema, or a rule throws;
    * - `unneeded`: it never differs, or only changes a test while the nodes reach the same states;

@@ -88,7 +88,8 @@ it.each([TYPO, UNKNOWN_LIMIT])(
   },
 );
 
-it("names the only model of a project, which the command has not named", async () => {
-  const { out, status } = await strategosHere(["check"], { cwd: projectWith(...UNKNOWN_LIMIT) });
+it.for(["check", "check ."])("%s names the project's only model in a refusal", async (command) => {
+  const cwd = projectWith(...UNKNOWN_LIMIT);
+  const { out, status } = await strategosHere(command.split(" "), { cwd });
   expect([status, out]).toEqual([2, expect.stringMatching(/^ERROR +tally\.js/m)]);
 });

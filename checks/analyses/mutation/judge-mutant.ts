@@ -74,41 +74,49 @@ export const judgeMutant = async (
   const ordered = own.behaviour === null ? [...scenarios.slice(1), own] : scenarios;
   const differing = ordered.filter((candidate) => mayDiffer(candidate, site));
   const isUntried = site.kind === "durable" && differing.length === 0;
-  const survivals: MutantFinding[] = [
+  let survivals: MutantFinding[] = [
     { outcome: "unneeded", scenario: own.scenario, ...(isUntried && { reason: NO_RESTART }) },
   ];
-  // An overflow in a larger scenario does not excuse the properties that missed the slip before.
-  const isUnnoticed = (): boolean => survivals.some(({ outcome }) => outcome === "unnoticed");
+  // An overflow in one scenario does not excuse the properties that miss the slip in another.
   for (const baseline of differing) {
     const finding = findingOf(await checkAgainst(baseline), baseline, site);
     if (finding.outcome === "violated" || finding.outcome === "vacuous") return finding;
-    if (finding.outcome === "invalid" && !isUnnoticed()) return finding;
     survivals.push(finding);
   }
 
-  if (survivals.some(({ outcome }) => outcome === "undecided")) {
+  if (survivals.some(isUndecided)) {
     const request = { method: "simulation", maxWork: SIMULATION_WORK, isAlone: true } as const;
     const simulated = await checkWithin(await mutant(), own, deadline, { request });
     const verdict = simulated?.report.verdict;
-    if (verdict === "violated" || (verdict === "invalid-model" && !isUnnoticed()))
-      return findingOf(simulated, own, site);
+    if (verdict === "violated") return findingOf(simulated, own, site);
+    if (verdict === "invalid-model")
+      survivals = survivals.map((finding) =>
+        finding.scenario === own.scenario ? findingOf(simulated, own, site) : finding,
+      );
   }
+  if (worstOf(survivals).outcome === "invalid") return worstOf(survivals);
 
+  const open = survivals.find(isUndecided);
+  const unfinished = open && `its search of ${open.scenario} did not finish`;
   for (const trial of trials.filter((candidate) => mayDiffer(candidate, site))) {
     const checked = await checkAgainst(trial);
     // A pass is not compared: what a further fault changes is no news about the user's scenario.
     if (checked?.report.verdict === "holds-within-bounds") continue;
     const finding = { ...findingOf(checked, trial, site), beyond: trial.beyond! };
-    if (finding.outcome === "violated") return { ...finding, outcome: "violated-beyond" };
+    if (finding.outcome === "violated")
+      return { ...finding, outcome: "violated-beyond", ...(unfinished && { reason: unfinished }) };
     survivals.push(finding);
   }
-  const rankOf = ({ outcome }: MutantFinding): number => PRECEDENCE.indexOf(outcome);
-  const worst = survivals.toSorted((a, b) => rankOf(a) - rankOf(b))[0]!;
-  const open = survivals.find(({ outcome, beyond }) => outcome === "undecided" && !beyond);
-  return worst.outcome === "unnoticed" && open !== undefined
-    ? { ...worst, reason: `${worst.reason}; its search of ${open.scenario} did not finish` }
+  const worst = worstOf(survivals);
+  return worst.outcome === "unnoticed" && unfinished !== undefined
+    ? { ...worst, reason: `${worst.reason}; ${unfinished}` }
     : worst;
 };
+
+const isUndecided = ({ outcome }: MutantFinding): boolean => outcome === "undecided";
+
+const worstOf = (findings: readonly MutantFinding[]): MutantFinding =>
+  findings.toSorted((a, b) => PRECEDENCE.indexOf(a.outcome) - PRECEDENCE.indexOf(b.outcome))[0]!;
 
 const violationOf = ({ scenario, property, counterexample }: CheckReport): MutantFinding => ({
   outcome: "violated",

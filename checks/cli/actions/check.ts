@@ -66,8 +66,9 @@ import { checkWithProgress, errorOfCheck, problemErrors } from "../run-checks.ts
 /** The number of sample traces that `--samples` shows if it is given without a number. */
 const DEFAULT_SAMPLES = 3;
 
+/** The next step after `--mutant` passes. The usual advice after a pass is meant for correct rules. */
 const AFTER_SURVIVOR: NextStep = {
-  text: "no property notices this mutant here; if its slip matters, add one until this check fails",
+  text: "this mutant violates no checked property here; if its slip does harm, add a property or a fault until this check fails",
 };
 
 export const runCheck = async (name: string, flags: Flags<"check">): Promise<ExitStatus> => {
@@ -170,7 +171,8 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
       },
       ending: async (saved) => {
         const ending = checkEnding(report, await optionsFor(saved), mutation?.ending ?? further);
-        const hasSurvived = flags.mutant !== undefined && report.verdict === "holds-within-bounds";
+        const isPass = report.verdict === "holds-within-bounds" && differences.length === 0;
+        const hasSurvived = isPass && flags.mutant !== undefined;
         const next = hasSurvived ? (further.next ?? AFTER_SURVIVOR) : ending.next;
         return withRefusals({ ...ending, next }, refusalsOf(result));
       },

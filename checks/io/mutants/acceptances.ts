@@ -17,8 +17,11 @@ export const acceptancesIn = ({ text, comments, nodes }: ParsedModule) => {
 
     const lineStart: number = start - loc.start.column;
     if (text.slice(lineStart, start).trim() !== "") return { ...accepted, start: lineStart, end };
+    // A comment at the end of a block does not cover the code after that block.
+    const enclosing = nodes.filter((node) => node.start < start && end <= node.end);
+    const blockEnd = Math.min(...enclosing.map((node) => node.end));
     const [below] = nodes
-      .filter((node) => node.start >= end && node.type !== "Program")
+      .filter((node) => node.start >= end && node.start < blockEnd && node.type !== "Program")
       .toSorted((a, b) => a.start - b.start);
     return { ...accepted, start: end, end: below?.end ?? end };
   });

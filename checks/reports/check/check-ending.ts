@@ -36,7 +36,8 @@ export const checkEnding = (
       assumed: caveatPhrases(report),
       notes: isValid ? [...refinementNotes(report), ...unexaminedNotes(report)] : [],
     },
-    // These may add assumptions. They follow the report's own, since `next` may explain the first assumption.
+    // The assumptions of these parts must follow those of `caveatPhrases`, because the next step of
+    // `beyondPass` refers to "the first assumption".
     report.verdict === "holds-within-bounds" ? scopeParts(report, options) : {},
     warningParts(report.warnings),
     // The next step is that of a warning, if there is one.

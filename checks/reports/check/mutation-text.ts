@@ -35,7 +35,9 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
   };
 
   const violated = withOutcome("violated");
-  const beyond = groupedBy(withOutcome("violated-beyond"), (mutant) => mutant.beyond);
+  const byNeed = groupedBy(withOutcome("violated-beyond"), ({ beyond, reason }) =>
+    reason === undefined ? `only with ${beyond}` : `with ${beyond}, and undecided without that`,
+  );
   const undecided = unacceptedMutants(mutation, "undecided");
   const untried = withOutcome("unneeded").filter(({ reason }) => reason !== undefined);
   const accepted = [...withOutcome("unnoticed"), ...withOutcome("undecided")].filter(
@@ -47,9 +49,7 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
       .slice(0, 1)
       .map((first) => `This shows one of those runs: ${context.commandOf(first)}`),
     [
-      ...[...beyond].flatMap(([change, members]) =>
-        section(`Needed only with ${change}`, members, true),
-      ),
+      ...[...byNeed].flatMap(([need, members]) => section(`Needed ${need}`, members, true)),
       ...Object.entries(FOLDED).flatMap(([outcome, heading]) =>
         section(
           heading,
@@ -114,7 +114,9 @@ export const mutationParts = (
   const undecided = mutants.filter(({ outcome }) => outcome === "undecided");
   const violated = mutants.filter(({ outcome }) => outcome === "violated");
   const faults = new Set(
-    mutants.flatMap(({ outcome, beyond }) => (outcome === "violated-beyond" ? beyond! : [])),
+    mutants.flatMap(({ outcome, beyond, reason }) =>
+      outcome === "violated-beyond" && reason === undefined ? beyond! : [],
+    ),
   );
   const unnoticed = unacceptedMutants(mutation, "unnoticed");
   const [first] = unnoticed;

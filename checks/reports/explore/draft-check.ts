@@ -72,8 +72,8 @@ export const checkDraft = async (
 };
 
 /**
- * The command that repeats the check in a terminal, where a hint that the edit contradicts is an error.
- * A mutant is in no file, so it goes by its id.
+ * Returns the command that repeats the check in a terminal. A mutant is in no file, so the command names
+ * its id. Unlike the editor, the command does not drop a hint that the edit contradicts.
  */
 const commandOf = ({ file, mutant }: DraftFile, { model }: PlaySetting, harm: Harm): string => {
   const { scenario, bug, property, method } = harm.worst.report;

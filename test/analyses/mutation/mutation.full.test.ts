@@ -76,7 +76,7 @@ describe("the mutants of a lock", async () => {
     const { id } = withChange(mutants, "grants: node.grants + 1 is left out");
     const args = ["check", "lock.ts", "--mutant", id, "--expect", "holds-within-bounds"];
     expect(unwrapped((await strategosHere(args, project)).out)).toMatch(
-      /next +no property notices/,
+      /next +this mutant violates no checked property/,
     );
   });
 
@@ -175,6 +175,14 @@ describe("a mutant that no property notices", () => {
       expect(mutants.find(({ id }) => id === "32b")!.accepted).toBe(reason);
     },
   );
+
+  it("is not accepted by a comment at the end of the block above it", async () => {
+    const guard = "if (node.holder !== null) return null;";
+    const block = "if (node.holder !== null) {\nreturn null;\n// accepted mutant: why\n}";
+    const { mutants } = await mutationOf(projectWith([guard, block]));
+    const mutant = withChange(mutants, "grants: node.grants + 1 is left out");
+    expect([mutant.outcome, mutant.accepted]).toEqual(["unnoticed", undefined]);
+  });
 
   it("fails a strict assertion", async () => {
     await expect(assertHolds(lock, { mutate: true, strict: true })).rejects.toThrow(
@@ -370,7 +378,10 @@ const projectOf = (text: string) => {
   return { cwd };
 };
 
-it("keeps a mutant unnoticed although it overflows in a larger scenario", async () => {
+it.for([
+  "small: { limits: { Buy: 2 } }, large: { limits: { Buy: 6 } }",
+  "large: { limits: { Buy: 6 } }, small: { limits: { Buy: 2 } }",
+])("keeps a mutant unnoticed although it overflows in the larger of %s", async (scenarios) => {
   const project = projectOf(`
     const { model, observe } = vocabulary({
       roles: { shop: { state: S.Struct({ sold: int(0, 4) }), requests: { Buy: {} } } },
@@ -381,10 +392,42 @@ it("keeps a mutant unnoticed although it overflows in a larger scenario", async 
       initial: { shop: () => [become({ sold: 0 })] },
       rules: { shop: { Buy: ({ sold }) => (sold === 1 ? null : become({ sold: sold + 1 })) } },
       properties: { weak: always(observe({ shop: (n) => n.sold }), ({ shop }) => shop[0] < 9) },
-      scenarios: { small: { limits: { Buy: 2 } }, large: { limits: { Buy: 6 } } },
+      scenarios: { ${scenarios} },
     });`);
   const { mutants } = await mutationOf(project);
   expect(withChange(mutants, "sold === 1 is always false").outcome).toBe("unnoticed");
+});
+
+describe("a mutant that violates a property only beyond its limit of states", () => {
+  // Without the guard, 7,000 purchases violate the property, and two bulk purchases overflow.
+  const shop = () =>
+    projectOf(`
+      const { model, observe } = vocabulary({
+        roles: { shop: { state: S.Struct({ sold: int(0, 9000) }), requests: { Buy: {}, Bulk: {} } } },
+      });
+      const sell = (sold, count) => (sold !== 0 ? null : become({ sold: sold + count }));
+      export default model({
+        name: "shop",
+        population: () => ({ shop: 1 }),
+        initial: { shop: () => [become({ sold: 0 })] },
+        rules: { shop: { Buy: ({ sold }) => sell(sold, 1), Bulk: ({ sold }) => sell(sold, 5000) } },
+        properties: { few: always(observe({ shop: (n) => n.sold }), ({ shop }) => shop[0] < 7000) },
+        scenarios: { small: { limits: { Bulk: 0 } }, bulk: { limits: { Buy: 0, Bulk: 2 } } },
+      });`);
+
+  it("is not excused by an overflow in another scenario", async () => {
+    const { mutants } = await mutationOf(shop());
+    expect(withChange(mutants, "sold !== 0 is always false")).toMatchObject({
+      outcome: "violated-beyond",
+      reason: "its search of small did not finish",
+    });
+  });
+
+  it("is not said to need a trial's bound", async () => {
+    const out = unwrapped((await strategosHere([...MUTATE, "--scenario", "small"], shop())).out);
+    expect(out).toContain("Needed with Bulk: 1, and undecided without that");
+    expect(out).not.toContain("only with");
+  });
 });
 
 it("takes the condition from a write that expires", async () => {
