@@ -22,11 +22,11 @@
  *     proofs          proofs for all sizes, beside a published time of ByMC
  *     harness         messages a second that `strategos test` routes
  *     clusters        writes a second of `strategos cluster`, beside etcd
+ *     mutate          the time of `check --mutate`, against as many warm checks
  *     lemmas          only by name, since searches run for minutes: five nodes by local lemmas
  *     lemmas-survey   only by name: lemmas on each scenario of the catalogue above 100,000 states
  *     lemma-solvers   only by name: the SAT solver of lemmas, against Z3
  *     portfolio       only by name: `--fastest` against the best single method, on 15 models
- *     mutate          only by name: the time of `check --mutate`, against as many warm checks
  *     simulate        only by name: time that guided simulation takes for each bug
  *     consensus       only by name: time to find and to shrink planted bugs of Raft
  *     stepped         only by name: speed of the starters in Go and Python; give --baseline 03b9b629a
@@ -82,11 +82,11 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   proofs: measureProofs,
   harness: script("harness"),
   clusters: async ({ smoke }) => (process.platform === "linux" ? measureClusters(ROOT, smoke) : []),
+  mutate: measureMutation,
   lemmas: measureLemmas,
   "lemmas-survey": surveyLemmas,
   "lemma-solvers": script("lemma-solvers"),
   portfolio: measurePortfolio,
-  mutate: measureMutation,
   simulate: measureSimulation,
   consensus: measureConsensus,
   "consensus-soak": soakConsensus,
@@ -101,7 +101,6 @@ const ONLY_BY_NAME = new Set([
   "lemmas-survey",
   "lemma-solvers",
   "portfolio",
-  "mutate",
   "simulate",
   "consensus",
   "consensus-soak",
