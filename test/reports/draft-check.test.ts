@@ -104,17 +104,16 @@ describe("the search for an edit's harm", () => {
   });
 
   it("quotes the comment of the violated property, and of no other", async () => {
-    const docAfter = async (name: string, guard: string) =>
-      (await replacing(name, guard)).page!.traces[0].propertyDoc;
-    expect(
-      await docAfter("oral-messages", "if (from !== senderOf(path, nodes.commander)) return null;"),
-    ).toBe("IC1: all loyal lieutenants obey the same order.");
-    expect(
-      await docAfter(
-        "paxos",
-        "if (!atLeast(parameters.accept, votes, { ballot })) return become({ ...node, votes });",
-      ),
-    ).toBeNull();
+    const docOf = async (text: string) =>
+      (await checkEditedText("paxos", text)).page!.traces[0].propertyDoc;
+    const doc =
+      "A learner or a client learns only a value that a majority has accepted in one ballot.";
+    const unguarded = editorTextOf("paxos").replace(
+      "if (!atLeast(parameters.accept, votes, { ballot })) return become({ ...node, votes });",
+      "",
+    );
+    expect(await docOf(unguarded)).toBe(doc);
+    expect(await docOf(unguarded.replace(`/** ${doc} */`, ""))).toBeNull();
   });
 
   it("goes on to a scenario that can show it", async () => {
