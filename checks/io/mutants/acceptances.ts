@@ -7,7 +7,7 @@ const COMMENT = new RegExp(`^[\\s*]*${ACCEPTANCE}s?\\b([a-z, ]*):\\s*(\\S.*)`, "
 
 /**
  * Returns a function that takes a mutant's expression and the letter of its id, and gives the reason with
- * which a comment accepts it. A comment after code covers its line, and any other covers the code that begins below it.
+ * which a comment accepts it. A comment after code covers its line, and any other covers the next piece of code in its block.
  */
 export const acceptancesIn = ({ text, comments, nodes }: ParsedModule) => {
   const acceptances = comments.flatMap(({ value, start, end, loc }) => {
