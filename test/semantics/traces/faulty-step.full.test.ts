@@ -1,7 +1,11 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { check, follow, simulate } from "../../../checks/index.ts";
 import { modelNamed } from "../../../checks/io/loaders/catalogue.ts";
+import { sourceOfModel } from "../../../checks/io/mutants/model-source.ts";
+import { mutantOf } from "../../../checks/model/mutant.ts";
 import { faultyStepText } from "../../../checks/reports/trace/faulty-step-text.ts";
+import { atLeast } from "../../../models/language/protocol.ts";
+import oneSlot from "../../../models/traitors/pbft-one-slot.ts";
 
 const faultyStepOf = async (name: string, bug: string) =>
   (await check((await modelNamed(name))!, { bug })).faultyStep;
@@ -59,4 +63,30 @@ it("words only the fields that differ in a long message", async () => {
   expect(faultyStepText(faultyStep!, counterexample!)).toMatch(
     /sent ViewChange {vote: {prepared: \[\[1, .*, not ViewChange {vote: {prepared: \[\]}}$/,
   );
+});
+
+describe("does not blame an earlier step that sends a certificate with equal votes", () => {
+  it("in a mutant, whose rewritten text seems to count votes", async () => {
+    const source = await sourceOfModel(oneSlot);
+    const site = source.sites.find(
+      ({ rule, change }) => rule === "Commit" && change === "view !== node.view is always false",
+    );
+    const mutant = await mutantOf(oneSlot, source, site!);
+    const report = await check(mutant, { scenario: "no-traitor", parameters: { views: 4 } });
+    expect(report.faultyStep).toMatchObject({ rule: "replica.Commit", isDeclined: true });
+    expect(JSON.stringify(report.counterexample)).not.toContain("~copy");
+  });
+
+  it("in a bug that counts votes, although the correct rules do not", async () => {
+    const { Commit, NewView } = oneSlot.rules["replica"]!;
+    const replica = {
+      NewView: (node, event, context) =>
+        atLeast(2, event.changes) ? NewView(node, event, context) : null,
+      Commit: (node, event, context) => Commit(node, { ...event, view: node.view }, context),
+    };
+    const bugs = { counts: { breaks: "agreement", in: "no-traitor", rules: { replica } } };
+    const report = await check({ ...oneSlot, bugs }, { bug: "counts", parameters: { views: 4 } });
+    expect(JSON.stringify(report.counterexample)).toContain("~copy");
+    expect(report.faultyStep).toMatchObject({ rule: "replica.Commit", isDeclined: true });
+  });
 });
