@@ -115,6 +115,7 @@ const propose = (node: Replica, proposal: Prepare, send: Send) => {
 
 /** A backup accepts a proposal, and broadcasts its prepare. */
 const accept = (node: Replica, proposal: Prepare, context: Context) => {
+  // accepted mutant a, b: a faulty primary can then prevent progress, given three views
   if (proposal.view !== node.view || proposal.request === node.accepted) return null;
   // Only the primary proposes, or a faulty backup could split the votes and prevent progress.
   if (proposal.by !== primaryOf(node.view, context)) return null;
@@ -155,6 +156,7 @@ const latestOf = (changes: typeof Changes.Type) =>
 const replica = rules.replica({
   // A client asks the first primary for the request a.
   Request: cite("4.2", (node, _, context) => {
+    // accepted mutant d: a primary that proposes again only collects the same votes again
     if (node.view > 0 || node.accepted !== null || context.self !== primaryOf(0, context))
       return null;
     const proposal: Prepare = { view: 0, request: "a", by: context.self };
@@ -167,12 +169,15 @@ const replica = rules.replica({
   }),
   Prepare: cite("4.2", (node, { vote }, context) => {
     if (node.phase !== "preparing" || hasVoted(node.prepares, vote.by)) return null;
+    // accepted mutant c: `atLeast` does not count votes for different requests together
     if (vote.view !== node.view || vote.request !== node.accepted) return null;
     return countPrepare(node, vote, context);
   }),
   Commit: cite("4.2", (node, { from, view, request }, { parameters }) => {
+    // accepted mutant b: a quorum of commits is safe even without the replica's own
     if (node.phase !== "committing" || node.executed !== null || node.commits.has(from))
       return null;
+    // accepted mutant b: a commit of an old view can violate agreement, given four views
     // A commit counts only for its own view and request, or it could get another request executed.
     if (view !== node.view || request !== node.accepted) return null;
     const commits = add(node.commits, from);
@@ -186,12 +191,14 @@ const replica = rules.replica({
     const view = node.view + 1;
     if (view === parameters.views) return null;
     const vote = { view, prepared: node.prepared, by: self };
+    // accepted mutant b: the scenario `two-views` needs this vote for progress
     const next = { ...node, ...fresh, view, changes: add(empty, vote) };
     return become(next, to(peers, "ViewChange", { vote }));
   }),
   // With a quorum of votes, the new primary proposes their latest request, or else the request b.
   ViewChange: cite("4.4", (node, { vote }, context) => {
     const { self, peers, parameters } = context;
+    // accepted mutant c: no loyal replica votes for view 0, so such votes reach no quorum
     if (vote.view !== node.view || node.view === 0 || hasVoted(node.changes, vote.by)) return null;
     // Only the primary opens a view, or backups vote for their own proposals and prevent progress.
     if (self !== primaryOf(node.view, context)) return null;

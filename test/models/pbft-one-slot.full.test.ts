@@ -9,11 +9,9 @@ import { root } from "../cli/strategos.ts";
 const TEXT = readFileSync(join(root, "models/traitors/pbft-one-slot.ts"), "utf8");
 const LANGUAGE = '"../language/protocol.ts"';
 
-/** The guards that stand on a line of their own below a comment, in the order of the file. */
-const GUARDS = [...TEXT.matchAll(/^ *\/\/ (.*)\n *(if .*;)$/gm)].map(([, comment, line]) => ({
-  comment,
-  line,
-}));
+/** Matches a guard on a line of its own, below a comment other than one that accepts a mutant. */
+const COMMENTED_GUARD = /^ *\/\/ (?!accepted mutant)(.*)\n *(if .*;)$/gm;
+const GUARDS = [...TEXT.matchAll(COMMENTED_GUARD)].map(([, comment, line]) => ({ comment, line }));
 
 const HARMS = [
   ["if (proposal.by !== primaryOf(node.view, context)) return null;", "progress", "one-view", 1],
@@ -75,3 +73,16 @@ it("violates agreement if a new view takes the earliest certificate", async () =
   const report = await check(model, { scenario: "three-views" });
   expect(report).toMatchObject({ verdict: "violated", property: "agreement" });
 });
+
+it.each([
+  ["proposal.view !== node.view ||", "", "progress", "two-views", 3],
+  ["if (view !== node.view ||", "if (", "agreement", "no-traitor", 4],
+  ["view, changes: add(empty, vote)", "view", "progress", "two-views", 2],
+])(
+  "shows the harm of the accepted mutant without `%s`",
+  async (piece, replacement, property, scenario, views) => {
+    const options = { scenario, parameters: { views }, fastest: true };
+    const report = await check(await edited(piece, replacement), options);
+    expect(report).toMatchObject({ verdict: "violated", property });
+  },
+);

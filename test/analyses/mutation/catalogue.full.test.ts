@@ -16,7 +16,9 @@ const CHECKS = [
   "two-phase-commit",
   "oral-messages --scenario four-generals-one-traitor",
   "paxos",
-  ...(IS_NIGHTLY ? ["raft --scenario two-commands --max-states 70000", "pbft"] : []),
+  ...(IS_NIGHTLY
+    ? ["raft --scenario two-commands --max-states 70000", "pbft", "pbft-one-slot"]
+    : []),
 ];
 
 const mutationOf = cached(
