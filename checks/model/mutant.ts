@@ -1,11 +1,9 @@
 /** Builds a *mutant*: a model with one slip in its rules, such as a dropped guard. */
 import type { Model, Scenario } from "../../models/language/protocol.ts";
-import { getOrCreate } from "../base/collections.ts";
-import { unlessThrows, UsageError } from "../base/errors.ts";
 import { inheritFile } from "../base/host/host.ts";
 import { picked } from "../base/values.ts";
 import type { MutantReport } from "../results/mutation-report.ts";
-import { instanceOf } from "./instance.ts";
+import { inheritCertificateCounts } from "./byzantine/certificate-counts.ts";
 
 /** A place in a model's source, and the slip that its mutant makes there. */
 export interface MutationSite extends Pick<
@@ -38,6 +36,7 @@ export interface MutableSource {
  * its expected results go, since they are true only of the correct rules.
  */
 export const withRulesOf = (model: Model, changed: Model): Model => {
+  inheritCertificateCounts(changed, model);
   const { obsolete: _o, votes: _v, recursion: _r, scenes: _s, vocabulary, ...kept } = model;
   const roles = Object.entries(vocabulary.roles).map(([name, role]) => [
     name,
@@ -50,7 +49,6 @@ export const withRulesOf = (model: Model, changed: Model): Model => {
   return inheritFile(
     {
       ...kept,
-      ...certificateCountsOf(model),
       ...picked(changed, "rules", "joint", "quorum"),
       vocabulary: { ...vocabulary, roles: Object.fromEntries(roles) },
       scenarios: Object.fromEntries(scenarios),
@@ -59,18 +57,6 @@ export const withRulesOf = (model: Model, changed: Model): Model => {
     model,
   );
 };
-
-const CERTIFICATE_COUNTS = new WeakMap<Model, Pick<Model, "countsInCertificates">>();
-
-/**
- * Fixes whether certificates count their signers. Without this field, the checker decides by reading
- * the rules' text, in which a mutant's inserted calls hide a threshold such as that of `atLeast(1, …)`.
- */
-const certificateCountsOf = (model: Model) =>
-  getOrCreate(CERTIFICATE_COUNTS, model, () => {
-    const instance = unlessThrows(UsageError, () => instanceOf(model, {}));
-    return instance === null ? {} : { countsInCertificates: instance.signatures.keepsCounts };
-  });
 
 const withoutHints = (scenario: Scenario): Scenario => {
   const { expect: _e, symmetric: _s, countsVotes: _c, reduce: _r, ...unreduced } = scenario;

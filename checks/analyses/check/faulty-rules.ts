@@ -27,12 +27,8 @@ export const faultyRulesFieldsOf = (
       : withoutBug(unchanged ?? model, subject);
 
   const find = () => {
-    const { scenario, bug } = subject;
     const parameters = { ...correct!.parameters, ...options.parameters };
-    // Faulty rules may be the only ones that count in certificates. Both runs must store these alike.
-    const faulty = instanceOf(model, { scenario, bug: bug ?? undefined, parameters }, trace!);
-    const alike = { ...correct!.model, countsInCertificates: faulty.signatures.keepsCounts };
-    const instance = instanceOf(alike, { scenario, parameters }, trace!);
+    const instance = instanceOf(correct!.model, { scenario: subject.scenario, parameters }, trace!);
     return faultyStepOf(withoutDefaultEventCap(instance), trace!);
   };
   // A scenario may exist only for its bug, so the correct rules need not work in it.

@@ -32,6 +32,22 @@ import { type Shape, structFields } from "../schema/shape.ts";
 const MAX_CALL_DEPTH = 6;
 const SOURCES = new Sources();
 
+/** Maps the function of each rule of a mutant to the function of the correct rule. */
+const CORRECT_RULES = new WeakMap<object, unknown>();
+
+/**
+ * Makes the guess for a mutant read the correct rules, so that both store certificates alike. The
+ * mutant's own text is rewritten with calls that hide, for example, the 1 of `atLeast(1, proof)`.
+ */
+export const inheritCertificateCounts = (mutant: Model, correct: Model): void => {
+  for (const [role, rules] of Object.entries(mutant.rules))
+    for (const [tag, rule] of Object.entries(rules))
+      CORRECT_RULES.set(Object(writtenOf(rule)), writtenOf(correct.rules[role]?.[tag]));
+};
+
+/** Returns the user's function, which `cite` and the clients of stores wrap. */
+const writtenOf = (rule: unknown): unknown => Reflect.get(Object(rule), "written") ?? rule;
+
 export const seemsToCountInCertificates = (
   model: Model,
   bug: Bug | null,
@@ -44,7 +60,7 @@ export const seemsToCountInCertificates = (
     );
     return ofRole.map(([tag, rule]) => {
       const message = node?.receives.find((type) => type.tag === tag);
-      const { written = rule } = Object(rule) as { readonly written?: unknown };
+      const written = CORRECT_RULES.get(Object(writtenOf(rule))) ?? writtenOf(rule);
       return { written, given: [node?.shape, message?.shape].map(ifTracked) };
     });
   });

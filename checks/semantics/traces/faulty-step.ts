@@ -2,6 +2,7 @@
  * Finds the step of a counterexample at which a bug first acts. The run is replayed with the correct
  * rules, and up to that step both runs are equal.
  */
+import { COPY_FIELD } from "../../../models/language/counted-votes.ts";
 import { equal } from "../../../models/language/protocol.ts";
 import { unlessThrows, UsageError } from "../../base/errors.ts";
 import { isRecord, orNull } from "../../base/values.ts";
@@ -18,7 +19,9 @@ import { recordTrace } from "./round-counterexample.ts";
  * Returns null if the correct rules can take the whole run, as when a bug only declines an event.
  * @param correct the instance of the trace's scenario with the correct rules.
  */
-export const faultyStepOf = (correct: Instance, trace: Counterexample): FaultyStep | null => {
+export const faultyStepOf = (correct: Instance, recorded: Counterexample): FaultyStep | null => {
+  // A bug may count the votes of certificates, while the correct rules merge equal votes.
+  const trace = correct.signatures.keepsCounts ? recorded : withoutRepeatedVotes(recorded);
   const replayed = (correct.inRounds ? correctTurnsOf : correctStepsOf)(correct, trace);
   if (replayed === null) return null;
 
@@ -35,6 +38,15 @@ export const faultyStepOf = (correct: Instance, trace: Counterexample): FaultySt
       return { ...place, isDeclined: false, fields, missing, surplus };
   }
   return null;
+};
+
+/** Copies a value, and keeps only the first of equal votes in each of its certificates. */
+const withoutRepeatedVotes = <T>(value: T): T => {
+  if (Array.isArray(value))
+    return value.filter((item) => !(COPY_FIELD in Object(item))).map(withoutRepeatedVotes) as T;
+  if (!isRecord(value)) return value;
+  const fields = Object.entries(value).map(([name, part]) => [name, withoutRepeatedVotes(part)]);
+  return Object.fromEntries(fields) as T;
 };
 
 /** Replays as many of a trace's steps as are possible; null if the trace cannot even begin. */

@@ -454,3 +454,37 @@ it("takes the condition from a write that expires", async () => {
   const { mutants } = await mutationOf(project);
   expect(withChange(mutants, "stores.etcd.putIfAbsent has no condition").outcome).toBe("violated");
 });
+
+it("mutates a rule that counts in a certificate, although the first scenario lacks its role", async () => {
+  const project = projectOf(`
+    import { add, atLeast, contentsOf, empty, mixedCertificate, signed } from "strategos/model";
+    const Vote = signed({ value: int(0, 1) });
+    const { model, observe, to } = vocabulary({
+      parameters: S.Struct({ judges: int(0, 1) }),
+      roles: {
+        voter: { state: S.Struct({}), requests: { Cast: {} } },
+        judge: {
+          state: S.Struct({ agrees: S.Boolean }),
+          receives: { Show: { proof: mixedCertificate(Vote, 1) } },
+        },
+      },
+    });
+    const Cast = (node, _, { self, nodes }) => {
+      const proof = contentsOf(add(empty, { value: 1, by: self }));
+      return become(node, to(nodes.judge, "Show", { proof }));
+    };
+    const Show = (node, { proof }) => become({ ...node, agrees: !atLeast(2, proof, { value: 1 }) });
+    export default model({
+      name: "court",
+      population: ({ judges }) => ({ voter: 1, judge: judges }),
+      initial: { voter: () => [become({})], judge: () => [become({ agrees: false })] },
+      rules: { voter: { Cast }, judge: { Show } },
+      properties: { few: always(observe({ judge: (n) => n.agrees }), ({ judge }) => judge.length < 2) },
+      scenarios: {
+        small: { parameters: { judges: 0 }, limits: { Cast: 1 } },
+        full: { parameters: { judges: 1 }, limits: { Cast: 1 } },
+      },
+    });`);
+  const { mutants } = await mutationOf(project);
+  expect(mutants).toContainEqual(expect.objectContaining({ rule: "Show", outcome: "unnoticed" }));
+});
