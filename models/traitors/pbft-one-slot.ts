@@ -115,7 +115,7 @@ const propose = (node: Replica, proposal: Prepare, send: Send) => {
 
 /** A backup accepts a proposal, and broadcasts its prepare. */
 const accept = (node: Replica, proposal: Prepare, context: Context) => {
-  // accepted mutant a, b: a faulty primary can then prevent progress, given three views
+  // accepted mutant a, b: the harm, that a traitor prevents progress, needs three views
   if (proposal.view !== node.view || proposal.request === node.accepted) return null;
   // Only the primary proposes, or a faulty backup could split the votes and prevent progress.
   if (proposal.by !== primaryOf(node.view, context)) return null;
@@ -177,7 +177,7 @@ const replica = rules.replica({
     // accepted mutant b: a quorum of commits is safe even without the replica's own
     if (node.phase !== "committing" || node.executed !== null || node.commits.has(from))
       return null;
-    // accepted mutant b: a commit of an old view can violate agreement, given four views
+    // accepted mutant b: the harm that the next comment names needs four views
     // A commit counts only for its own view and request, or it could get another request executed.
     if (view !== node.view || request !== node.accepted) return null;
     const commits = add(node.commits, from);
@@ -191,7 +191,7 @@ const replica = rules.replica({
     const view = node.view + 1;
     if (view === parameters.views) return null;
     const vote = { view, prepared: node.prepared, by: self };
-    // accepted mutant b: the scenario `two-views` needs this vote for progress
+    // accepted mutant b: progress needs this vote only in `two-views`, too large for `--mutate`
     const next = { ...node, ...fresh, view, changes: add(empty, vote) };
     return become(next, to(peers, "ViewChange", { vote }));
   }),

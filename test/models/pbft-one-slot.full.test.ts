@@ -75,6 +75,13 @@ it("violates agreement if a new view takes the earliest certificate", async () =
 });
 
 it.each([
+  [
+    "proposal.view !== node.view || proposal.request === node.accepted",
+    "false",
+    "progress",
+    "two-views",
+    3,
+  ],
   ["proposal.view !== node.view ||", "", "progress", "two-views", 3],
   ["if (view !== node.view ||", "if (", "agreement", "no-traitor", 4],
   ["view, changes: add(empty, vote)", "view", "progress", "two-views", 2],
