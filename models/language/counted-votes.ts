@@ -66,7 +66,8 @@ class CountedVotes<Vote extends object> extends WatchedVotes<Vote> {
   }
 }
 
-const isCopy = (vote: unknown): boolean => COPY_FIELD in Object(vote);
+/** Whether a member of a certificate repeats an equal vote. */
+export const isCopy = (vote: unknown): boolean => COPY_FIELD in Object(vote);
 
 const meaningOf = (votes: ReadonlySet<unknown>): SizeMeaning =>
   (votes as { readonly [MEANING]?: SizeMeaning })[MEANING] ?? "signers";

@@ -115,7 +115,7 @@ const propose = (node: Replica, proposal: Prepare, send: Send) => {
 
 /** A backup accepts a proposal, and broadcasts its prepare. */
 const accept = (node: Replica, proposal: Prepare, context: Context) => {
-  // accepted mutant a, b: the harm, that a traitor prevents progress, needs three views
+  // accepted mutant a, b: it takes three views for a traitor to prevent progress this way
   if (proposal.view !== node.view || proposal.request === node.accepted) return null;
   // Only the primary proposes, or a faulty backup could split the votes and prevent progress.
   if (proposal.by !== primaryOf(node.view, context)) return null;
@@ -174,10 +174,10 @@ const replica = rules.replica({
     return countPrepare(node, vote, context);
   }),
   Commit: cite("4.2", (node, { from, view, request }, { parameters }) => {
-    // accepted mutant b: a quorum of commits is safe even without the replica's own
+    // accepted mutant b: a quorum of commits is safe in any phase, even without the replica's own
     if (node.phase !== "committing" || node.executed !== null || node.commits.has(from))
       return null;
-    // accepted mutant b: the harm that the next comment names needs four views
+    // accepted mutant b: it takes four views for a commit of another view to break agreement
     // A commit counts only for its own view and request, or it could get another request executed.
     if (view !== node.view || request !== node.accepted) return null;
     const commits = add(node.commits, from);

@@ -45,7 +45,7 @@ export const inheritCertificateCounts = (mutant: Model, correct: Model): void =>
       CORRECT_RULES.set(Object(writtenOf(rule)), writtenOf(correct.rules[role]?.[tag]));
 };
 
-/** Returns the user's function, which `cite` and the clients of stores wrap. */
+/** Returns the user's function, even if the rule is wrapped because its role uses a store. */
 const writtenOf = (rule: unknown): unknown => Reflect.get(Object(rule), "written") ?? rule;
 
 export const seemsToCountInCertificates = (

@@ -2,7 +2,7 @@
  * Finds the step of a counterexample at which a bug first acts. The run is replayed with the correct
  * rules, and up to that step both runs are equal.
  */
-import { COPY_FIELD } from "../../../models/language/counted-votes.ts";
+import { isCopy } from "../../../models/language/counted-votes.ts";
 import { equal } from "../../../models/language/protocol.ts";
 import { unlessThrows, UsageError } from "../../base/errors.ts";
 import { isRecord, orNull } from "../../base/values.ts";
@@ -43,7 +43,7 @@ export const faultyStepOf = (correct: Instance, recorded: Counterexample): Fault
 /** Copies a value, and keeps only the first of equal votes in each of its certificates. */
 const withoutRepeatedVotes = <T>(value: T): T => {
   if (Array.isArray(value))
-    return value.filter((item) => !(COPY_FIELD in Object(item))).map(withoutRepeatedVotes) as T;
+    return value.filter((item) => !isCopy(item)).map(withoutRepeatedVotes) as T;
   if (!isRecord(value)) return value;
   const fields = Object.entries(value).map(([name, part]) => [name, withoutRepeatedVotes(part)]);
   return Object.fromEntries(fields) as T;

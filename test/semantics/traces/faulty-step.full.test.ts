@@ -66,7 +66,7 @@ it("words only the fields that differ in a long message", async () => {
 });
 
 describe("does not blame an earlier step that sends a certificate with equal votes", () => {
-  it("in a mutant, whose rewritten text seems to count votes", async () => {
+  it("in a mutant of rules that do not count votes", async () => {
     const source = await sourceOfModel(oneSlot);
     const site = source.sites.find(
       ({ rule, change }) => rule === "Commit" && change === "view !== node.view is always false",
@@ -78,11 +78,14 @@ describe("does not blame an earlier step that sends a certificate with equal vot
   });
 
   it("in a bug that counts votes, although the correct rules do not", async () => {
-    const { Commit, NewView } = oneSlot.rules["replica"]!;
-    const replica = {
-      NewView: (node, event, context) =>
-        atLeast(2, event.changes) ? NewView(node, event, context) : null,
-      Commit: (node, event, context) => Commit(node, { ...event, view: node.view }, context),
+    const correct = oneSlot.rules["replica"]!;
+    const replica: typeof correct = {
+      NewView: (node, event, context) => {
+        const { changes } = event as { changes: ReadonlySet<never> };
+        return atLeast(2, changes) ? correct["NewView"]!(node, event, context) : null;
+      },
+      Commit: (node, event, context) =>
+        correct["Commit"]!(node, { ...event, view: Reflect.get(node, "view") }, context),
     };
     const bugs = { counts: { breaks: "agreement", in: "no-traitor", rules: { replica } } };
     const report = await check({ ...oneSlot, bugs }, { bug: "counts", parameters: { views: 4 } });
