@@ -26,6 +26,12 @@ export const orNull = <T>(attempt: () => T): T | null => {
   }
 };
 
+/**
+ * Returns a rule's function as the user wrote it. The checker's wrappers of a rule keep that function
+ * in their field `written`; any other value is returned as it is.
+ */
+export const writtenOf = <T>(rule: T): T => Object(rule).written ?? rule;
+
 /** The greatest common divisor, by Euclid's algorithm. */
 export const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b));
 

@@ -66,7 +66,7 @@ class CountedVotes<Vote extends object> extends WatchedVotes<Vote> {
   }
 }
 
-/** Whether a member of a certificate repeats an equal vote. */
+/** Whether a vote in a certificate equals an earlier vote, and so has a number in `COPY_FIELD`. */
 export const isCopy = (vote: unknown): boolean => COPY_FIELD in Object(vote);
 
 const meaningOf = (votes: ReadonlySet<unknown>): SizeMeaning =>

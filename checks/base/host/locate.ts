@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import type { Debugger, Session } from "node:inspector";
 import { SourceMap, type SourceMapping } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { orNull } from "../values.ts";
+import { orNull, writtenOf } from "../values.ts";
 import { internalProperty, withInspector } from "./inspector.ts";
 import { shownPath } from "./paths.ts";
 import { type CallSite, scriptPath, sitesBelow } from "./stack.ts";
@@ -15,8 +15,8 @@ import { type CallSite, scriptPath, sitesBelow } from "./stack.ts";
  * The source location of each rule, such as `models/commit/two-phase-commit.ts:88`; null if
  * unknown. A rule wrapped by the engine is located by its original function, `written`.
  */
-export const locateRules = (given: readonly Located[]): readonly (string | null)[] => {
-  const rules = given.map((rule) => rule.written ?? rule);
+export const locateRules = (given: readonly object[]): readonly (string | null)[] => {
+  const rules = given.map(writtenOf);
   const written = rules.filter((rule) => typeof rule === "function");
   const unknown = [...new Set(written)].filter((rule) => !LOCATIONS.has(rule));
 
@@ -25,8 +25,6 @@ export const locateRules = (given: readonly Located[]): readonly (string | null)
   unknown.forEach((rule, index) => LOCATIONS.set(rule, places?.[index] ?? null));
   return rules.map((rule) => LOCATIONS.get(rule) ?? null);
 };
-
-type Located = object & { readonly written?: object };
 
 /** Cache of source locations by function, including failed lookups. */
 const LOCATIONS = new WeakMap<object, string | null>();

@@ -10,6 +10,7 @@
 import type { Bug, Model } from "../../../models/language/protocol.ts";
 import { cached } from "../../base/collections.ts";
 import { closedOver } from "../../base/host/host.ts";
+import { writtenOf } from "../../base/values.ts";
 import { builtInOf } from "../functions/syntax/built-ins.ts";
 import { Sources } from "../functions/syntax/sources.ts";
 import {
@@ -44,9 +45,6 @@ export const inheritCertificateCounts = (mutant: Model, correct: Model): void =>
     for (const [tag, rule] of Object.entries(rules))
       CORRECT_RULES.set(Object(writtenOf(rule)), writtenOf(correct.rules[role]?.[tag]));
 };
-
-/** Returns the user's function, even if the rule is wrapped because its role uses a store. */
-const writtenOf = (rule: unknown): unknown => Reflect.get(Object(rule), "written") ?? rule;
 
 export const seemsToCountInCertificates = (
   model: Model,

@@ -7,7 +7,7 @@ import {
   type DefectLocation,
   unlessThrows,
 } from "../../base/errors.ts";
-import type { Fields } from "../../base/values.ts";
+import { type Fields, writtenOf } from "../../base/values.ts";
 import { type AnyRule, validateRuleResult, type NamedRule } from "../apply.ts";
 import type { Node } from "../instance/node.ts";
 import { accepts } from "../schema/explain.ts";
@@ -41,10 +41,9 @@ export const withForgeryChecks = (parts: SigningContext): readonly Node[] => {
         assertNoForgery(parts, context.self, { state, given }, outcome, place);
       return result;
     };
-    const { written = plain } = plain as { readonly written?: AnyRule };
     const marks = {
       ...(plain.section && { section: plain.section }),
-      written,
+      written: writtenOf(plain),
       plain,
       unchecked: rule,
     };

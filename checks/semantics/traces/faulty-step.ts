@@ -20,7 +20,8 @@ import { recordTrace } from "./round-counterexample.ts";
  * @param correct the instance of the trace's scenario with the correct rules.
  */
 export const faultyStepOf = (correct: Instance, recorded: Counterexample): FaultyStep | null => {
-  // A bug may count the votes of certificates, while the correct rules merge equal votes.
+  // If only the bug counts in certificates, its trace lists equal votes that the correct rules merge.
+  // That difference must not make a step look faulty.
   const trace = correct.signatures.keepsCounts ? recorded : withoutRepeatedVotes(recorded);
   const replayed = (correct.inRounds ? correctTurnsOf : correctStepsOf)(correct, trace);
   if (replayed === null) return null;
@@ -40,7 +41,7 @@ export const faultyStepOf = (correct: Instance, recorded: Counterexample): Fault
   return null;
 };
 
-/** Copies a value, and keeps only the first of equal votes in each of its certificates. */
+/** Copies a trace, or a part of it, so that a certificate with the votes a, a, b has only a and b. */
 const withoutRepeatedVotes = <T>(value: T): T => {
   if (Array.isArray(value))
     return value.filter((item) => !isCopy(item)).map(withoutRepeatedVotes) as T;

@@ -2,6 +2,7 @@
  * Source locations in a browser, whose only source file is the one in the playground's editor.
  * Its compiled code has the same lines as its text, so no source map is needed.
  */
+import { writtenOf } from "../../values.ts";
 import type * as node from "../host.ts";
 
 interface EditedFile {
@@ -32,7 +33,7 @@ export const canRunUntimed = (): boolean => edited !== null && !OPEN_LOOP.test(e
 
 /** Finds a function by its text, since a browser has no inspector. A repeated text has no location. */
 export const locateByText = (given: unknown): string | null => {
-  const callable: unknown = Object(given).written ?? given;
+  const callable = writtenOf(given);
   if (edited === null || typeof callable !== "function") return null;
 
   const [before, ...after] = edited.code.split(Function.prototype.toString.call(callable));
