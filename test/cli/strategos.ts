@@ -25,7 +25,7 @@ export interface Conditions {
   readonly env?: NodeJS.ProcessEnv;
 }
 
-export const strategos = (
+export const strategos = async (
   args: readonly string[],
   { cwd = root, isInterrupted = false, closeOutput, freeMemory, env }: Conditions = {},
 ): Promise<Ended> => {
@@ -38,7 +38,9 @@ export const strategos = (
   });
   if (closeOutput) child.stdout?.destroy();
   child.once("message", () => child.kill("SIGINT"));
-  return ended(child);
+  const result = await ended(child);
+  showOutputOnFailure(args, result);
+  return result;
 };
 
 /** Node arguments that make the program send an IPC message once a command listens for SIGINT. */
@@ -82,7 +84,7 @@ export const strategosHere = async (
   process.chdir(cwd);
   try {
     const status = await run(args);
-    showErrorOnFailure(args, { status, out, err });
+    showOutputOnFailure(args, { status, out, err });
     return { status, out, err };
   } finally {
     process.chdir(before);
@@ -95,11 +97,15 @@ export const strategosHere = async (
   }
 };
 
-/** A test that expects another exit status would otherwise fail without the command's reason. */
-const showErrorOnFailure = (args: readonly string[], { status, err }: Ended): void => {
-  if (status === 0 || err === "") return;
+/**
+ * A test that expects another exit status would otherwise fail without the command's reason, which
+ * is on standard error, or at the end of the report.
+ */
+const showOutputOnFailure = (args: readonly string[], { status, out, err }: Ended): void => {
+  if (status === 0) return;
+  const text = `strategos ${args.join(" ")}: ${status}\n${out.slice(-2_000)}\n${err}`;
   // Vitest refuses the hook outside a test, as in the laws.
-  orNull(() => onTestFailed(() => console.error(`strategos ${args.join(" ")}: ${status}\n${err}`)));
+  orNull(() => onTestFailed(() => console.error(text)));
 };
 
 /** On macOS the temporary folder is behind a symbolic link. */

@@ -35,6 +35,8 @@ export class Farm {
   readonly folder = temporaryFolder();
   readonly #store = temporaryFolder();
   readonly #all: Running[] = [];
+  /** The starts, signals and exits of the processes, and the waits for the server, in order. */
+  readonly #events: string[] = [];
   #port = "-1";
 
   get url(): string {
@@ -91,8 +93,10 @@ export class Farm {
     });
   }
 
-  has(subject: string): Promise<void> {
-    return until(async () => (await this.streams()).flat().includes(subject));
+  async has(subject: string): Promise<void> {
+    this.#record(`waiting for ${subject}`);
+    await until(async () => (await this.streams()).flat().includes(subject));
+    this.#record(`the server has ${subject}`);
   }
 
   /** The values of `nodes` whose checks of `gated` workers have begun, once for each process. */
@@ -105,9 +109,26 @@ export class Farm {
     rmSync(join(this.folder, "hold"));
   }
 
-  /** What all processes have printed so far. */
-  outputs(): string {
-    return this.#all.map(({ output }) => output()).join("\n---\n");
+  /** Describes the farm for a failed test: what has happened, what is queued, and all output. */
+  async describe(): Promise<string> {
+    const queued = await Promise.all([this.streams(), this.#consumers()]).then(
+      (state) => JSON.stringify(state),
+      String,
+    );
+    const outputs = this.#all.map(({ output }, index) => `--- process ${index}\n${output()}`);
+    return [...this.#events, `queued: ${queued}`, ...outputs].join("\n");
+  }
+
+  #consumers(): Promise<readonly object[]> {
+    return this.inspect(async ({ streams, consumers }) => {
+      const names = await streams.names().next();
+      const infos = await Promise.all(names.map((name) => consumers.list(name).next()));
+      return infos.flat().map(({ config: _, ...state }) => state);
+    });
+  }
+
+  #record(event: string): void {
+    this.#events.push(`${new Date().toISOString()} ${event}`);
   }
 
   async end(): Promise<void> {
@@ -117,6 +138,17 @@ export class Farm {
   #start(command: string, args: readonly string[], { cwd = this.folder, env }: Place): Running {
     const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith("NATS_"));
     const child = start(command, args, { cwd, env: { ...Object.fromEntries(inherited), ...env } });
+    const index = this.#all.length;
+    const record = (event: string) => this.#record(`process ${index} ${event}`);
+    record(`starts: ${command} ${args.join(" ")}`);
+    // A process that exits without closing its output has left a child behind.
+    child.on("exit", (status, signal) => record(`exits with ${signal ?? status}`));
+    child.on("close", () => record("closes its output"));
+    const send = (signal: NodeJS.Signals): void => {
+      record(`gets ${signal}`);
+      child.kill(signal);
+    };
+
     let [output, isOver] = ["", false];
     const end = ended(child).finally(() => (isOver = true));
     for (const stream of [child.stdout, child.stderr])
@@ -129,9 +161,9 @@ export class Farm {
         if (!output.includes(text))
           throw new Error(`${command} ended without "${text}": ${output}`);
       },
-      signal: (signal) => void child.kill(signal),
+      signal: send,
       kill: (signal = "SIGKILL") => {
-        child.kill(signal);
+        send(signal);
         return end;
       },
     };
@@ -142,10 +174,10 @@ export class Farm {
 
 /** A test with a farm, whose processes end with it. */
 export const it = test.extend<{ farm: Farm }>({
-  farm: async ({ onTestFailed }, use) => {
+  farm: async ({ task }, use) => {
     const farm = new Farm();
-    onTestFailed(() => console.error(farm.outputs()));
     await use(farm);
+    if (task.result?.state === "fail") console.error(await farm.describe());
     await farm.end();
   },
 });
