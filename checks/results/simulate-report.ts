@@ -36,15 +36,14 @@ export interface SimulateOptions extends Pick<
 > {
   /**
    * Whether to guide the simulation by novelty: random runs continue from rare states that earlier
-   * runs have reached, which finds deep bugs and livelocks. Default: false in the library, and true
-   * on the command line.
+   * runs have reached, which finds deep bugs and livelocks. Default: true.
    */
   readonly guided?: boolean;
   /** The PRNG seed, which determines all schedules. Default: 1. */
   readonly seed?: number;
-  /** The number of random schedules to run. Default: 1,000; if guided, 100,000. */
+  /** The number of random schedules to run. Default: 100,000; if unguided, 1,000. */
   readonly runs?: number;
-  /** The maximum number of steps per schedule. Default: 200; if guided, 1,000. */
+  /** The maximum number of steps per schedule. Default: 1,000; if unguided, 200. */
   readonly steps?: number;
   /** Progress callback, called about 30 times a second with the number of schedules run so far. */
   readonly onRuns?: (done: number, seconds: number) => void;

@@ -280,12 +280,9 @@ export interface Scenario<
   readonly expect?: Holds | Violated<PropertyName>;
 }
 interface Pinned {
-  /**
-   * The version of the store's semantics with which the counts were measured. `--update` writes it
-   * where the counts depend on it. There, a count without it only warns if it differs.
-   */
+  /** Ignored: every pinned count is enforced. */
   readonly storeVersion?: number;
-  /** The same for synchronous rounds, where a traitor's repeated or reordered messages matter. */
+  /** Ignored: every pinned count is enforced. */
   readonly roundsVersion?: number;
 }
 interface Holds extends Pinned {
@@ -337,9 +334,9 @@ export interface Bug<
    * which has no counterexample.
    */
   readonly length?: number;
-  /** The version of the store's semantics with which `length` was measured. `--update` writes it. */
+  /** Ignored: a pinned `length` is always enforced. */
   readonly storeVersion?: number;
-  /** The same for the semantics of synchronous rounds. */
+  /** Ignored: a pinned `length` is always enforced. */
   readonly roundsVersion?: number;
   /**
    * Marks a bug whose search takes minutes: `check --all` skips it without `--nightly`. A bug does

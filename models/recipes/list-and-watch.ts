@@ -97,13 +97,7 @@ export default model({
     "broken-watch": {
       parameters: {},
       faults: { brokenWatch: 1, lostReply: 1 },
-      expect: {
-        verdict: "holds-within-bounds",
-        states: 1_317,
-        generated: 2_850,
-        depth: 15,
-        storeVersion: 2,
-      },
+      expect: { verdict: "holds-within-bounds", states: 1_317, generated: 2_850, depth: 15 },
     },
     /** The controller crashes, and misses the changes that are made while it is down. */
     restarts: {
@@ -118,7 +112,7 @@ export default model({
     "stale-listing": {
       parameters: {},
       faults: { crash: { controller: 1 }, restart: 1, staleList: 1 },
-      expect: { verdict: "violated", property: "never-back", length: 9, storeVersion: 2 },
+      expect: { verdict: "violated", property: "never-back", length: 9 },
     },
   },
   bugs: {
@@ -127,7 +121,6 @@ export default model({
       breaks: "converges",
       in: "broken-watch",
       length: 7,
-      storeVersion: 2,
       rules: {
         controller: {
           PodsListed: (_, { values }) => become({ running: new Set(values.keys()) }, pods.watch()),
@@ -154,7 +147,6 @@ export default model({
       breaks: "converges",
       in: "broken-watch",
       length: 9,
-      storeVersion: 2,
       rules: { controller: { PodsWatchBroken: (node) => become(node, pods.watch()) } },
     },
   },

@@ -24,7 +24,7 @@ describe("a timeout", () => {
   it("stops the only schedule of a simulation, which then does not count", async () => {
     const options = { scenario: "one-start", runs: 1, steps: Number.MAX_SAFE_INTEGER, timeout };
 
-    const report = await simulate(endless(), options);
+    const report = await simulate(endless(), { ...options, guided: false });
 
     expect(report).toMatchObject({ ...STOPPED, problem: null, random: { done: 0 } });
   });

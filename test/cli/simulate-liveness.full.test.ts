@@ -46,7 +46,7 @@ describe("simulate with a liveness property", () => {
     ["--bug stuck", 0, { verdict: "violated", property: "done", conclusion: "passed" }],
     ["--scenario ends", 0, { verdict: "nothing-found", partlyChecked: [{ name: "done" }] }],
   ])("%s exits with %i, and reports %j", async (options, status, report) => {
-    const words = `simulate job.ts --runs 3 ${options}`.split(" ");
+    const words = `simulate job.ts --no-guided --runs 3 ${options}`.split(" ");
     expect(await reported(words, { cwd: folder })).toMatchObject({ status, report });
   });
 
@@ -55,8 +55,8 @@ describe("simulate with a liveness property", () => {
     ["--scenario loops", 0, "no violation of a checked property"],
     ["--scenario loops", 0, "done, since no schedule became quiescent, except at a limit"],
     ["--scenario loops --property done", 1, "these schedules could check no property"],
-  ])("%s exits with %i: %s", async (options, status, text) => {
-    expect(await strategos(`simulate job.ts --runs 3 ${options}`)).toEqual({
+  ])("unguided, %s exits with %i: %s", async (options, status, text) => {
+    expect(await strategos(`simulate job.ts --no-guided --runs 3 ${options}`)).toEqual({
       status,
       out: expect.stringContaining(text),
     });

@@ -18,6 +18,7 @@ describe("simulate", () => {
     const { status, out, err } = await strategos([
       "simulate",
       "two-phase-commit",
+      "--no-guided",
       "--runs",
       "300",
       "--verbose",
@@ -178,7 +179,7 @@ export default model({
       ["simulate", "two-phase-commit", "--seed", "4294967296"],
       "--seed: expected a whole number up",
     ],
-    [["simulate", "two-phase-commit", "--runs", "9", "--jobs", "2"], "--jobs: only guided"],
+    [["simulate", "two-phase-commit", "--no-guided", "--jobs", "2"], "--jobs: only guided"],
     [["simulate", "two-phase-commit", "--scenario", "x"], 'unknown scenario "x"'],
     [["simulate", "two-phase-commit", "--property", "x"], 'unknown property "x"'],
   ])("exits with 2 and a one-line error: %j", async (args, line) => {
@@ -189,27 +190,28 @@ export default model({
   });
 });
 
-describe("simulate with guided schedules", () => {
+describe("simulate, which is guided by default,", () => {
   const reportOf = async (run: typeof strategos, ...args: readonly string[]) => {
     const { seconds: _, ...report } = JSON.parse((await run(["simulate", ...args, "--json"])).out);
     return report;
   };
 
-  it("is the default, and prints a command that repeats it", async () => {
-    const { out } = await strategos(["simulate", ...hasty, "--verbose"]);
-    expect(out).toContain("sample  100,000 guided schedules of at most 1,000 steps, seed 1\n");
-    const [, again = ""] = /^ {2}npx strategos simulate (.* --guided .*)$/m.exec(out)!;
+  it.each([
+    [[], "100,000 guided schedules of at most 1,000 steps, seed 1"],
+    [["--seed", "7"], "100,000 guided schedules of at most 1,000 steps, seed 7"],
+    [["--runs", "500"], "500 guided schedules of at most 1,000 steps, seed 1"],
+    [["--steps", "50"], "100,000 guided schedules of at most 50 steps, seed 1"],
+    [["--no-guided"], "1,000 schedules of at most 200 steps, seed 1"],
+  ])("with %j runs %s, and prints a command that repeats them", async (flags, sample) => {
+    const { out } = await strategos(["simulate", ...hasty, ...flags, "--verbose"]);
+    expect(out).toContain(`sample  ${sample}\n`);
+    const [, again = ""] = /^ {2}npx strategos simulate (.* --seed .*)$/m.exec(out)!;
     expect(await reportOf(strategos, ...again.split(" "))).toEqual(
-      await reportOf(strategos, ...hasty),
+      await reportOf(strategos, ...hasty, ...flags),
     );
   });
 
-  it.each(["--seed 1", "--runs 1000", "--steps 200"])("is off with %s alone", async (option) => {
-    const { random } = await reportOf(strategos, ...hasty, ...option.split(" "));
-    expect(random).toEqual({ seed: 1, runs: 1_000, steps: 200, done: expect.any(Number) });
-  });
-
-  it.each(["--guided", "--seed=1"])("exits with 3 at the memory limit: %s", async (option) => {
+  it.each(["--guided", "--no-guided"])("exits with 3 at the memory limit: %s", async (option) => {
     const { status, out } = await strategos(["simulate", "raft", option, "--max-memory", "1"]);
     expect(status).toBe(3);
     expect(unwrapped(out)).toContain("stopped by --max-memory 1 no violation");

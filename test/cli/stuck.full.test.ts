@@ -100,7 +100,7 @@ describe.concurrent("--timeout", () => {
 
   it.for([
     ["simulate m.ts", IN_RULE],
-    ["simulate m.ts --runs 5", IN_RULE],
+    ["simulate m.ts --no-guided", IN_RULE],
     ["witness m.ts full", IN_RULE],
     ["bounds m.ts --nodes 2..3 --traitors 0", IN_RULE],
     ["validate m.ts one.jsonl", IN_RULE],

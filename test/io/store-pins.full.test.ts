@@ -1,13 +1,13 @@
-/** A count that was pinned before a correction of the store warns, and every other pin is strict. */
+/** Every pinned count of a model with a store is enforced, whatever its `storeVersion`. */
 import { readFileSync } from "node:fs";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { strategosHere as strategos, temporaryFolder, write } from "../cli/strategos.ts";
 
 const folder = temporaryFolder();
 let files = 0;
 
 const HOLDS = 'verdict: "holds-within-bounds"';
-const modelWith = (pin: string, faults = "lostReply: 1", bug = ""): string =>
+const modelWith = (pin: string, bug = ""): string =>
   write(
     folder,
     `writer${files++}.mjs`,
@@ -25,42 +25,35 @@ export default model({
   initial: { store: () => [["k", 0]], user: () => [become({})] },
   rules: { user: { Put: put(1), Written: (node) => become(node), Failed: (node) => become(node) } },
   properties: { small: always(observe({ store: ({ values }) => values.get("k") }), ({ store }) => store[0] < 2) },
-  scenarios: { only: { parameters: {}, limits: { Put: 1 }, faults: { ${faults} }, expect: { ${pin} } } },
+  scenarios: { only: { parameters: {}, limits: { Put: 1 }, faults: { lostReply: 1 }, expect: { ${pin} } } },
   bugs: { large: { breaks: "small", in: "only", ${bug} rules: { user: { Put: put(2) } } } },
 });`,
   );
 
 const checkAll = (...args: string[]) => strategos(["check", "--all", ...args]);
 
-it("an old pin warns, and --update records the store's version with it", async () => {
-  const file = modelWith(`${HOLDS}, states: 99`, undefined, "length: 99,");
-  for (const { status, out } of [await checkAll(file), await strategos(["check", file])]) {
-    expect(status).toBe(0);
-    expect(out.replaceAll(/\s+/g, " ")).toMatch(/states: expected 99.*--update/);
-  }
+describe.each(["", "storeVersion: 1,", "storeVersion: 2,"])("a wrong pin with %j", (version) => {
+  it("fails the check of a scenario", async () => {
+    const file = modelWith(`${HOLDS}, states: 99, ${version}`);
+    for (const { status, out } of [await checkAll(file), await strategos(["check", file])]) {
+      expect(status).toBe(1);
+      expect(out).toContain("states: expected 99");
+    }
+  });
 
-  const { status, out } = await checkAll(file, "--update");
-  expect(status).toBe(0);
-  expect(out).not.toContain("pinned counts differ");
-  const updated = readFileSync(file, "utf8");
-  expect(updated).toMatch(/states: \d+, storeVersion: 2 }[^]*length: 2, storeVersion: 2, rules/);
-  expect((await checkAll(write(folder, "updated.mjs", updated))).status).toBe(0);
-});
+  it("fails the check of a bug", async () => {
+    const { status, out } = await checkAll(modelWith(HOLDS, `length: 99, ${version}`));
+    expect(status).toBe(1);
+    expect(out).toContain("length: expected 99");
+  });
 
-it.for([
-  ["has the store's version", `${HOLDS}, states: 99, storeVersion: 2`, "lostReply: 1"],
-  ["uses no corrected feature", `${HOLDS}, states: 99`, ""],
-  ["has another verdict", 'verdict: "violated", property: "small", length: 9', "lostReply: 1"],
-])("a pin is strict if it %s", async ([, pin, faults]) => {
-  expect((await checkAll(modelWith(pin!, faults))).status).toBe(1);
-});
+  it("passes after --update, which changes only the counts", async () => {
+    const file = modelWith(`${HOLDS}, states: 99, ${version}`, `length: 99, ${version}`);
+    const before = readFileSync(file, "utf8");
+    expect((await checkAll(file, "--update")).status).toBe(0);
 
-it.for([
-  ["has no counts", HOLDS, "lostReply: 1"],
-  ["uses no corrected feature", `${HOLDS}, states: 99`, ""],
-  ["has a count that cannot be rewritten", `${HOLDS}, states: 90 + 9`, "lostReply: 1"],
-])("--update adds no version to a pin that %s", async ([, pin, faults]) => {
-  const file = modelWith(pin!, faults);
-  await checkAll(file, "--update");
-  expect(readFileSync(file, "utf8")).not.toContain("storeVersion");
+    const updated = readFileSync(file, "utf8");
+    expect(updated.replaceAll(/(states|length): \d+/g, "$1: 99")).toBe(before);
+    expect((await checkAll(write(folder, `updated${files++}.mjs`, updated))).status).toBe(0);
+  });
 });

@@ -72,7 +72,7 @@ describe("simulate --jobs", () => {
   });
 
   it("exits with 3 at a timeout", async () => {
-    const args = ["--guided", "--runs", "1000000000", "--jobs", "2", "--timeout", "1"];
+    const args = ["--runs", "1000000000", "--jobs", "2", "--timeout", "1"];
     expect(await numbers("return true").run(...args)).toMatchObject({
       status: 3,
       report: { verdict: "budget-exceeded", stopped: "time" },

@@ -21,7 +21,7 @@ const simulation = law({
     const model = modelOf(spec);
     const whole = await reference(model);
     if (whole === null) return null;
-    const drawn = await simulate(model, { runs: 5, steps: 20 });
+    const drawn = await simulate(model, { guided: false, runs: 5, steps: 20 });
     const named = [...drawn.properties, ...drawn.notChecked].map(({ name }) => name);
     assert.deepEqual(named.toSorted(), Object.keys(model.properties).toSorted());
     for (const { name, kind, status } of whole.properties) {

@@ -362,7 +362,10 @@ const timedSimulation = law({
     const model = timedModelOf(spec);
     const whole = await reference(model);
     if (whole === null) return null;
-    const drawn = await simulate(model, guided ? { guided, runs: 30 } : { runs: 5, steps: 30 });
+    const drawn = await simulate(model, {
+      guided,
+      ...(guided ? { runs: 30 } : { runs: 5, steps: 30 }),
+    });
     const { counterexample, property, verdict } = drawn;
     if (counterexample === null) return [verdict];
     assert.equal(whole.properties.find(({ name }) => name === property)!.status, "violated");

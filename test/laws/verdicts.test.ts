@@ -122,7 +122,7 @@ describe("a lossy network", () => {
     const retrying = { ...tables, "node.A": { "00": [0, "hub", "Ping"] } } as const;
     const one = table("atQuiescence", retrying, { scenario: { lossy: true, network: "latest" } });
     expect(await verdictOf(one)).toBe("holds-within-bounds");
-    expect(await simulate(one, { runs: 20 })).toMatchObject({
+    expect(await simulate(one, { guided: false, runs: 20 })).toMatchObject({
       verdict: "nothing-found",
       assumptions: ["lossy changes no verdict (check verifies that)"],
     });

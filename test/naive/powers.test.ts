@@ -92,7 +92,11 @@ describe.each([true, false])("synchronous: %s", (inRounds) => {
 
     it("for simulation", async () => {
       const isViolated = status === "violated";
-      const report = await simulate(model, { seed: 1, runs: isViolated ? 5_000 : 50 });
+      const report = await simulate(model, {
+        guided: false,
+        seed: 1,
+        runs: isViolated ? 5_000 : 50,
+      });
       const isBounded = report.assumed?.some(({ kind }) => kind === "few-copies") === true;
       if (isBounded && report.verdict === "nothing-found") return;
       expect(report.verdict).toBe(isViolated ? "violated" : "nothing-found");

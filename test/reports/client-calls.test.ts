@@ -206,7 +206,7 @@ describe("the calls of a model of the catalogue", () => {
   });
 
   it("are in a simulated trace", async () => {
-    const { counterexample } = await simulate(capRegister, { ...choice, seed: 1 });
+    const { counterexample } = await simulate(capRegister, { guided: false, ...choice, seed: 1 });
     expect(eventsOf(counterexample!).at(-1)).toMatchObject(violation);
   });
 

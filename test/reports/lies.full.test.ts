@@ -155,7 +155,11 @@ it("sample traces never mark an honest message as a lie", async () => {
 it("random schedules never mark an honest message as a lie", async () => {
   const said: string[] = [];
   for (let seed = 1; seed <= 20; seed++) {
-    const found = await simulate(echoing({ fatal: [2] }), { seed, properties: ["safe"] });
+    const found = await simulate(echoing({ fatal: [2] }), {
+      guided: false,
+      seed,
+      properties: ["safe"],
+    });
     said.push(...forgedIn(found.counterexample!));
   }
   expect(new Set(said)).toEqual(new Set(['{"value":2}']));

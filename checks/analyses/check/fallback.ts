@@ -116,7 +116,7 @@ export const withEarlierFallback = (
   fallbacks: [fallback, ...(result.fallbacks ?? [])],
 });
 
-export const violatesSafety = ({ properties }: InstanceResult): boolean =>
+const violatesSafety = ({ properties }: InstanceResult): boolean =>
   properties.some(
     ({ kind, status }) =>
       status === "violated" && ["state", "step"].includes(KINDS[kind as PropertyKind].scope),

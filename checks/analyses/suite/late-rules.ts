@@ -100,6 +100,7 @@ const simulateRules = async (
     scenario,
     ...(bug !== null && { bug }),
     properties: [],
+    guided: false,
   });
   const unfired = { fired: false, times: 0, depth: null, declined: 0 };
   return coverage.rules

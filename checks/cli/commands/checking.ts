@@ -185,7 +185,7 @@ export const MODEL_SIMULATION_OPTIONS = underHeading("Options for models:", {
   ...shared.configuration,
   guided: toggle(
     "--guided",
-    "guide the schedules (default: unless --runs, --seed or --steps is given)",
+    "guide the schedules (default)",
     "start each schedule afresh, and check no cycle",
   ),
   maxMemory: withHelpNote(shared.maxMemory, "; unguided schedules have no default"),
@@ -226,11 +226,11 @@ const simulate = {
   operands: { "<MODEL>": `${shared.MODEL} or a world` },
   options: {
     property: shared.property,
-    runs: withHelpNote(shared.runs, "(default: 100,000 guided, else 1,000; for a world 10,000)"),
+    runs: withHelpNote(shared.runs, "(default: 100,000; unguided 1,000; for a world 10,000)"),
     seed: withHelpNote(shared.seed, "(default: 1)"),
     steps: withHelpNote(
       shared.steps,
-      "(default: 1,000 guided, else 200); for a world, the steps at which a run counts as an " +
+      "(default: 1,000; unguided 200); for a world, the steps at which a run counts as an " +
         "infinite loop (default: 1,000,000)",
     ),
     timeout: shared.searchTimeout,
@@ -265,7 +265,7 @@ or bug declares); 1 if it is not, or if the search was vacuous; 2 if the model i
 world cannot be simulated; 3 if time or memory ran out, or after Ctrl-C.
 `,
   examples: [
-    "simulate raft --bug figure-8 --guided --seed 7",
+    "simulate raft --bug figure-8 --seed 7",
     "simulate sim/shop.world.ts --fault crash=1 --deviations 2",
   ],
 } satisfies DeclaredCommand;

@@ -20,12 +20,11 @@ const DEFAULT_MAX_COPIES = 2;
 
 /**
  * What has happened in some turn of a search:
- * - `sequences`: the order or the repetition of a traitor's messages may have mattered;
  * - `merged`: results with different numbers of copies have counted as one;
  * - `last-copy`: copy number `max`, or a later copy, has affected its receiver;
  * - `cut`: a further copy would have changed an unbounded field of its receiver.
  */
-type Finding = "sequences" | "merged" | "last-copy" | "cut";
+type Finding = "merged" | "last-copy" | "cut";
 
 export class Copies {
   readonly max: number;

@@ -147,7 +147,6 @@ export class InboxReader {
     const locals = new Set(ofSubsets.map(({ local }) => local));
     if (areSubsetsEnough(this.#sources, node, link, locals)) return ofSubsets;
 
-    this.#sources.copies.findings.add("sequences");
     const ofSequences = this.#sequences.read({ node, traitors, loyal: [], links: [link] }, before);
     const merged = new Drafts();
     for (const draft of [...ofSubsets, ...ofSequences]) merged.add(draft);

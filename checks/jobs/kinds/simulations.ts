@@ -31,7 +31,7 @@ export const simulateOn = (
   loaded: Loaded,
   options: Options,
 ): Promise<SimulateReport> =>
-  executorOptions.queue !== undefined && options.guided !== true
+  executorOptions.queue !== undefined && options.guided === false
     ? simulateAsOneJob(executorOptions, loaded, options)
     : simulateModel(searchRunnerFor(executorOptions, loaded, options), loaded.model, options);
 
@@ -102,7 +102,7 @@ const searchRunnerFor = (
 };
 
 /**
- * A simulation without the `guided` option, as a single job. It cannot be split, because each
+ * An unguided simulation, as a single job. It cannot be split, because each
  * random run avoids the states that earlier runs have visited.
  */
 export const unguidedSimulations: JobKind<JobOf<"simulate">, SimulateReport> = {
@@ -133,7 +133,7 @@ const simulateAsOneJob = async (
   if (emptyReport.problem !== null) return { ...emptyReport, random };
 
   printWarning(
-    "unguided schedules depend on each other, so one worker runs them all; --guided uses many",
+    "unguided schedules depend on each other, so one worker runs them all; remove --no-guided to use many",
   );
   const reports = executorFor(executorOptions)<SimulateReport>({
     kind: unguidedSimulations,

@@ -45,7 +45,12 @@ export class SizeChecker {
     if (size.n > MAX_SEARCHED_NODES) return false;
 
     this.#options.onStage?.(`simulating ${faultSizeText(size)}`);
-    const options = { ...this.#optionsAt(size), properties: [name], runs: SIMULATED_RUNS };
+    const options = {
+      ...this.#optionsAt(size),
+      properties: [name],
+      runs: SIMULATED_RUNS,
+      guided: false,
+    };
     const report = await simulate(this.#family.model, options).catch(nullIfMisused);
     return report?.coverage.witnesses.some((one) => one.property === name && one.runs > 0) ?? false;
   }

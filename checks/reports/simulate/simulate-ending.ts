@@ -28,8 +28,8 @@ export const simulateEnding = (report: SimulateReport, options: SimulateTextOpti
 
 const moreSchedulesText = ({ random: { guided, runs } }: SimulateReport): string =>
   guided
-    ? `run it again with --guided --runs ${10 * runs}, or use check, which tries all schedules`
-    : "run it again with --guided, which finds deeper bugs";
+    ? `run it again with --runs ${10 * runs}, or use check, which tries all schedules`
+    : "run it again without --no-guided, since guided schedules find deeper bugs";
 
 const verdictEnding = (report: SimulateReport, options: SimulateTextOptions): Ending => {
   const { verdict, property, counterexample, random, stopped, notChecked } = report;

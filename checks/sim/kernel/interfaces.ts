@@ -86,8 +86,6 @@ export interface Run extends Extensible {
    * is nondeterministic.
    */
   digest: number;
-  /** A hash of the ids of the events, in the order in which the events ran. */
-  sequence: number;
   /**
    * Whether the simulator checks in this run that hosts use no real resources, such as sockets. It
    * does so in runs that test determinism or record a trace. In such a run, a driver must ask its

@@ -53,7 +53,6 @@ export class KernelRun extends Extensible implements Run {
   hasApps = false;
   steps = 0;
   digest = 0;
-  sequence = 0;
   nextEventId = 0;
 
   problem: RunProblem | null = null;

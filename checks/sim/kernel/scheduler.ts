@@ -377,14 +377,13 @@ export class Scheduler {
   }
 
   /**
-   * Adds a step to the run's log. Also mixes the step into the run's hashes, which tell whether two
+   * Adds a step to the run's log. Also mixes the step into the run's digest, which tells whether two
    * runs took the same steps, as a replay must.
    */
-  #recordStep({ id, task, gate, origin }: SimEvent, machine: Machine): void {
+  #recordStep({ task, gate, origin }: SimEvent, machine: Machine): void {
     const run = this.#run;
     const { kind } = task;
 
-    run.sequence = (Math.imul(run.sequence, 31) + id) | 0;
     run.mix(run.now * 128 + machine.id * 0x1000000 + kind.length);
 
     const from = gate?.from.name ?? null;

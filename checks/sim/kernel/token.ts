@@ -1,10 +1,10 @@
 /**
  * Replay tokens: the text form of a schedule, which reports print and users keep in their tests.
  *
- * A token is a seed followed by the deviations, as in `1; disk a #4=5; before b #2=pause 110`: with
- * seed 1, the fourth disk call of host `a` takes 5 ms, and `b` pauses for 110 ms before its second
- * event. A version above 1 is a prefix, as in `v2; `. A seed alone is the fault-free run of
- * version 4. With `w.races`, the requests follow the seed, as in `1; race pay+cancel`.
+ * A token is a version, a seed and the deviations, as in `v4; 1; disk a #4=5; before b #2=pause 110`:
+ * with seed 1, the fourth disk call of host `a` takes 5 ms, and `b` pauses for 110 ms before its
+ * second event. Version 1 has no prefix. A seed alone is the fault-free run of version 4.
+ * With `w.races`, the requests follow the seed, as in `1; race pay+cancel`.
  * A run that goes on past its first failure, to show a second, has `past 1` there, from version 4.
  */
 import { optionError } from "../../base/errors.ts";

@@ -130,10 +130,10 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
         ? assumptionsOfSearch(result, races)
         : assumptionsOfFailures(result, failures ?? [violation]),
     schedule: violation && {
-      token: tokenOf(violation.schedule),
-      deviations: violation.schedule.deviations.map(deviationText),
+      token: tokenOf(violation.traced.schedule),
+      deviations: violation.traced.schedule.deviations.map(deviationText),
       before: violation.found.deviations.length,
-      ...(violation.schedule.past && { after: skippedIn(violation.traced) }),
+      ...(violation.traced.schedule.past && { after: skippedIn(violation.traced) }),
     },
     reason: traced && sentenceOf(traced),
     ...(failures && { failures: failures.map(describeFailure) }),
@@ -170,7 +170,8 @@ const consensusCountsOf = ({ marks, faults }: RunCounts) => ({
 const sentenceOf = ({ race, recording }: RunResult): string | null =>
   race?.violation?.sentence ?? reasonOf(recording!);
 
-const describeFailure = ({ traced, schedule, runs, firstRun }: ListedFailure): WorldFailure => {
+const describeFailure = ({ traced, runs, firstRun }: ListedFailure): WorldFailure => {
+  const { schedule } = traced;
   const error = traced.run.uncaught?.error;
   return {
     property: traced.property!,

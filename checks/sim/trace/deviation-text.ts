@@ -1,16 +1,14 @@
 /**
  * Describes each kind of *deviation*: a delay, reordering or fault by which a simulated run differs
  * from the default run. It turns `disk a #4=5` into "a's 4th disk call takes 5 ms", and says at
- * which step a trace shows that text, and which version of replay tokens supports the deviation.
+ * which step a trace shows that text.
  */
 import { grouped } from "../../base/text.ts";
 import type { WorldFault } from "../../results/constants.ts";
-import type { Deviation, RunSchedule } from "../kernel/choices.ts";
+import type { Deviation } from "../kernel/choices.ts";
 import { RACE } from "../kernel/link.ts";
 
 type Traits = readonly [
-  /** The first version of replay tokens that supports this kind of deviation. */
-  version: RunSchedule["version"],
   /**
    * Where a trace shows the text for a delay, reordering or fault:
    * - `choice`: at the step during which the search injected it;
@@ -26,8 +24,8 @@ type Traits = readonly [
 export const deviationText = (deviation: Deviation): string => traitsOf(deviation).text;
 
 /**
- * For a deviation (a delay, reordering or fault in a simulated run), returns its description, the
- * step at which a trace shows it, and the first version of replay tokens that supports it.
+ * For a deviation (a delay, reordering or fault in a simulated run), returns its description, and
+ * the step at which a trace shows it.
  */
 export const traitsOf = (deviation: Deviation) => {
   const { site, index, value } = deviation;
@@ -40,7 +38,6 @@ export const traitsOf = (deviation: Deviation) => {
       ? `is delayed, at most until another one for ${peer} arrives`
       : `takes ${ms(value)}`;
   const fate = FATES[value] ?? `keeps its ${value} unsynced changes`;
-  const cutVersion = /^(?:\d|all)/.test(value) ? 2 : 1;
   const write = `a write of ${host} to ${peer}`;
   const merge = /^\d/.test(value)
     ? `${write} joins the one before it, and ${cutText(value)}`
@@ -53,48 +50,48 @@ export const traitsOf = (deviation: Deviation) => {
   }`;
 
   const table: Readonly<Record<string, Traits>> = {
-    start: [1, "moved event", `${host} starts ${ms(Number(value) - 1)} late`],
-    send: [2, "moved event", `the ${ordinal(Number(rest))} request is sent ${ms(value)} late`],
-    timer: [1, "next step", `${nth("timer")} fires ${ms(value)} late`],
-    net: [1, "moved event", `${nth(`message to ${peer}`)} ${delay}`],
-    ipc: [1, "moved event", `${nth(`message to ${peer}`)} ${delay}`],
-    disk: [1, "moved event", `${nth("disk call")} takes ${ms(value)}`],
-    arrive: [2, "moved event", `${nth(`message to ${peer}`)} arrives ${lateness(value)}`],
-    work: [2, "moved event", `${nth("job on the thread pool")} takes ${ms(value)}`],
-    pool: [2, "moved event", `work on ${host}'s thread pool completes ${lateness(value)}`],
-    again: [2, "moved event", `delayed I/O of ${host} completes ${lateness(value)} once more`],
-    loop: [2, "next step", stallText(host, value)],
-    tick: [2, "choice", `${busy} before it sets its ${ordinal(index)} timer`],
-    split: [cutVersion, "moved event", `${write} ${cutText(value)}`],
-    merge: [cutVersion, "choice", merge],
-    close: [1, "choice", `a connection of ${host} ends with ${value}`],
-    accept: [2, "choice", `${peer} accepts a connection only after ${host} has seen it connect`],
-    reset: [2, "choice", `${host} closes a connection with unread data, which resets it`],
-    window: [2, "choice", `a connection of ${host} has small buffers, so its writes stall`],
-    port: [2, "choice", `${host} reads a message port before its other I/O`],
-    size: [2, "choice", `${host} reads a file only up to the size that it had before`],
-    unsynced: [1, "choice", `after the power loss, ${fileText(rest)} ${fate}`],
-    write: [1, "choice", `a write of ${host} to its full disk succeeds in part`],
-    fsync: [1, "choice", `after a failed fsync of ${host}, the data can still be saved`],
-    before: [1, "own entry", faultText(host, value)],
-    after: [1, "own entry", faultText(host, value)],
-    io: [1, "choice", faultText(host, value)],
-    link: [2, "choice", faultText(host, value)],
-    statement: [2, "choice", faultText(host, value)],
-    message: [4, "moved event", messageFault],
-    datagram: [4, "moved event", messageFault],
-    copy: [4, "moved event", `a further copy of ${host}'s message to ${peer} ${copyDelay}`],
-    blocked: [4, "choice", "the partition holds messages back, instead of losing them"],
-    lasting: [5, "own entry", outageText(value)],
-    slow: [5, "choice", `slow calls, such as writes, take up to ${ms(value)} each`],
-    call: [5, "moved event", `${nth("slow call")} takes ${ms(value)}`],
-    preempt: [2, "choice", `a statement of ${host} is preempted for ${ms(parseFloat(value))}`],
-    step: [2, "moved event", `a session of ${host} continues ${lateness(value)}`],
+    start: ["moved event", `${host} starts ${ms(Number(value) - 1)} late`],
+    send: ["moved event", `the ${ordinal(Number(rest))} request is sent ${ms(value)} late`],
+    timer: ["next step", `${nth("timer")} fires ${ms(value)} late`],
+    net: ["moved event", `${nth(`message to ${peer}`)} ${delay}`],
+    ipc: ["moved event", `${nth(`message to ${peer}`)} ${delay}`],
+    disk: ["moved event", `${nth("disk call")} takes ${ms(value)}`],
+    arrive: ["moved event", `${nth(`message to ${peer}`)} arrives ${lateness(value)}`],
+    work: ["moved event", `${nth("job on the thread pool")} takes ${ms(value)}`],
+    pool: ["moved event", `work on ${host}'s thread pool completes ${lateness(value)}`],
+    again: ["moved event", `delayed I/O of ${host} completes ${lateness(value)} once more`],
+    loop: ["next step", stallText(host, value)],
+    tick: ["choice", `${busy} before it sets its ${ordinal(index)} timer`],
+    split: ["moved event", `${write} ${cutText(value)}`],
+    merge: ["choice", merge],
+    close: ["choice", `a connection of ${host} ends with ${value}`],
+    accept: ["choice", `${peer} accepts a connection only after ${host} has seen it connect`],
+    reset: ["choice", `${host} closes a connection with unread data, which resets it`],
+    window: ["choice", `a connection of ${host} has small buffers, so its writes stall`],
+    port: ["choice", `${host} reads a message port before its other I/O`],
+    size: ["choice", `${host} reads a file only up to the size that it had before`],
+    unsynced: ["choice", `after the power loss, ${fileText(rest)} ${fate}`],
+    write: ["choice", `a write of ${host} to its full disk succeeds in part`],
+    fsync: ["choice", `after a failed fsync of ${host}, the data can still be saved`],
+    before: ["own entry", faultText(host, value)],
+    after: ["own entry", faultText(host, value)],
+    io: ["choice", faultText(host, value)],
+    link: ["choice", faultText(host, value)],
+    statement: ["choice", faultText(host, value)],
+    message: ["moved event", messageFault],
+    datagram: ["moved event", messageFault],
+    copy: ["moved event", `a further copy of ${host}'s message to ${peer} ${copyDelay}`],
+    blocked: ["choice", "the partition holds messages back, instead of losing them"],
+    lasting: ["own entry", outageText(value)],
+    slow: ["choice", `slow calls, such as writes, take up to ${ms(value)} each`],
+    call: ["moved event", `${nth("slow call")} takes ${ms(value)}`],
+    preempt: ["choice", `a statement of ${host} is preempted for ${ms(parseFloat(value))}`],
+    step: ["moved event", `a session of ${host} continues ${lateness(value)}`],
   };
 
-  const [version, shownAt, text] =
-    word === "aim" ? aimedTraits(value) : (table[word] ?? [2, "choice", undefined]);
-  return { version, shownAt, text: text ?? `${site} #${index}: ${value}` };
+  const [shownAt, text] =
+    word === "aim" ? aimedTraits(value) : (table[word] ?? ["choice", undefined]);
+  return { shownAt, text: text ?? `${site} #${index}: ${value}` };
 };
 
 const aimedTraits = (value: string): Traits => {
@@ -104,13 +101,13 @@ const aimedTraits = (value: string): Traits => {
   const lasting = `for up to ${ms(amount)}`;
 
   if (fault === "slow")
-    return [4, "choice", `messages from ${hosts} take up to ${ms(detail)} each, ${lasting}`];
+    return ["choice", `messages from ${hosts} take up to ${ms(detail)} each, ${lasting}`];
   if (fault === "duplicate") {
     const messages = amount === "1" ? "an old message" : `${amount} old messages`;
-    return [4, "moved event", `the network repeats ${messages} to ${hosts}`];
+    return ["moved event", `the network repeats ${messages} to ${hosts}`];
   }
-  if (fault === "heal") return [4, "own entry", "the partition heals"];
-  return [4, "own entry", faultText(hosts, value, lasting)];
+  if (fault === "heal") return ["own entry", "the partition heals"];
+  return ["own entry", faultText(hosts, value, lasting)];
 };
 
 /** Describes the choice of a lasting outage, such as `crash leader` or `oneWay to n2`. */

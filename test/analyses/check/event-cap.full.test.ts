@@ -63,7 +63,6 @@ describe("a finite model", () => {
     const report = await check(model);
     const { states } = await check(following(writes, { scenario: { caps: { events: writes } } }));
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states, cut: 0 });
-    expect(report.storeVersion).toBeDefined();
     expect(boundsOf(model, report).join()).not.toContain("watch events in flight");
   });
 

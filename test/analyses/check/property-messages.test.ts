@@ -95,7 +95,7 @@ describe("the message of a property", () => {
 
   it("is in a simulation's report, and escaped in the text of its replay", async () => {
     const subject = ticking(always(counts, isLow, { message: () => "too \u001B[2Jhigh" }));
-    const { counterexample, ...report } = await simulate(subject, { runs: 5 });
+    const { counterexample, ...report } = await simulate(subject, { guided: false, runs: 5 });
     const { story } = replay(subject, { ...report, counterexample: counterexample! });
 
     expect(counterexample?.why?.message).toBe("too \u001B[2Jhigh");

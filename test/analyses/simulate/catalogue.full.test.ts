@@ -82,7 +82,7 @@ describe("1,000 schedules of seed 1", () => {
   it.each(bugs)("find $bug of $name, unless it is listed as not found", async (of) => {
     const { bug } = of;
     const model = named(of.name);
-    const report = await simulate(model, { bug, seed: 1, runs: 1_000 });
+    const report = await simulate(model, { guided: false, bug, seed: 1, runs: 1_000 });
     if (NOT_FOUND.has(`${of.name} ${bug}`)) {
       expect(report).toMatchObject({ verdict: "nothing-found", random: { done: 1_000 } });
       return;

@@ -27,7 +27,7 @@ const LASSO = { Walk: { 0: 1, 1: 2, 2: 1 } };
 
 /** Simulates a model, and asserts that both `replay` and `follow` reproduce any counterexample. */
 const simulated = async (model: Model, options: SimulateOptions = {}) => {
-  const report = await simulate(model, { guided: true, runs: 50, ...options });
+  const report = await simulate(model, { runs: 50, ...options });
   const { counterexample, property } = report;
   if (counterexample === null) return report;
   expect(replay(model, { ...report, counterexample }).outcome).toBe("violates");
@@ -171,6 +171,14 @@ describe("a guided simulation", () => {
       coverage: { longest: 44 },
     });
   });
+
+  it.each([{}, { seed: 7 }, { runs: 600 }, { steps: 50 }])(
+    "is the default, with %o",
+    async (options) => {
+      const { verdict, random } = await simulate(below(45), options);
+      expect([verdict, random.guided]).toEqual(["violated", true]);
+    },
+  );
 
   it("counts schedules, states, rules and witnesses", async () => {
     const properties = { ends: sometimes(seen, isIn(2)), flies: sometimes(seen, isIn(3)) };

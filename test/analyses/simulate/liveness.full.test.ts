@@ -49,7 +49,7 @@ const walker = (live: Property, edges: Edges, scenario: Partial<Scenario> = {}):
 
 /** Simulates a model, and asserts that both `replay` and `follow` reproduce any counterexample. */
 const simulated = async (model: Model, options: Parameters<typeof simulate>[1] = {}) => {
-  const report = await simulate(model, { runs: 20, steps: 20, ...options });
+  const report = await simulate(model, { guided: false, runs: 20, steps: 20, ...options });
   const { counterexample, scenario, property } = report;
   if (counterexample === null) return report;
   expect(replay(model, { ...report, counterexample }).outcome).toBe("violates");

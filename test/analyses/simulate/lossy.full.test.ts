@@ -19,7 +19,7 @@ const violatedIn = async (property: Property, options = {}) => {
   const model = mail([[1]], { lossy: true, properties: { property }, ...options });
   const found = {
     check: (await check(model)).verdict === "violated",
-    random: (await simulate(model, { runs: 20 })).verdict === "violated",
+    random: (await simulate(model, { guided: false, runs: 20 })).verdict === "violated",
     guided: (await simulate(model, { runs: 20, guided: true })).verdict === "violated",
     path: follow(model, "0").outcome === "violates",
     play: new Game(model, {}).play([]).end !== null,

@@ -71,13 +71,17 @@ const clock = ({ until, clocks: many = 1, calls, compares, properties = {} }: Cl
 
 describe("a random schedule", () => {
   it("continues to the step limit while the state can change", async () => {
-    const { coverage } = await simulate(graph({ a: ["b"], b: ["a"] }), { runs: 100, steps: 70 });
+    const { coverage } = await simulate(graph({ a: ["b"], b: ["a"] }), {
+      guided: false,
+      runs: 100,
+      steps: 70,
+    });
     expect(coverage).toMatchObject({ shortest: 70, median: 70, longest: 70, ended: 0 });
   });
 
   it("reaches a violation a hundred steps away", async () => {
     const early = always(times, ({ clock: [time] }) => time! < 100);
-    const report = await simulate(clock({ until: 500, properties: { early } }));
+    const report = await simulate(clock({ until: 500, properties: { early } }), { guided: false });
     expect(report).toMatchObject({
       verdict: "violated",
       random: { done: 1 },
@@ -86,29 +90,37 @@ describe("a random schedule", () => {
   });
 
   it("skips stuttering steps, and is quiescent if only those are enabled", async () => {
-    const { coverage } = await simulate(graph({ a: ["a", "b"], b: ["b"] }), { runs: 100 });
+    const { coverage } = await simulate(graph({ a: ["a", "b"], b: ["b"] }), {
+      guided: false,
+      runs: 100,
+    });
     expect(coverage).toMatchObject({ shortest: 1, longest: 1, states: 2, ended: 100 });
   });
 
   it("does not resend a message that is already in flight in a set network", async () => {
-    const { coverage } = await simulate(clock({ until: 3, calls: true }), { runs: 100 });
+    const { coverage } = await simulate(clock({ until: 3, calls: true }), {
+      guided: false,
+      runs: 100,
+    });
     expect(coverage).toMatchObject({ shortest: 4, longest: 4, ended: 100 });
   });
 
   it("is quiescent if only a stuttering joint step is enabled", async () => {
     const options = { until: 2, clocks: 2, compares: true } as const;
-    const { coverage } = await simulate(clock(options), { runs: 100 });
+    const { coverage } = await simulate(clock(options), { guided: false, runs: 100 });
     expect(coverage).toMatchObject({ shortest: 4, longest: 4, ended: 100 });
     // The stuttering rule is enabled, so it must not be reported as never firing.
     expect(coverage.rules).toContainEqual({ rule: "joint.Compare", times: expect.any(Number) });
     expect(coverage.rules.find(({ rule }) => rule === "joint.Compare")!.times).toBeGreaterThan(0);
     const unequal = atQuiescence(times, ({ clock: [one, other] }) => one !== other);
-    const report = await simulate(clock({ ...options, properties: { unequal } }));
+    const report = await simulate(clock({ ...options, properties: { unequal } }), {
+      guided: false,
+    });
     expect(report).toMatchObject({ verdict: "violated", coverage: { ended: 1 } });
   });
 
   it("counts a rule as fired even if it changes nothing", async () => {
-    const { coverage } = await simulate(graph({ a: ["a"] }), { runs: 10 });
+    const { coverage } = await simulate(graph({ a: ["a"] }), { guided: false, runs: 10 });
     expect(coverage).toMatchObject({ longest: 0, ended: 10 });
     expect(coverage.rules).toEqual([{ rule: "walker.Go", times: 1 }]);
   });
@@ -116,7 +128,7 @@ describe("a random schedule", () => {
   it("counts towards the median length", async () => {
     // The path a-b has one step, and the path a-c-d-e has three.
     const model = graph({ a: ["b", "c"], c: ["d"], d: ["e"] }, { properties: { no: avoids("f") } });
-    const { coverage } = await simulate(model, { runs: 101 });
+    const { coverage } = await simulate(model, { guided: false, runs: 101 });
     expect(coverage).toMatchObject({ shortest: 1, longest: 3, ended: 101 });
     const long = (coverage.steps - 101) / 2;
     expect(coverage.median).toBe(long > 50 ? 3 : 1);

@@ -7,9 +7,10 @@ import { avoids, counted, counter, graph, seen } from "../../support/toys.ts";
 
 const named = (name: string): Model => catalogue.find((one) => one.name === name)!;
 
-describe("a simulation", () => {
+describe("an unguided simulation", () => {
   it("reports the violation, and after how many schedules it was found", async () => {
     const report = await simulate(named("two-phase-commit"), {
+      guided: false,
       bug: "decides-by-majority",
       runs: 500,
       steps: 60,
@@ -27,7 +28,12 @@ describe("a simulation", () => {
   it("gives equal reports for equal seeds, and different ones for different seeds", async () => {
     const model = named("presumed-abort");
     const once = async (seed: number) => {
-      const { seconds: _, ...report } = await simulate(model, { seed, runs: 50, steps: 40 });
+      const { seconds: _, ...report } = await simulate(model, {
+        guided: false,
+        seed,
+        runs: 50,
+        steps: 40,
+      });
       return JSON.stringify({ ...report, random: null });
     };
     expect(await once(3)).toBe(await once(3));
@@ -37,7 +43,11 @@ describe("a simulation", () => {
   it("counts steps, states and fired rules", async () => {
     // Each action fires exactly one rule, and there are no other actions.
     const model = counter({ nodes: 2, tick: 1, add: 2 });
-    const { verdict, coverage, random } = await simulate(model, { runs: 300, steps: 50 });
+    const { verdict, coverage, random } = await simulate(model, {
+      guided: false,
+      runs: 300,
+      steps: 50,
+    });
     expect({ verdict, random }).toEqual({
       verdict: "nothing-found",
       random: { seed: 1, runs: 300, steps: 50, done: 300 },
@@ -54,15 +64,18 @@ describe("a simulation", () => {
 
   it("stops at the scenario's bounds", async () => {
     const near = within(counted, ({ counter: [count] }) => count! < 3);
-    const { coverage } = await simulate(counter({ add: 9, within: near }), { runs: 100 });
+    const { coverage } = await simulate(counter({ add: 9, within: near }), {
+      guided: false,
+      runs: 100,
+    });
     expect([coverage.longest, coverage.states]).toEqual([3, 4]);
   });
 
   it("takes at most the given number of steps, which may be 0", async () => {
     const model = counter({ add: 9 });
-    const short = await simulate(model, { runs: 1_000, steps: 3 });
+    const short = await simulate(model, { guided: false, runs: 1_000, steps: 3 });
     expect(short.coverage).toMatchObject({ longest: 3, states: 4, ended: 0 });
-    const none = await simulate(model, { runs: 10, steps: 0 });
+    const none = await simulate(model, { guided: false, runs: 10, steps: 0 });
     expect(none.coverage).toMatchObject({ steps: 0, longest: 0, states: 1, ended: 0 });
   });
 
@@ -71,7 +84,7 @@ describe("a simulation", () => {
     const holds = always(seen, ({ walker }) => walker.filter((at) => at === "e").length < 2);
     const edges = { a: ["b", "c"], b: ["a", "d"], c: ["a"], d: ["e"] } as const;
     const model = graph(edges, { walkers: 7, properties: { holds } });
-    const { counterexample, random } = await simulate(model, { runs: 2_000 });
+    const { counterexample, random } = await simulate(model, { guided: false, runs: 2_000 });
     expect(random.done).toBeLessThan(2_000);
     expect(counterexample!.length).toBe(6);
     const requests = counterexample!.steps.map(({ node, message }) => `${node} ${message?.tag}`);
@@ -84,7 +97,7 @@ describe("a simulation", () => {
       return at !== "c";
     });
     const model = graph({ a: ["b", "c"] }, { properties: { rests } });
-    const report = await simulate(model, { runs: 100 });
+    const report = await simulate(model, { guided: false, runs: 100 });
     expect(report).toMatchObject({ verdict: "violated", counterexample: { path: "0.1" } });
   });
 
@@ -93,7 +106,9 @@ describe("a simulation", () => {
       if (at === "b") throw new Error("no bees");
       return true;
     });
-    const report = await simulate(graph({ a: ["b"] }, { properties: { throws } }), { runs: 100 });
+    const report = await simulate(graph({ a: ["b"] }, { guided: false, properties: { throws } }), {
+      runs: 100,
+    });
     expect(report).toMatchObject({
       verdict: "invalid-model",
       counterexample: null,
@@ -104,11 +119,12 @@ describe("a simulation", () => {
   it("stops at its timeout, or when it is aborted", async () => {
     const model = graph({ a: ["b"], b: ["a"] }, { walkers: 3, properties: { no: avoids("c") } });
     const long = { runs: 1_000_000, steps: 200 } as const;
-    const late = await simulate(model, { ...long, timeout: 0.2 });
+    const late = await simulate(model, { guided: false, ...long, timeout: 0.2 });
     expect(late).toMatchObject({ verdict: "budget-exceeded", stopped: "time", property: null });
     expect(late.random.done).toBeGreaterThan(0);
     const controller = new AbortController();
     const ended = simulate(model, {
+      guided: false,
       ...long,
       signal: controller.signal,
       onRuns: () => controller.abort(),

@@ -27,7 +27,7 @@ it.each([
 });
 
 it("names whole units as an assumption only if it finds nothing", async () => {
-  const options = { scenario: "paused", properties, seed: 1 };
+  const options = { scenario: "paused", properties, guided: false };
   const passing = await simulate(lease, { ...options, runs: 1, steps: 1 });
   expect(passing.assumptions).toEqual(["time passes in whole units"]);
   const failing = await simulate(lease, options);

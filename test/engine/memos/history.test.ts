@@ -245,7 +245,7 @@ describe("a history recorder for a whole role", () => {
     const { scenario, parameters, counterexample } = report;
     const trace = { scenario, parameters, property: "few", counterexample: counterexample! };
     expect(replay(one!, trace)).toMatchObject({ outcome: "violates", length: 2 });
-    expect((await simulate(one!, { runs: 20 })).verdict).toBe("violated");
+    expect((await simulate(one!, { guided: false, runs: 20 })).verdict).toBe("violated");
   });
 
   it("must name a role of the model", async () => {

@@ -149,7 +149,7 @@ describe("a counterexample that needs a message which is wrongly declared obsole
   it.each([
     ["a search", () => check(faulty, options)],
     ["lemmas", () => check(faulty, { ...options, method: "lemmas" })],
-    ["random schedules", () => simulate(faulty, { ...options, seed: 1 })],
+    ["random schedules", () => simulate(faulty, { guided: false, ...options, seed: 1 })],
     ["guided schedules", () => simulate(faulty, { ...options, seed: 1, guided: true })],
   ])("is reported as an error of the model by %s", async (_, run) => {
     expect(await run()).toMatchObject({

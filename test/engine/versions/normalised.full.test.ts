@@ -79,12 +79,13 @@ describe("a loop of writes", () => {
     expect(report.assumed?.map(({ kind }) => kind) ?? []).not.toContain("compared-versions");
   });
 
-  it("reports a deep violation on the short form as the search with real versions does", async () => {
+  it("finds a deep violation on the short form, as short as with real versions", async () => {
     const model = shortRenewal(["lease"], 50);
-    const { seconds: _, ...real } = await checked(model, { versions: "real" });
+    const [real, report] = [await checked(model, { versions: "real" }), await checked(model)];
 
-    expect(real.verdict).toBe("violated");
-    expect(await checked(model)).toMatchObject(real);
+    expect(report).toMatchObject({ verdict: "violated", normalisedVersions: true });
+    expect(outcomeOf(report)).toEqual(outcomeOf(real));
+    expect(replayed(model, report).outcome).toBe("violates");
   });
 
   it("holds with listings and watches that break", async () => {

@@ -30,13 +30,13 @@ type Command = readonly [status: number, line: string];
 const COMMANDS: readonly Command[] = [
   [2, "check --all large.ts"],
   [0, "bounds oral-messages --nodes 3..4 --traitors 1"],
-  [1, "simulate gated.ts --scenario second --guided --runs 10100"],
-  [0, "simulate two-phase-commit --bug decides-on-first-vote --seed 3"],
+  [1, "simulate gated.ts --scenario second --runs 10100"],
+  [0, "simulate two-phase-commit --bug decides-on-first-vote --no-guided --seed 3"],
   [1, "simulate counter.ts --world racy --runs 200"],
 ];
 const MORE_COMMANDS: readonly Command[] = [
   [0, "check --all --shard 1/200"],
-  [0, "simulate gated.ts --guided --runs 25000"],
+  [0, "simulate gated.ts --runs 25000"],
   [2, "simulate large.ts --bug throws"],
   // Enough jobs to travel in groups.
   [0, "simulate counter.ts --world atomic --runs 12345"],
@@ -100,7 +100,7 @@ describe.concurrent("a job in a queue", () => {
   });
 
   it.for([
-    ["a model", ["two-phase-commit", "--guided", "--runs", "1000000000"]],
+    ["a model", ["two-phase-commit", "--runs", "1000000000"]],
     ["a world", ["counter.ts"]],
   ] as const)("of %s ends at the timeout, without a pass", async ([, args], { farm, expect }) => {
     const cwd = counterFolder("strategos/sim", "export default counter(true);");

@@ -30,7 +30,12 @@ it.each(CASES)("searches agree on model $seed", async ({ seed, walk, length, isV
 });
 
 it.each(CASES.slice(0, 12))("simulation agrees on model $seed", async ({ walk, isViolated }) => {
-  const { verdict } = await simulate(modelOf(walk), { seed: 1, runs: 300, steps: 20 });
+  const { verdict } = await simulate(modelOf(walk), {
+    guided: false,
+    seed: 1,
+    runs: 300,
+    steps: 20,
+  });
   expect(verdict === "violated").toBe(isViolated);
 });
 

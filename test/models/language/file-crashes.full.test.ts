@@ -235,7 +235,7 @@ describe("a crash within a rule", () => {
     const tested = storing({ save: twice, holds: isWhole, stores: 2, scenario: CRASH });
     for (const { counterexample } of [
       await check(tested),
-      await simulate(tested, { seed: 1 }),
+      await simulate(tested, { guided: false, seed: 1 }),
       await simulate(tested, { seed: 1, guided: true }),
     ])
       expect(follow(tested, counterexample!.path!).outcome).toBe("violates");

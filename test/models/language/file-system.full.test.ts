@@ -91,6 +91,6 @@ describe("the marker of a snapshot", () => {
   it("is found to come back with reductions, and by simulation", async () => {
     const bug = "no-directory-sync";
     expect((await check(keeper, { bug, reduce: true })).property).toBe("no-gap");
-    expect((await simulate(keeper, { bug, seed: 1 })).property).toBe("no-gap");
+    expect((await simulate(keeper, { guided: false, bug, seed: 1 })).property).toBe("no-gap");
   });
 });

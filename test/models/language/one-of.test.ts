@@ -86,7 +86,12 @@ describe("a rule that returns oneOf", () => {
 
   it("is simulated, and the path of the run leads to the same outcome", async () => {
     const options = { bug: "careless", properties: ["paid"] };
-    const { counterexample } = await simulate(checkout, { ...options, seed: 1, runs: 50 });
+    const { counterexample } = await simulate(checkout, {
+      guided: false,
+      ...options,
+      seed: 1,
+      runs: 50,
+    });
     expect(outcomesOf(counterexample)).toEqual([undefined, "declined", undefined]);
     const { trace } = follow(checkout, counterexample!.path!, options);
     expect(outcomesOf(trace)).toEqual(outcomesOf(counterexample));

@@ -125,7 +125,9 @@ describe.for<[Partial<Scenario>, Variant]>([
 
   it("returns once, and in the end", async () => {
     expect(await verdictOf(model, "once", "returns")).toBe(HOLDS);
-    expect((await simulate(model, { properties: ["once"], runs: 20 })).counterexample).toBeNull();
+    expect(
+      (await simulate(model, { guided: false, properties: ["once"], runs: 20 })).counterexample,
+    ).toBeNull();
   });
 
   it("may conflict with itself or fail, in a run that replays", async () => {

@@ -66,7 +66,9 @@ describe("a model with a store", () => {
 
   it("is simulated, and its trace is replayed", async () => {
     const bug = "trusts-its-read";
-    expect((await simulate(manifest, { bug, seed: 1, runs: 2000 })).verdict).toBe("violated");
+    expect((await simulate(manifest, { guided: false, bug, seed: 1, runs: 2000 })).verdict).toBe(
+      "violated",
+    );
     const { counterexample, ...report } = await check(manifest, { bug });
     const trace = { ...report, counterexample: counterexample! };
     expect(replay(manifest, trace).outcome).toBe("violates");

@@ -72,7 +72,7 @@ describe("a client that has restarted", () => {
   });
 
   it("is simulated without a word about the operations that it never sends", async () => {
-    const { coverage } = await simulate(mutex, { seed: 1, runs: 50 });
+    const { coverage } = await simulate(mutex, { guided: false, seed: 1, runs: 50 });
     const rules = ["worker.Written", "worker.Conflict", "worker.Restart", "store.PutIfAbsent"];
 
     expect(coverage?.rules.map(({ rule }) => rule)).toEqual(rules);
@@ -225,7 +225,7 @@ describe("every function of a model", () => {
   it("receives the declared fields only, of which one may be incarnation", async () => {
     expect((await check(spy)).verdict).toBe("holds-within-bounds");
     await check(spy, { bug: "loud" });
-    await simulate(spy, { seed: 1, runs: 20 });
+    await simulate(spy, { guided: false, seed: 1, runs: 20 });
 
     const ofState = [
       "Restart",

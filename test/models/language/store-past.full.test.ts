@@ -1,7 +1,7 @@
 /** What a store shows of its past, and forgets of it: compactions, lagging members, aged values. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
-import { storeRevisionOf } from "../../../checks/model/faults/store-revision.ts";
+import { mayDifferFromRevision1 } from "../../../checks/model/faults/store-revision.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import {
   always,
@@ -231,13 +231,13 @@ describe.for(["swap", "delete", "transact"] as const)(
 );
 
 it.for([
-  [{ lostReply: 1, staleRead: 1, crash: 1 }, null, cache],
-  [{ duplicate: 1 }, 2, cache],
-  [{ drop: 1 }, 2, cache],
-  [{ brokenWatch: 1 }, 2, listAndWatch],
-  [{ lostReply: 1 }, null, listAndWatch],
-  [{ lostReply: 1 }, 2, saver],
-  [{ crash: 1 }, null, saver],
-] as const)("a scenario with %o has the store's revision %s", ([faults, revision, model]) => {
-  expect(storeRevisionOf(instanceOf(withScenario(model, { faults }), {}))).toBe(revision);
+  [{ lostReply: 1, staleRead: 1, crash: 1 }, false, cache],
+  [{ duplicate: 1 }, true, cache],
+  [{ drop: 1 }, true, cache],
+  [{ brokenWatch: 1 }, true, listAndWatch],
+  [{ lostReply: 1 }, false, listAndWatch],
+  [{ lostReply: 1 }, true, saver],
+  [{ crash: 1 }, false, saver],
+] as const)("a scenario with %o may differ from revision 1: %s", ([faults, mayDiffer, model]) => {
+  expect(mayDifferFromRevision1(instanceOf(withScenario(model, { faults }), {}))).toBe(mayDiffer);
 });

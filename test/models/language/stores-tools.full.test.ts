@@ -62,7 +62,9 @@ describe("a run with a broken watch", () => {
   });
 
   it("is found by random runs", async () => {
-    expect((await simulate(controller, { bug: BUG, seed: 1, runs: 300 })).verdict).toBe("violated");
+    expect(
+      (await simulate(controller, { guided: false, bug: BUG, seed: 1, runs: 300 })).verdict,
+    ).toBe("violated");
   });
 });
 

@@ -45,6 +45,7 @@ const induct = async (model: Model, assume = model.resilience) => {
 const simulated = async (model: Model, parameters = {}) =>
   (
     await simulate(model, {
+      guided: false,
       seed: 1,
       runs: 3_000,
 

@@ -64,7 +64,7 @@ describe("traitors confined to a role", () => {
   });
 
   it("are the only ones in simulated runs", async () => {
-    const options = { seed: 1, runs: 20 };
+    const options = { guided: false, seed: 1, runs: 20 };
     expect((await simulate(oracles, options)).counterexample).toBeNull();
     const { counterexample } = await simulate(confined(oracles, "traitors"), options);
     expect(counterexample?.traitors).toEqual(["client"]);

@@ -44,7 +44,7 @@ describe("a bug with flawed signatures", () => {
   });
 
   it("is found by simulation", async () => {
-    const report = await simulate(replays, { bug: "kind-not-signed", seed: 1 });
+    const report = await simulate(replays, { guided: false, bug: "kind-not-signed", seed: 1 });
     expect(report.property).toBe("authorised");
   });
 

@@ -73,7 +73,7 @@ describe("a node that is initially down", () => {
       outcome: "cannot-happen",
       reason: "step 1 cannot happen: member2 is up",
     });
-    const walked = await simulate(joins, { runs: 20, seed: 1 });
+    const walked = await simulate(joins, { guided: false, runs: 20, seed: 1 });
     expect(walked.counterexample).toMatchObject({ down: ["member2"], length: 2 });
   });
 

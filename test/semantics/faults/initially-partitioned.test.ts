@@ -56,7 +56,7 @@ describe("initially partitioned nodes", () => {
       outcome: "cannot-happen",
       reason: "step 1 cannot happen: links cannot heal without a partition budget",
     });
-    const walked = await simulate(heals, { runs: 20, seed: 1 });
+    const walked = await simulate(heals, { guided: false, runs: 20, seed: 1 });
     expect(walked.counterexample).toMatchObject({ apart, length: 2 });
   });
 

@@ -77,31 +77,27 @@ describe("a pass that needs the fixed order of an inbox", () => {
   });
 });
 
+it.each([{}, { roundsVersion: 1 }, { roundsVersion: 2 }])(
+  "a pinned count that depends on repetition is enforced, with %o",
+  async (version) => {
+    const pinned = async (states: number) => {
+      const expect: Scenario["expect"] = { verdict: "holds-within-bounds", states, ...version };
+      const model: Model = calls({
+        ...TWICE,
+        copies: 2,
+        takes: (_, note, round) => note === 1 && round === 1,
+        expect,
+      });
+      return (await checkAll(model)).results[0]!;
+    };
+
+    const { ok, differences, states } = await pinned(1);
+    expect([ok, differences]).toEqual([false, [`states: expected 1, actual ${states}`]]);
+    expect((await pinned(states)).ok).toBe(true);
+  },
+);
+
 describe("what was stored before traitors could repeat themselves", () => {
-  const pinned = async (copies: number, pin: object) => {
-    const expect: Scenario["expect"] = { verdict: "holds-within-bounds", states: 1, ...pin };
-    const model: Model = calls({
-      ...TWICE,
-      copies,
-      takes: (_, note, round) => note === 1 && round === 1,
-      expect,
-    });
-    return (await checkAll(model)).results[0]!;
-  };
-
-  it("only warns of a pinned count that repetition may have changed", async () => {
-    expect(await pinned(2, {})).toMatchObject({
-      ok: true,
-      roundsVersion: 2,
-      warnings: expect.arrayContaining([expect.stringContaining("not enforced")]),
-    });
-  });
-
-  it("enforces a count with the current version, or one that repetition cannot change", async () => {
-    expect((await pinned(2, { roundsVersion: 2 })).ok).toBe(false);
-    expect((await pinned(1, {})).ok).toBe(false);
-  });
-
   it("replaces a checkpoint of format 4, whose states may lack successors", () => {
     const outdated = (format: number, model: Model) =>
       whyOutdated({ format } as CheckpointLog, instanceOf(model, {})) !== null;

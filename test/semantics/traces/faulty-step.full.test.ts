@@ -25,7 +25,7 @@ it("names the promise that omits the accepted value, and not the last step", asy
 
 it("names the same kind of step in a run that a simulation has found", async () => {
   const commit = (await modelNamed("two-phase-commit"))!;
-  const { faultyStep } = await simulate(commit, { bug: "times-out-after-yes" });
+  const { faultyStep } = await simulate(commit, { guided: false, bug: "times-out-after-yes" });
   expect(faultyStep).toMatchObject({ rule: "participant.CoordinatorTimeout", isDeclined: true });
 });
 

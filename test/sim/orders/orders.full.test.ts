@@ -295,13 +295,13 @@ describe("a token", () => {
     expect((await simulate(closing, { replay })).verdict).toBe("nothing-found"),
   );
 
-  it("names version 2 if its run needs the phases", async () => {
+  it("of a search has the current version, and replays a run that needs the phases", async () => {
     const racing = worldOf(
       (note) => setImmediate(() => [setImmediate(note("i")), setTimeout(note("t"))]),
       (order) => order === "it",
     );
     const { schedule, counterexample } = await simulate(racing);
-    expect(schedule?.token).toMatch(/^v2; 1; loop a #\d=1$/);
+    expect(schedule?.token).toMatch(/^v4; 1; loop a #\d=1$/);
     expect(await simulate(racing, { replay: schedule!.token })).toMatchObject({
       schedule,
       counterexample,

@@ -82,7 +82,7 @@ describe("the search", () => {
   it("shrinks a random schedule to the deviations that it needs, each at its shortest", async () => {
     const { schedule } = await simulate(slowCalls(3));
     expect(schedule!.before).toBeGreaterThan(3);
-    expect(schedule!.token).toMatch(/^\d+(?:; net a>db #\d=(?:5|race)){3}$/);
+    expect(schedule!.token).toMatch(/^v4; \d+(?:; net a>db #\d=(?:5|race)){3}$/);
   });
 
   it("varies the hosts' randomness, and keeps the seed in the token", async () => {

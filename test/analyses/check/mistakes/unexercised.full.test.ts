@@ -58,8 +58,8 @@ describe.each([
     },
   );
 
-  it("names it in a simulation", async () => {
-    const { status, text } = await runOn(source, "simulate", "--runs", "500");
+  it.each(["--guided", "--no-guided"])("names it under simulate %s", async (option) => {
+    const { status, text } = await runOn(source, "simulate", option, "--runs", "500");
     expect(text).toContain(warning);
     expect(status).toBe(0);
   });
