@@ -181,7 +181,7 @@ const search = async (
   const { found, doubts } = totals;
   const trial =
     found !== null && "schedule" in found ? found.schedule.trial?.key : [...doubts.keys()][0];
-  const subject = subjectOf(failures[0]?.schedule.trial?.key ?? trial);
+  const subject = subjectOf(failures[0]?.traced.schedule.trial?.key ?? trial);
   const result = { subject, baseline, totals, search: extent, vacuity, sharedCode };
   if (failures.length === 0) return result;
 

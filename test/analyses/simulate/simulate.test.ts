@@ -106,7 +106,8 @@ describe("an unguided simulation", () => {
       if (at === "b") throw new Error("no bees");
       return true;
     });
-    const report = await simulate(graph({ a: ["b"] }, { guided: false, properties: { throws } }), {
+    const report = await simulate(graph({ a: ["b"] }, { properties: { throws } }), {
+      guided: false,
       runs: 100,
     });
     expect(report).toMatchObject({

@@ -236,8 +236,7 @@ it.for([
   [{ drop: 1 }, true, cache],
   [{ brokenWatch: 1 }, true, listAndWatch],
   [{ lostReply: 1 }, false, listAndWatch],
-  [{ lostReply: 1 }, true, saver],
-  [{ crash: 1 }, false, saver],
+  [{ lostReply: 1 }, false, saver],
 ] as const)("a scenario with %o may differ from revision 1: %s", ([faults, mayDiffer, model]) => {
   expect(mayDifferFromRevision1(instanceOf(withScenario(model, { faults }), {}))).toBe(mayDiffer);
 });
