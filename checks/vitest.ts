@@ -13,16 +13,6 @@ import type { ReproduceMatcherOptions } from "./vitest/conform-matchers.ts";
 import { matchers } from "./vitest/matchers.ts";
 
 export type { MatcherOptions, TraceMatcherOptions };
-/**
- * An older name for the options of a matcher. Use `MatcherOptions` instead.
- * @category Older names
- */
-export type Asked = MatcherOptions;
-/**
- * An older name for the options of `toViolate` and `toReach`. Use `TraceMatcherOptions` instead.
- * @category Older names
- */
-export type AskedWithin = TraceMatcherOptions;
 
 declare module "vitest" {
   /**

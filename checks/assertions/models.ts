@@ -198,7 +198,7 @@ const OPTIONS = {
   onProgress: FUNCTION,
   onPile: FUNCTION,
   verbose: BOOLEAN,
-} satisfies Record<Exclude<keyof MatcherOptions, "copies">, Rule>;
+} satisfies Record<keyof MatcherOptions, Rule>;
 
 /** `maxLengthOf` validates `within`. */
 const TRACE_OPTIONS = { ...OPTIONS, within: ["anything", () => true] satisfies Rule };

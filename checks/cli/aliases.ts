@@ -2,7 +2,7 @@
  * Names that users may know from other tools, such as `verify` for `check`. They are used for "did
  * you mean" suggestions; only the aliases of `--version` are also accepted as typed.
  */
-import { currentSpelling } from "./options/declaration.ts";
+import { ownSpelling } from "./options/declaration.ts";
 
 /** For each command, its aliases, separated by spaces. */
 const COMMAND_ALIASES: Readonly<Record<string, string>> = {
@@ -39,8 +39,10 @@ const OPTION_ALIASES: Readonly<Record<string, string>> = {
   "--time-limit": "--time --timeout --duration --seconds",
   "--fault": "--faults --chaos",
   "--max-states": "--states --state-limit",
-  "--max-rule-calls": "--states --state-limit",
+  "--max-rule-calls": "--states --state-limit --max-states",
   "--max-memory": "--memory --heap",
+  "--threads": "--workers",
+  "--format": "--reporter",
   "--out": "--output --out-dir --output-dir --trace -o",
   "--output-file": "--output --out -o",
   "--verbose": "-v",
@@ -64,7 +66,7 @@ export const optionAlias = (word: string, known: readonly string[]): string | nu
   const aliased = Object.keys(OPTION_ALIASES).filter((option) =>
     isAmong(OPTION_ALIASES[option]!, word),
   );
-  return [currentSpelling(word), ...aliased].find((option) => known.includes(option)) ?? null;
+  return [ownSpelling(word), ...aliased].find((option) => known.includes(option)) ?? null;
 };
 
 export const isVersion = (word: string): boolean => isAmong(VERSION_ALIASES, word);

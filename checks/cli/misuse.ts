@@ -13,7 +13,7 @@ import {
   FOR_ALL_OPTIONS,
   WORLD_SIMULATION_OPTIONS,
 } from "./commands/checking.ts";
-import { currentSpelling } from "./options/declaration.ts";
+import { ownSpelling } from "./options/declaration.ts";
 
 export const misuseText = async (
   error: CommanderError,
@@ -29,27 +29,16 @@ export const misuseText = async (
   const message = error.message
     .replace(/^error: /, "")
     .replace(/\n[^]*$/, "")
-    .replace(/(?<=option ')--[\w-]+/, (long) => displayedName(long, command));
+    .replace(/(?<=option ')--[\w-]+/, ownSpelling);
   const help = command === undefined ? "strategos --help" : `strategos ${command.name()} --help`;
   return `${message} (see ${help})`;
-};
-
-/**
- * The name under which `--help` lists an option. It differs from `long` if the user typed an older
- * spelling: `--reporter` gives `--format`.
- */
-const displayedName = (long: string, command?: Command): string => {
-  const name = command?.options.find((option) => option.long === long)?.attributeName();
-  return currentSpelling(
-    command?.options.find((option) => option.attributeName() === name)?.long ?? long,
-  );
 };
 
 const unknownOptionText = (option: string, command: Command, program: Command): string => {
   const known = visibleOptionsOf(command);
   const commandName = command === program ? undefined : command.name();
   const suggestion =
-    optionAlias(option, known) ?? suggestOtherCommand(currentSpelling(option), program);
+    optionAlias(option, known) ?? suggestOtherCommand(ownSpelling(option), program);
   const list = (): string =>
     commandName === undefined ? commandLine("--help") : commandLine("help", commandName);
   if (suggestion === null)

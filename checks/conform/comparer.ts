@@ -42,13 +42,7 @@ import {
   modelStepOf,
   recoveryOf,
 } from "./model-memos.ts";
-import {
-  adapterFieldsOf,
-  isWithheld,
-  modelSendsOf,
-  modelStateOf,
-  withExpectedSurplus,
-} from "./store-clients.ts";
+import { isWithheld, modelSendsOf, modelStateOf, withExpectedSurplus } from "./store-clients.ts";
 import { firesOnlyDueTimers, timeUntilTimerEnabled } from "./timers.ts";
 
 /** How the implementation's reaction to one event differs from the model's reaction. */
@@ -373,7 +367,7 @@ export class Comparer {
         tag,
         from: instance.nodes[envelopes.sender(number)]!.id,
         round: instance.inRounds ? envelopes.round(number) : 0,
-        fields: adapterFieldsOf(envelopes.payload(number) as object) as Record<string, unknown>,
+        fields: visiblePart(envelopes.payload(number) as object) as Record<string, unknown>,
         ...(envelopes.isNotice(number) && { notice: true }),
       };
 

@@ -3,19 +3,12 @@
  * an implementation. The model counts each store client's restarts in a hidden field, in order to
  * drop the replies to requests made before a restart. An implementation has no such field, so the
  * count is added to its states and requests here, and outdated replies are not delivered to it.
- *
- * Adapters for earlier releases count the restarts themselves, in a field `incarnation` of their
- * state and requests, and compare that field with the `incarnation` of each reply. They keep
- * working.
  */
 import type { Send } from "../../models/language/protocol.ts";
 import { isRecord } from "../base/values.ts";
-import { fieldNamesOf } from "../model/faults/restarts.ts";
-import { isStore } from "../model/faults/store.ts";
 import type { Instance, Node } from "../model/instance.ts";
 import { countsRestarts, isOutdatedReply, markRequests } from "../model/store-clients.ts";
-import { restartsOfValue, visiblePart, withRestarts } from "../results/hidden-fields.ts";
-import { declaresIncarnation, withoutIncarnation } from "../semantics/traces/store-migration.ts";
+import { withRestarts } from "../results/hidden-fields.ts";
 import type { ModelMemos } from "./model-memos.ts";
 import { duplicateOf } from "../semantics/network/store-calls.ts";
 
@@ -34,16 +27,6 @@ export const isWithheld = (
   isOutdatedReply(withRestarts({}, restarts), envelopes.event(event >> 1), instance.model);
 
 /**
- * Returns a message's fields without the hidden restart count. For adapters written for earlier
- * releases, the count stays readable as the non-enumerable property `incarnation`.
- */
-export const adapterFieldsOf = (payload: object): object => {
-  const restarts = restartsOfValue(payload);
-  if (restarts === 0) return payload;
-  return Object.defineProperty({ ...visiblePart(payload) }, "incarnation", { value: restarts });
-};
-
-/**
  * Adds a node's restart count to its implementation's state, if the node is a client of the shared
  * store. The model's state has that count in a hidden field, and the two states are compared.
  */
@@ -52,11 +35,8 @@ export const modelStateOf = (
   node: Node,
   shown: unknown,
   restarts: number,
-): unknown => {
-  if (!countsRestarts(model, node.role) || !isRecord(shown)) return shown;
-  const isDeclared = fieldNamesOf(node.shape)!.includes("incarnation");
-  return withRestarts(isDeclared ? shown : withoutIncarnation(shown), restarts);
-};
+): unknown =>
+  countsRestarts(model, node.role) && isRecord(shown) ? withRestarts(shown, restarts) : shown;
 
 /**
  * Marks each reply of a store's implementation as surplus (caused by a duplicate) if the model's
@@ -78,12 +58,5 @@ export const modelSendsOf = (
   node: Node,
   sends: readonly Send[],
   restarts: number,
-): readonly Send[] => {
-  if (!countsRestarts(model, node.role)) return sends;
-  const plain = sends.map((send) =>
-    send.to.some((node) => isStore(model, node)) && !declaresIncarnation(model, send.tag)
-      ? { ...send, payload: withoutIncarnation(send.payload) }
-      : send,
-  );
-  return markRequests(model, plain, restarts);
-};
+): readonly Send[] =>
+  countsRestarts(model, node.role) ? markRequests(model, sends, restarts) : sends;

@@ -36,8 +36,7 @@ const deliveredEventFields = {
 };
 /**
  * An event delivered to the implementation. For `restart`, the node is restarted with no input. For
- * `elapse`, its clock advances by the payload's `duration`. Use `DeliveredEvent` instead of its
- * older name `ToldEvent`.
+ * `elapse`, its clock advances by the payload's `duration`.
  * @category Testing an implementation
  */
 export interface DeliveredEvent extends Decoded<typeof deliveredEventFields> {}

@@ -142,7 +142,7 @@ const resultFields = {
 };
 /**
  * The result of `checkHistory`: whether the recorded calls satisfy the guarantee, and the evidence
- * if not. Use `CheckHistoryResult` instead of its older name `Judgement`.
+ * if not.
  * @category Histories
  */
 export interface CheckHistoryResult

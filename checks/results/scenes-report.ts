@@ -34,7 +34,6 @@ const reportedLieFields = {
 };
 /**
  * A lie: a Byzantine node's message, or silence, that differs from what a correct node would send.
- * Use `ReportedLie` instead of its older name `Told`.
  * @category Fault tolerance and proofs
  */
 export interface ReportedLie
@@ -93,8 +92,7 @@ const voteTallyFields = {
   decides: JsonValue,
 };
 /**
- * The votes that one node counted and its decision, in a report of `scenes`. Use `VoteTally`
- * instead of its older name `Ballot`.
+ * The votes that one node counted and its decision, in a report of `scenes`.
  * @category Fault tolerance and proofs
  */
 export interface VoteTally extends Decoded<typeof voteTallyFields> {}

@@ -72,7 +72,7 @@ export const storeFaultName = (fault: StoreFault): string => {
 };
 
 /**
- * Earlier releases modelled store faults as separate request steps with these names. Stored traces,
- * logs and scenarios may still contain them.
+ * Earlier releases modelled store faults as separate request steps with these names. Stored traces
+ * and logs may still contain them.
  */
 export const FAULT_REQUESTS: readonly string[] = ["LoseReply", "StaleRead", "EndFaults"];

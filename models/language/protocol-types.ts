@@ -29,7 +29,6 @@ import type {
   RepliesByTag,
 } from "./store-named-types.ts";
 import type {
-  Incarnated,
   Store,
   StoreContents,
   StoreEntries,
@@ -243,7 +242,7 @@ type OfStores<V> = V extends WithStores
       states: { readonly [N in keyof V["stores"]]: readonly StoreContents<StoreIn<V, N>>[] };
       events: {
         readonly [N in keyof V["stores"]]: {
-          receives: AllIncarnated<NamedStoreRequests<StoreIn<V, N>>>;
+          receives: AllPlain<NamedStoreRequests<StoreIn<V, N>>>;
           timers: StoreTimers<N, StoreIn<V, N>>;
           requests: Empty;
         };
@@ -266,13 +265,7 @@ type UpdatesOf<V> = V extends WithStore ? StoreUpdates<V["store"], ContextOf<V>>
 /** The rules of a store's updates, if it has any. */
 type StoreRulesOf<V> = Empty extends UpdatesOf<V> ? unknown : { readonly store: UpdatesOf<V> };
 
-type AllIncarnated<Messages> = { [T in keyof Messages]: Plain<Incarnated<Messages[T]>> };
-/** The state of a role as an adapter shows it. */
-type ShownStateOf<V extends Vocabulary, R extends RoleOf<V>> = V extends WithStore
-  ? V["roles"][R] extends { readonly durable: unknown }
-    ? Incarnated<StateOf<V, R>>
-    : StateOf<V, R>
-  : StateOf<V, R>;
+type AllPlain<Messages> = { [T in keyof Messages]: Plain<Messages[T]> };
 
 /** The store as a role, which an adapter sends to and leaves to the model. */
 type OfStoreRole<V> = V extends WithStore
@@ -280,7 +273,7 @@ type OfStoreRole<V> = V extends WithStore
       readonly states: { readonly store: readonly StoreContents<V["store"]>[] };
       readonly events: {
         readonly store: {
-          receives: AllIncarnated<StoreRequests<V["store"]>>;
+          receives: AllPlain<StoreRequests<V["store"]>>;
           timers: Empty;
           requests: Empty;
         };
@@ -643,19 +636,20 @@ export interface Language<V extends Vocabulary> {
   } & (V extends WithStore ? { readonly store: (table: UpdatesOf<V>) => UpdatesOf<V> } : unknown) &
     OfStores<V>["ruleTables"];
   /**
-   * Creates requests to the key-value store that the vocabulary declares as `store`. A rule passes
-   * them to `become`, like messages.
+   * Creates requests to the store that the vocabulary declares with the short form `store`. Prefer
+   * `stores`, which has all operations and faults. Rules keep their names if the store is named
+   * `store` there, as in this example.
    *
    * @example
    * ```ts
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
-   * const { rules, store } = vocabulary({
-   *   store: { key: S.Literal("stock"), value: int(0, 3) },
+   * const { rules, stores } = vocabulary({
+   *   stores: { store: { key: S.Literal("stock"), value: int(0, 3) } },
    *   roles: { shop: { state: S.Struct({ seen: int(0, 3) }), requests: { Look: {} } } },
    * });
    * const shop = rules.shop({
-   *   Look: (node) => become(node, store.read("stock")),
+   *   Look: (node) => become(node, stores.store.read("stock")),
    *   Found: (_, { value }) => become({ seen: value }),
    * });
    * ```
@@ -756,7 +750,7 @@ export interface Language<V extends Vocabulary> {
     StateOf<V, RoleOf<V>>,
     {
       readonly states: {
-        readonly [R in RoleOf<V>]: readonly ShownStateOf<V, R>[];
+        readonly [R in RoleOf<V>]: readonly StateOf<V, R>[];
       } & OfStoreRole<V>["states"] &
         OfStores<V>["states"];
       readonly parameters: ParametersOf<V>;
@@ -764,7 +758,7 @@ export interface Language<V extends Vocabulary> {
         readonly [R in RoleOf<V>]: {
           readonly [K in Kind]: Plain<
             Payloads<Declared<V["roles"][R], K>> &
-              (K extends "receives" ? AllIncarnated<RepliesOf<V>> : unknown)
+              (K extends "receives" ? AllPlain<RepliesOf<V>> : unknown)
           >;
         };
       } & OfStoreRole<V>["events"] &

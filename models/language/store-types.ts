@@ -95,13 +95,6 @@ export type StoreRequests<D extends Store> = {
 } & { readonly [T in keyof Updates<D>]: OfKey<D> & ArgumentsOf<Updates<D>[T]> };
 
 /**
- * The fields that an adapter may show. Adapters for earlier releases count a client's restarts in
- * its state, requests and replies. `conform` ignores that count.
- */
-export type Incarnated<Fields> = Fields &
-  ("incarnation" extends keyof Fields ? unknown : { readonly incarnation?: number });
-
-/**
  * The functions that create requests to a shared key-value store. A rule passes them to `become`,
  * like messages.
  * @category Stores
@@ -114,12 +107,12 @@ export interface StoreOperations<D extends Store> {
    * ```ts
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
-   * const { store } = vocabulary({
-   *   store: { key: S.Literal("stock"), value: int(0, 3) },
+   * const { stores } = vocabulary({
+   *   stores: { db: { key: S.Literal("stock"), value: int(0, 3) } },
    *   roles: { shop: { state: S.Struct({}) } },
    * });
    *
-   * const lookUp = (node: object) => become(node, store.read("stock"));
+   * const lookUp = (node: object) => become(node, stores.db.read("stock"));
    * ```
    */
   readonly read: (key: Key<D>) => Send;
@@ -130,12 +123,12 @@ export interface StoreOperations<D extends Store> {
    * ```ts
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
-   * const { store } = vocabulary({
-   *   store: { key: S.Literal("stock"), value: int(0, 3) },
+   * const { stores } = vocabulary({
+   *   stores: { db: { key: S.Literal("stock"), value: int(0, 3) } },
    *   roles: { shop: { state: S.Struct({}) } },
    * });
    *
-   * const refill = (node: object) => become(node, store.write("stock", 3));
+   * const refill = (node: object) => become(node, stores.db.write("stock", 3));
    * ```
    */
   readonly write: (key: Key<D>, value: Value<D>) => Send;
@@ -147,13 +140,13 @@ export interface StoreOperations<D extends Store> {
    * ```ts
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
-   * const { store } = vocabulary({
-   *   store: { key: S.Literal("stock"), value: int(0, 3) },
+   * const { stores } = vocabulary({
+   *   stores: { db: { key: S.Literal("stock"), value: int(0, 3) } },
    *   roles: { shop: { state: S.Struct({}) } },
    * });
    *
    * const sellOne = (node: object, found: { value: number; version: number }) =>
-   *   become(node, store.compareAndSwap("stock", found.version, found.value - 1));
+   *   become(node, stores.db.compareAndSwap("stock", found.version, found.value - 1));
    * ```
    */
   readonly compareAndSwap: (key: Key<D>, expected: Expected<D>, value: Value<D>) => Send;
@@ -165,12 +158,12 @@ export interface StoreOperations<D extends Store> {
    * ```ts
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
-   * const { store } = vocabulary({
-   *   store: { key: S.Literal("stock"), value: int(0, 3) },
+   * const { stores } = vocabulary({
+   *   stores: { db: { key: S.Literal("stock"), value: int(0, 3) } },
    *   roles: { shop: { state: S.Struct({}) } },
    * });
    *
-   * const setUpOnce = (node: object) => become(node, store.putIfAbsent("stock", 3));
+   * const setUpOnce = (node: object) => become(node, stores.db.putIfAbsent("stock", 3));
    * ```
    */
   readonly putIfAbsent: (key: Key<D>, value: Value<D>) => Send;
@@ -182,13 +175,13 @@ export interface StoreOperations<D extends Store> {
    * ```ts
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
-   * const { store } = vocabulary({
-   *   store: { key: S.Literal("stock"), value: int(0, 3) },
+   * const { stores } = vocabulary({
+   *   stores: { db: { key: S.Literal("stock"), value: int(0, 3) } },
    *   roles: { shop: { state: S.Struct({}) } },
    * });
    *
    * const deleteIfUnchanged = (node: object, found: { version: number }) =>
-   *   become(node, store.delete("stock", found.version));
+   *   become(node, stores.db.delete("stock", found.version));
    * ```
    */
   readonly delete: (key: Key<D>, ...condition: [] | [expected: Expected<D>]) => Send;
@@ -200,12 +193,12 @@ export interface StoreOperations<D extends Store> {
    * ```ts
    * import { become, int, Schema as S, vocabulary } from "strategos/model";
    *
-   * const { rules, store } = vocabulary({
-   *   store: { key: S.Literal("stock"), value: int(0, 3), updates: { Take: {} } },
+   * const { rules, stores } = vocabulary({
+   *   stores: { db: { key: S.Literal("stock"), value: int(0, 3), updates: { Take: {} } } },
    *   roles: { shop: { state: S.Struct({}) } },
    * });
-   * const updates = rules.store({ Take: (stock) => (stock > 0 ? stock - 1 : null) });
-   * const sellOne = (node: object) => become(node, store.update("stock", "Take"));
+   * const updates = rules.db({ Take: (stock) => (stock > 0 ? stock - 1 : null) });
+   * const sellOne = (node: object) => become(node, stores.db.update("stock", "Take"));
    * ```
    */
   readonly update: <T extends keyof Updates<D>>(

@@ -27,7 +27,7 @@ const save = useFolder();
 let html: string;
 let url: string;
 beforeAll(async () => {
-  html = (await strategos(["explore", "--out", "-"], { cwd })).out;
+  html = (await strategos(["explore", "--output-file", "-"], { cwd })).out;
   url = save(html);
 });
 

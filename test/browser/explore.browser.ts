@@ -20,7 +20,7 @@ const cwd = mkdtempSync(join(tmpdir(), "strategos-explore-"));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 const pageOf = async (...words: readonly string[]): Promise<string> => {
-  const { out, err } = await strategos(["explore", ...words, "--out", "-"], { cwd });
+  const { out, err } = await strategos(["explore", ...words, "--output-file", "-"], { cwd });
   expect(err).toBe("");
   return out;
 };

@@ -120,7 +120,7 @@ describe("the editor", () => {
   let url: string;
   let models: ExplorePage["models"];
   beforeAll(async () => {
-    const { out } = await strategos(["explore", "--out", "-"], { cwd: folder });
+    const { out } = await strategos(["explore", "--output-file", "-"], { cwd: folder });
     url = save(out);
     ({ models } = documentIn(out) as unknown as ExplorePage);
   });

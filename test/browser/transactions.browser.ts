@@ -21,7 +21,7 @@ const pageOf = (name: string, records: readonly object[], ...flags: string[]): P
   written("transactions", write(folder, name, JSON.stringify(records)), ...flags);
 
 const level = "strong-session-serializable";
-const stale = await pageOf("stale.json", inSession("x+1", "y=1 x=", "y+1"), "--level", level);
+const stale = await pageOf("stale.json", inSession("x+1", "y=1 x=", "y+1"), "--consistency", level);
 const long = await pageOf("long.json", ring(Array.from({ length: 50 }, (_, at) => `k${at}`)));
 const hostile = await pageOf("<svg onload=alert(1)>.json", ring(LONG));
 

@@ -1,5 +1,5 @@
 /** Walks all commands, and compares their options with the convention of `docs/reference/cli.md`. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { DECLARED_COMMANDS } from "../../checks/cli/commands/all.ts";
@@ -7,7 +7,7 @@ import {
   type DeclaredCommand,
   flagOf,
   longName,
-  OLDER_SPELLINGS,
+  MAELSTROM_SPELLINGS,
 } from "../../checks/cli/options/declaration.ts";
 import { programOf } from "../../checks/cli/program.ts";
 import { root, strategosHere, temporaryFolder } from "./strategos.ts";
@@ -135,21 +135,13 @@ describe("values", () => {
   });
 });
 
-describe("older spellings", () => {
+describe("Maelstrom's spellings", () => {
   it.each([
-    ["check --reporter dot --workers 2", "check --format dot --threads 2"],
-    ["bounds --workers 2", "bounds --threads 2"],
-    ["merge --reporter junit", "merge --format junit"],
-    ["validate --max-states 9", "validate --max-rule-calls 9"],
-    ["linearize --guarantee sequential", "linearize --consistency sequential"],
-    ["transactions --level PL-2", "transactions --consistency PL-2"],
     ["test --consistency-models PL-2,pl-3", "test --consistency pl-2 --consistency pl-3"],
-    ["test --nemesis Crash,drop --reporter JUnit", "test --fault crash,drop --format junit"],
-    ["test --test-count 2 --check-timeout 60", "test --runs 2 --timeout 1m"],
-    ["cluster --nemesis power-loss --reporter json", "cluster --fault powerLoss --format json"],
-    ["cluster --test-count 2 --check-timeout 60", "cluster --runs 2 --timeout 1m"],
-  ])("%s means %s", (older, newer) => {
-    expect(parse(older)).toEqual(parse(newer));
+    ["test --nemesis Crash,drop --test-count 2", "test --fault crash,drop --runs 2"],
+    ["cluster --nemesis power-loss --test-count 2", "cluster --fault powerLoss --runs 2"],
+  ])("%s means %s", (ofMaelstrom, own) => {
+    expect(parse(ofMaelstrom)).toEqual(parse(own));
   });
 
   it("are in no help", async () => {
@@ -157,96 +149,30 @@ describe("older spellings", () => {
       const words: readonly string[] = (await strategosHere(["help", name])).out.match(
         /--[\w-]+/g,
       )!;
-      expect(words.filter((word) => word in OLDER_SPELLINGS)).toEqual([]);
+      expect(words.filter((word) => word in MAELSTROM_SPELLINGS)).toEqual([]);
     }
-    expect(having("--max-states")).not.toContain("validate");
   });
 
-  it("are in no guide, except in their table", () => {
-    const guides = ["docs", "checks/templates", ".github"]
-      .flatMap((folder) =>
-        readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) =>
-          join(folder, name),
-        ),
-      )
-      .filter((name) => /\.(?:md|yml)$/.test(name));
-    const ofOneCommand = /validate [^`\n]*--max-states|explore [^`\n]*--out \S+html/.source;
-    const older = new RegExp(
-      `(?:${Object.keys(OLDER_SPELLINGS).join("|")})(?![\\w=-])|${ofOneCommand}`,
+  it("are the only second names of options", () => {
+    const ofHelp = new Set(shown.map(({ command, long }) => `${command} ${long}`));
+    const others = programOf("0", () => {}).commands.flatMap((command) =>
+      command.options
+        .filter(({ long, negate }) => !negate && !ofHelp.has(`${command.name()} ${long}`))
+        .map(({ long }) => long),
     );
-    for (const guide of [...guides, "README.md", "SKILL.md", "examples/nodes/README.md"]) {
-      const [before = "", table = "", after = ""] = readFileSync(join(root, guide), "utf8").split(
-        /(### Older spellings[^#]*)/,
-      );
-      expect((before + after).match(older), guide).toBeNull();
-      if (guide === join("docs", "reference", "compatibility.md"))
-        for (const [was, is] of Object.entries(OLDER_SPELLINGS))
-          expect(table).toContain(`| \`${was}\` | \`${is}\` |`);
-    }
+    expect(new Set(others)).toEqual(new Set(Object.keys(MAELSTROM_SPELLINGS)));
+  });
+
+  it("are listed on the page of the harness", () => {
+    const page = readFileSync(join(root, "docs/code/harness.md"), "utf8");
+    for (const [ofMaelstrom, own] of Object.entries(MAELSTROM_SPELLINGS))
+      expect(page).toContain(`| \`${ofMaelstrom}\` | \`${own}\` |`);
   });
 
   it("are in no command that is printed from parsed flags", () => {
     const others = shown.filter(({ key, long }) => flagOf(key) !== long).map(({ long }) => long);
     expect(others).toEqual(["--no-open", "--max-rule-calls"]);
   });
-});
-
-/** The options of release 0.1.0. Those that take a value end in `=`. */
-const RELEASED = {
-  check: `--all --nightly --update --scenario= --bug= --property= --param= --nodes=
-    --traitors= --method= --from= --continue --reduce --no-reduce --verify-reductions
-    --max-states= --max-depth= --max-memory= --timeout= --workers= --checkpoint=
-    --checkpoint-every= --resume --expect= --out= --dump= --force --counterexamples=
-    --samples= --coverage --json --reporter= --output-file= --shard= --jobs= --queue=
-    --cache= --watch`,
-  simulate: `--property= --runs= --seed= --steps= --timeout= --jobs= --queue= --out= --force
-    --json --scenario= --bug= --param= --nodes= --traitors= --guided --max-memory=
-    --world= --fault= --duration= --deviations= --replay= --step-timeout=`,
-  bounds: `--nodes= --traitors= --param= --bug= --max-states= --max-depth= --max-memory=
-    --timeout= --jobs= --workers= --queue= --out= --force --format= --json`,
-  explore: `--scenario= --bug= --property= --param= --nodes= --traitors= --port= --no-open
-    --out= --force`,
-  replay: `--model= --path= --scenario= --bug= --property= --timeout= --param= --nodes=
-    --traitors= --out= --force --json`,
-  witness: `--scenario= --bug= --param= --nodes= --traitors= --max-states= --max-depth=
-    --max-memory= --timeout= --out= --force --json`,
-  scenes: `--param= --nodes= --traitors= --max-states= --max-depth= --max-memory= --timeout=
-    --out= --force --json`,
-  conform: `--impl= --scenario= --nightly --param= --nodes= --traitors= --runs= --seed=
-    --steps= --max-states= --max-memory= --timeout= --json`,
-  validate: `--mapping= --scenario= --param= --nodes= --bug= --property= --unlogged=
-    --max-unlogged= --window= --follow --encoding= --max-states= --max-memory=
-    --timeout= --out= --force --json`,
-  test: `--bin= --node-count= --nodes= -w= --workload= --time-limit= --rate= --concurrency=
-    --topology= --key-count= --max-txn-length= --max-writes-per-key= --latency=
-    --latency-dist= --nemesis= --nemesis-interval= --seed= --recovery=
-    --consistency-models= --availability= --check-timeout= --test-count= --model=
-    --mapping= --scenario= --param= --unlogged= --out= --force --reporter= --json
-    --log-stderr --log-net-send --log-net-recv`,
-  linearize: `--object= --initial= --negative-balances --guarantee= --failed-cas=
-    --reads-of-nil= --encoding= --timeout= --max-memory= --out= --force --json`,
-  transactions: `--level= --initial= --encoding= --timeout= --max-memory= --out= --force --json`,
-  cluster: `--nodes= --spares= --data= --replace= --port= --init= --trace= --json --log-stderr
-    --chaos= --nemesis= --nemesis-interval= --time-limit= --rate= --concurrency=
-    --key-count= --max-writes-per-key= --recovery= --availability= --check-timeout=
-    --test-count= --out= --force --reporter=`,
-  serve: `--listen= --allow-host= --module= --trace=`,
-  node: `--trace`,
-  list: `--json`,
-  gallery: `--out= --force --json`,
-  compare: `--out= --force --json`,
-  "split-brain": `--out= --force --json`,
-  init: `--sim --ts --js --json`,
-  merge: `--reporter= --output-file= --force --json`,
-  worker: `--queue= --jobs=`,
-};
-
-it.each(Object.entries(RELEASED))("%s accepts all its released options", (name, released) => {
-  const { options } = programOf("0", () => {}).commands.find((one) => one.name() === name)!;
-  const accepted = options.flatMap(({ short, long, required, optional }) =>
-    [short, long].map((word) => word + (required || optional ? "=" : "")),
-  );
-  expect(accepted).toEqual(expect.arrayContaining(released.split(/\s+/)));
 });
 
 it("has a --help of one screen, which leads with three jobs and names every command", async () => {

@@ -9,9 +9,9 @@ import { strategos, strategosHere, temporaryFolder, write } from "./strategos.ts
 const cwd = temporaryFolder();
 write(cwd, "lock.ts", LOCK);
 
-describe("explore --out", () => {
+describe("explore --output-file", () => {
   it("writes one file of less than 1.8 MB, and replaces it only with --force", async () => {
-    const args = ["explore", "--out", "site/play.html"];
+    const args = ["explore", "--output-file", "site/play.html"];
     expect(await strategos(args, { cwd })).toEqual({
       status: 0,
       out: "wrote site/play.html\n",
@@ -45,7 +45,7 @@ describe("explore --out", () => {
     [["reads.ts"], "reads.ts: a page cannot import node:fs"],
     [["waits.ts"], "waits.ts: a page cannot run a module with top-level await"],
   ])("refuses %j, and leaves nothing behind", async (words, message) => {
-    const { status, err } = await strategosHere(["explore", ...words, "--out", "new/a.html"], {
+    const { status, err } = await strategosHere(["explore", ...words, "--out", "new/a"], {
       cwd,
     });
     expect([status, err.split("\n").length, existsSync(join(cwd, "new"))]).toEqual([2, 2, false]);

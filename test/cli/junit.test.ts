@@ -80,7 +80,7 @@ describe("the reporter junit", () => {
     // `.git` is a file here, as in a Git submodule.
     write(repository, ".git", "gitdir: elsewhere");
     write(inside, "counter.ts", ...counter());
-    const args = ["check", "--all", "counter.ts", "--reporter", "junit"];
+    const args = ["check", "--all", "counter.ts", "--format", "junit"];
     const { out } = await strategos(args, { cwd: inside });
     expect(out).toContain(' file="packages/one/counter.ts" line="8">');
   });
@@ -98,7 +98,7 @@ describe("the reporter junit", () => {
   });
 
   it("reports checks of an invalid model as errors, not failures", async () => {
-    const { out } = await run("stray", "--reporter", "junit");
+    const { out } = await run("stray", "--format", "junit");
     expect(parsedJunit(out).testsuites).toMatchObject({ "@failures": "0", "@errors": "4" });
     expect(out.match(/<error message="verdict: [^"]*" type="invalid-model">/g)).toHaveLength(4);
     expect(out).toMatch(/stray\.\w+:\d+: one\.Add: /);
@@ -107,7 +107,7 @@ describe("the reporter junit", () => {
   it("adds a failing case if the run was interrupted", async () => {
     const results = fileOf(await saved("counter", "few.json", "--shard", "1/4")).results;
     change("cut.json", { version: 1, results, interrupted: true });
-    const { out } = await merge("cut.json", "--reporter", "junit");
+    const { out } = await merge("cut.json", "--format", "junit");
     expect(timeless(out)).toBe(`<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="strategos check" tests="2" failures="0" errors="1" time="0.000">
   <testsuite name="counter" tests="1" failures="0" errors="0" time="0.000" skipped="0">

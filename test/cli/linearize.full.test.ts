@@ -53,8 +53,8 @@ describe("linearize", () => {
     expect((await run("indexed.edn")).out).toContain("  index  line  client  call\n  40     1 ");
   });
 
-  it("honours --guarantee, --object and --initial", async () => {
-    expect((await run("stale.jsonl", "--guarantee", "sequential")).out).toContain(
+  it("honours --consistency, --object and --initial", async () => {
+    expect((await run("stale.jsonl", "--consistency", "sequential")).out).toContain(
       "stale.jsonl: the history is sequentially consistent",
     );
     write(folder, "initial.jsonl", ...reads("ann", 5));
@@ -131,7 +131,7 @@ describe("linearize", () => {
       ...writesAndReads("ann", "x", "y"),
       ...writesAndReads("bob", "y", "x"),
     );
-    const { out } = await run("keys.jsonl", "--guarantee", "sequential");
+    const { out } = await run("keys.jsonl", "--consistency", "sequential");
     expect(out).toContain("ann  ├ [x] put 1 ┤ ├ [y] get: null ┤");
   });
 

@@ -85,7 +85,7 @@ describe("shards of one run", () => {
 
   it("report that they are empty if they have no checks", async () => {
     for (const reporter of ["text", "dot", "github", "markdown"]) {
-      const { status, out } = await run("counter", "--shard", "5/6", "--reporter", reporter);
+      const { status, out } = await run("counter", "--shard", "5/6", "--format", reporter);
       expect([status, out.trim().split("\n")[0]]).toEqual([
         0,
         `${reporter === "markdown" ? "## " : "PASS  counter: "}shard 5/6 has none of 4 checks`,
@@ -108,14 +108,14 @@ describe("merge", () => {
     async (name) => {
       const whole = await run(name, "--json");
       const lines = timeless((await run(name)).out);
-      const markdown = timeless((await run(name, "--reporter", "markdown")).out);
+      const markdown = timeless((await run(name, "--format", "markdown")).out);
       for (const count of [1, 2, 3, 5]) {
         const files = (await shardsOf(name, count)).toReversed();
         const json = await merge(...files, "--json");
         expect(timelessJson(json.out)).toEqual(timelessJson(whole.out));
         expect(json.status).toBe(whole.status);
         expect(timeless((await merge(...files)).out)).toBe(lines);
-        expect(timeless((await merge(...files, "--reporter", "markdown")).out)).toBe(markdown);
+        expect(timeless((await merge(...files, "--format", "markdown")).out)).toBe(markdown);
       }
     },
   );
@@ -128,7 +128,7 @@ describe("merge", () => {
     const { status, out } = await merge(...files);
     expect(status).toBe(1);
     expect(out).toContain("FAIL  silent  vacuous: no scenario fires one.Clear\n");
-    const github = await merge(...files, "--reporter", "github");
+    const github = await merge(...files, "--format", "github");
     expect(github.out).toContain(
       "\n::error file=silent.ts,line=9,title=silent::vacuous: no scenario fires one.Clear\n",
     );
@@ -139,7 +139,7 @@ describe("merge", () => {
     const files = [await saved("counter", "whole.json"), await saved("silent", "other.json")];
     const one = await merge("whole.json");
     expect(timeless(one.out)).toBe(timeless((await run("counter")).out));
-    const both = await merge(...files, "--reporter", "dot");
+    const both = await merge(...files, "--format", "dot");
     expect([both.status, both.out.split("\n")[0]]).toEqual([1, "·xx·xxx·"]);
     const again = await merge("other.json", "--json");
     expect(timelessJson(again.out)).toEqual(timelessJson(JSON.stringify(fileOf("other.json"))));
@@ -147,7 +147,7 @@ describe("merge", () => {
 
   it("writes a file with --output-file, but does not overwrite one", async () => {
     const [file] = await shardsOf("king", 1);
-    const args = [file ?? "", "--reporter", "junit", "--output-file", "king.xml"];
+    const args = [file ?? "", "--format", "junit", "--output-file", "king.xml"];
     expect((await merge(...args)).out).toMatch(
       /\nwrote king\.xml\n\n.* king: 4 checks, 1 not as expected\n/,
     );
@@ -180,7 +180,7 @@ describe("merge of an interrupted run", () => {
     const good = fileOf(first).results.filter(({ ok }) => ok === true);
     change("good.json", { version: 1, results: good, interrupted: true });
     expect((await merge("good.json")).status).toBe(3);
-    const github = (await merge("good.json", "--reporter", "github")).out;
+    const github = (await merge("good.json", "--format", "github")).out;
     expect(github).toContain(
       "\n::error title=strategos check::interrupted before the end\n\n" +
         "INCOMPLETE  silent: 1 check, all as expected; interrupted before the end\n",

@@ -122,11 +122,11 @@ describe("check --all", () => {
     ["dot", ["·", "", ...DEFAULT_RUN.slice(1)]],
     ["github", DEFAULT_RUN],
   ])("lists skipped nightly checks with the reporter %s", async (reporter, lines) => {
-    expect(linesOf((await run("night", "--reporter", reporter)).out)).toEqual(lines);
+    expect(linesOf((await run("night", "--format", reporter)).out)).toEqual(lines);
   });
 
   it("lists skipped nightly checks at the end of a Markdown summary", async () => {
-    const lines = linesOf((await run("night", "--reporter", "markdown")).out);
+    const lines = linesOf((await run("night", "--format", "markdown")).out);
     expect(lines[0]).toBe("## 1 check, all as expected; 2 nightly checks skipped");
     expect(lines.slice(lines.indexOf("Skipped nightly checks:"))).toEqual([
       "Skipped nightly checks:",
@@ -145,7 +145,7 @@ describe("check --all", () => {
       `      <skipped message="nightly: npx strategos check night.ts ${prefix}"/>`,
       "    </testcase>",
     ];
-    expect(linesOf((await run("night", "--reporter", "junit")).out)).toEqual([
+    expect(linesOf((await run("night", "--format", "junit")).out)).toEqual([
       '<?xml version="1.0" encoding="UTF-8"?>',
       '<testsuites name="strategos check" tests="3" failures="0" errors="0" time="0.000">',
       '  <testsuite name="night" tests="3" failures="0" errors="0" time="0.000" skipped="2">',

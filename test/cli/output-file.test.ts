@@ -9,7 +9,7 @@ describe("--output-file", () => {
   const fileOf = (name: string): string => readFileSync(join(folder, name), "utf8");
 
   it("receives a document, while lines still go to standard output", async () => {
-    const flags = ["--verbose", "--reporter", "junit", "--output-file", "a/j.xml"];
+    const flags = ["--verbose", "--format", "junit", "--output-file", "a/j.xml"];
     const { status, out } = await run("counter", ...flags);
     const lines = await reportLines("counter", "text");
     expect(status).toBe(1);
@@ -24,7 +24,7 @@ describe("--output-file", () => {
     "receives JSON while the reporter %s prints its lines",
     async (reporter) => {
       const file = `${reporter}.json`;
-      const flags = ["--verbose", "--reporter", reporter, "--output-file", file];
+      const flags = ["--verbose", "--format", reporter, "--output-file", file];
       const { out } = await run("counter", ...flags);
       const lines = await reportLines("counter", reporter);
       expect(out).toContain(`\nwrote ${file}\n\nFAIL  counter: `);
@@ -37,7 +37,7 @@ describe("--output-file", () => {
     },
   );
 
-  it.each([["--json"], ["--reporter=json"]])(
+  it.each([["--json"], ["--format=json"]])(
     "receives the same JSON that %s prints, with no other output",
     async (flag) => {
       const file = `beside${flag}.json`;
@@ -73,16 +73,16 @@ describe("--output-file", () => {
   });
 
   it.each([
-    [["--json", "--reporter", "dot"], "--json is --format json; drop it, or --format dot"],
+    [["--json", "--format", "dot"], "--json is --format json; drop it, or --format dot"],
     [
-      ["--reporter", "html"],
+      ["--format", "html"],
       "--format: expected one of text, json, dot, github, junit, junit-strict, markdown",
     ],
     [["--output-file", ""], "--output-file: expected a file, actual nothing"],
     [["--output-file", "."], "--output-file: . exists, and is not a file"],
     [["--output-file", "king.ts/x"], "is a file, not a folder"],
     [["--force"], "--force needs --output-file with check --all or merge"],
-    [["--update", "--reporter", "dot"], "--update needs the format text or json, not"],
+    [["--update", "--format", "dot"], "--update needs the format text or json, not"],
   ])("is rejected if misused: %j", async (args, message) => {
     const { status, out, err } = await run("counter", ...args);
     expect({ status, out, lines: err.split("\n").length }).toEqual({

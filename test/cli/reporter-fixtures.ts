@@ -28,7 +28,7 @@ export const timeless = (text: string): string =>
     .replaceAll(/ time="\d+\.\d{3}"/g, ' time="0.000"');
 
 export const reportLines = async (name: string, reporter: string): Promise<readonly string[]> => {
-  const { status, out, err } = await run(name, "--reporter", reporter, "--verbose");
+  const { status, out, err } = await run(name, "--format", reporter, "--verbose");
   expect({ status, err }).toEqual({ status: 1, err: "" });
   return timeless(out).split("\n");
 };

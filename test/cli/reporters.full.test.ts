@@ -54,7 +54,7 @@ describe("the reporter dot", () => {
   });
 
   it("prints invalid models and dead rules below the dots", async () => {
-    const { status, out } = await run("stray", "--reporter", "dot");
+    const { status, out } = await run("stray", "--format", "dot");
     expect({ status, first: out.split("\n")[0] }).toEqual({ status: 2, first: "!!!!" });
     expect(out).toContain("verdict: expected violated, actual invalid-model");
     const silent = await reportLines("silent", "dot");
@@ -101,7 +101,7 @@ describe("the reporter github", () => {
     delete process.env["GITHUB_WORKSPACE"];
     const throws = counter().map((line) => line.replace("({ count }) => count ===", "() => x ==="));
     write(folder, "throws.ts", ...throws);
-    const { status, out } = await run("throws", "--reporter", "github");
+    const { status, out } = await run("throws", "--format", "github");
     const [first] = commandsOf(out.split("\n"));
     expect(status).toBe(2);
     expect(first).toMatch(
@@ -146,7 +146,7 @@ describe("a summary that is too long for GitHub", () => {
       version: 1,
       results: names.map((scenario) => ({ ...failed, scenario })),
     });
-    const { out } = await merge(file, "--reporter", "markdown");
+    const { out } = await merge(file, "--format", "markdown");
     expect(Buffer.byteLength(out)).toBeLessThan(2 ** 20);
     expect(Buffer.byteLength(out)).toBeGreaterThan(990_000);
     return out;
@@ -241,14 +241,14 @@ describe("the reporter markdown", () => {
 
 describe("the reporter json", () => {
   it("prints the same as --json, with the path of a user's model", async () => {
-    const documents = [await run("counter", "--reporter", "json"), await run("counter", "--json")];
+    const documents = [await run("counter", "--format", "json"), await run("counter", "--json")];
     const [named, short] = documents.map(({ out }) => timelessJson(out));
     expect(named).toEqual(short);
     expect(Object.keys(named!)).toEqual(["version", "results", "conclusion"]);
     const [first] = named!.results;
     expect(first).toMatchObject({ module: "counter.ts", scenario: "few", ok: true });
     expect("predicted" in first!).toBe(false);
-    const all = JSON.parse((await run("king", "--json", "--reporter", "json")).out);
+    const all = JSON.parse((await run("king", "--json", "--format", "json")).out);
     expect(all.results.map(({ predicted }: { predicted: string }) => predicted)).toEqual([
       "violated",
       "holds-within-bounds",

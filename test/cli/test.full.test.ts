@@ -53,10 +53,7 @@ describe.concurrent("test", () => {
     expect(err).toContain("run 1 of 2: passed with seed 7");
     expect(JSON.parse(read("run/test.json")).bounds.seed).toBe(8);
     expect((await test("echo.mjs", "-w echo --out run")).err).toContain("--force replaces it");
-    const again = await test(
-      "echo.mjs",
-      "-w echo --out run --force --reporter junit --log-net-recv",
-    );
+    const again = await test("echo.mjs", "-w echo --out run --force --format junit --log-net-recv");
     expect([again.status, again.out]).toEqual([0, read("run/junit.xml")]);
     expect(again.err).toContain('c0 -> n1 {"type":"init"');
   });

@@ -27,7 +27,7 @@ describe("test", () => {
     ["--consistency-models serializable", "is for workloads of transactions, not lin-kv"],
     ["-w txn-list-append --consistency-models causal", 'the level "causal" is not supported'],
     ["--seed 4294967296", "--seed: expected a whole number up to"],
-    ["--json --reporter junit", "--json is --format json"],
+    ["--json --format junit", "--json is --format json"],
     ["--unlogged Tick", "--unlogged needs --model"],
     ["--model two-phase-commit --unlogged Tick", 'unlogged: unknown event "Tick"'],
     ["--force", "--force is for --out only"],

@@ -23,7 +23,7 @@ describe("transactions", () => {
   ])(
     "exits with 1 only if the history violates the isolation level: %s",
     async (level, expected) => {
-      const { status, out } = await strategos(["transactions", skewed, "--level", level]);
+      const { status, out } = await strategos(["transactions", skewed, "--consistency", level]);
       expect(status).toBe(expected);
       expect(out).toContain("T1 before T2: T1 read [] in x, without 1, which T2 appended\n");
       expect(out).toMatch(/excluded {2}serializable, strict-serializable\n/);
@@ -87,7 +87,7 @@ describe("transactions", () => {
       "{:index 11, :type :info, :f :kill, :process :nemesis}",
       "{:index 12, :type :ok, :f :read, :process 1, :value [[:r :x 1]]}",
     );
-    const { status, out } = await strategos(["transactions", file, "--level", "PL-2"]);
+    const { status, out } = await strategos(["transactions", file, "--consistency", "PL-2"]);
     expect(status).toBe(1);
     expect(out).toMatch(/1 nemesis event skipped.*G1a.*T1 {2}operation 12.*T2 {2}operation 10/s);
   });

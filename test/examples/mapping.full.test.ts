@@ -29,7 +29,7 @@ describe("the mapping of a two-phase commit in other words", () => {
 
   it("finds the senders of many repeated votes, by trying new messages first", async () => {
     const votes = Array.from({ length: 12 }, (_, at) => [prepare(at), RECEIVE, RECEIVE]).flat();
-    const flags = ["--param", "participants=12", "--max-states", "1000"];
+    const flags = ["--param", "participants=12", "--max-rule-calls", "1000"];
     expect(await validate([...votes, COMMIT], ...flags)).toEqual([0, "explained", undefined]);
   });
 

@@ -79,7 +79,7 @@ describe("linearize", () => {
       JSON.stringify({ history: { object: "counter", guarantee: "eventual" } }),
     );
     expect((await run("run")).status).toBe(0);
-    expect((await run("run", "--guarantee", "linearizable")).status).toBe(1);
+    expect((await run("run", "--consistency", "linearizable")).status).toBe(1);
   });
 
   it("shows what it leaves out, and fails if that is everything", async () => {

@@ -78,7 +78,7 @@ it("tokens of version 4 replay the same events at the same times", async () => {
   expect(JSON.parse(out)).toEqual(JSON.parse(read("tokens.json")));
 });
 
-it("a stepped program of version 1 gets the same lines, and its answers are understood", async () => {
+it("a token of a stepped program of version 1 gives the same lines to its port to version 2", async () => {
   const linesOf = (file: string): readonly object[] =>
     read(file)
       .trimEnd()
@@ -107,7 +107,11 @@ it("a stepped program of version 1 gets the same lines, and its answers are unde
   });
   expect(out).toContain("ignores c2");
   // A line may gain fields, since programs ignore those that they do not know.
-  expect(linesOf("stepped/inputs.jsonl")).toMatchObject(linesOf("stepped/released-inputs.jsonl"));
+  const [, ...afterReset] = linesOf("stepped/released-inputs.jsonl");
+  expect(linesOf("stepped/inputs.jsonl")).toMatchObject([
+    { body: { type: "reset", version: 2, latest_version: 2 } },
+    ...afterReset,
+  ]);
 });
 
 describe("the editor's drafts of version 1", () => {

@@ -77,7 +77,7 @@ describe("the report of a check without search", () => {
 
   it("passes failed calls to its test apart from the others", async () => {
     const [operations, options] = historiesTestText([await reportOf("set", ...steps)], "").split(
-      "judge(",
+      "checkHistory(",
     );
     expect(operations).not.toContain("isFailed");
     expect(options).toContain("isFailed: true");

@@ -68,14 +68,11 @@ const restarting = vocabulary({ parameters, store: row, roles: durable }).model(
   ...rest,
   rules: { client: {} },
 });
-export const restarted = (incarnation: number): NodeOf<typeof restarting, "client"> => ({
-  sent: [{ to: "store", tag: "Read", fields: { key: "a", incarnation } }],
-  take: (event) =>
-    event.fields.incarnation === incarnation
-      ? []
-      : [{ to: "store", tag: "Read", fields: { key: "b" } }],
-  state: (): StateOf<typeof restarting, "client"> => ({ seen: 0, incarnation }),
-});
+export const restarted: NodeOf<typeof restarting, "client"> = {
+  // @ts-expect-error the count of restarts is hidden from an adapter
+  take: (event) => (event.fields.incarnation === 1 ? [] : [read]),
+  state: (): StateOf<typeof restarting, "client"> => ({ seen: 0 }),
+};
 
 const byValue = vocabulary({ parameters, store: { ...row, compare: "value" }, roles });
 byValue.rules.client({

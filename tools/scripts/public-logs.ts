@@ -34,7 +34,7 @@ const caseOf = (file: string): readonly [args: readonly string[], expected: stri
   if (bug === undefined) return [args, "explained"];
   // Without the senders of 16 participants' votes, there are too many runs to refute them all.
   if (size === "16" && !text.includes('"rmState"'))
-    return [[...args, "--max-states", "20000"], "budget-exceeded"];
+    return [[...args, "--max-rule-calls", "20000"], "budget-exceeded"];
   return [args, "not-explained"];
 };
 

@@ -42,15 +42,12 @@ export const runExplore = async (
   else await writePage(file, build, flags);
 };
 
-/**
- * The file to write the page to, `-` for standard output, or undefined if the page is to be served.
- * `--out` names a folder, but for compatibility also accepts an HTML file or `-`.
- */
+/** The file to write the page to, `-` for standard output, or undefined if the page is to be served. */
 const pageFile = ({ out, outputFile }: Flags<"explore">): string | undefined => {
   if (out === undefined) return outputFile;
   if (outputFile !== undefined) throw new UsageError("--out and --output-file exclude each other");
   if (out === "") throw new UsageError("--out: expected a folder, actual nothing");
-  return /^-$|\.html?$/i.test(out) ? out : join(out, "explore.html");
+  return join(out, "explore.html");
 };
 
 const writePage = async (

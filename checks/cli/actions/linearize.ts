@@ -34,7 +34,7 @@ import { pageFiles, specifierOf } from "../output/out-folder.ts";
 const VERDICT_FLAGS = [
   "object",
   "initial",
-  "guarantee",
+  "consistency",
   "failedCas",
   "readsOfNil",
   "encoding",
@@ -85,9 +85,10 @@ export const runLinearize = async (
 type HistoryChoices = Partial<CheckHistoryOptions>;
 
 const choicesOfFlags = async (flags: Flags<"linearize">): Promise<HistoryChoices> => {
-  const { object, initial } = flags;
+  const { object, initial, consistency } = flags;
   return {
-    ...picked(flags, "guarantee", "negativeBalances"),
+    ...picked(flags, "negativeBalances"),
+    ...(consistency !== undefined && { guarantee: consistency }),
     ...(object !== undefined && { object: await resolveObject(object) }),
     ...(initial !== undefined && { initial: parseInitialValue(initial) }),
   };

@@ -152,13 +152,13 @@ const check = {
       seconds,
     ),
     resume: flag("--resume", "continue from the last checkpoint in DIR; without one, start"),
-    ...shared.reporters(...shared.SUITE_FORMATS),
+    ...shared.formats(...shared.SUITE_FORMATS),
     verbose: shared.verbose,
     force: shared.force,
     ...CHOICE_OPTIONS,
     ...CHECK_ALL_OPTIONS,
     ...METHOD_OPTIONS,
-    ...underHeading(TUNING, { workers: shared.threads }),
+    ...underHeading(TUNING, { threads: shared.threads }),
   },
   commonOptions: [
     "scenario",
@@ -282,7 +282,7 @@ export const GRID_OPTIONS = underHeading("Options for a grid:", {
   maxDepth: shared.limits.maxDepth,
   maxMemory: shared.maxMemory,
   jobs: shared.jobs,
-  workers: shared.threads,
+  threads: shared.threads,
   queue: shared.queueForSubmitting,
 });
 

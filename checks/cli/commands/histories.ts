@@ -18,11 +18,10 @@ const linearize = {
     ),
     initial: withHelpNote(shared.initial, "(default: null); for a bank, its total or balances"),
     negativeBalances: flag("--negative-balances", "let a bank's balances be negative"),
-    guarantee: withHelpNote(
+    consistency: withHelpNote(
       shared.consistency(choice(GUARANTEES)),
       `: ${GUARANTEES.join(", ")} (default: ${GUARANTEES[0]}, ` +
         "but eventual for a set, and invariants for a bank, log, echo or ids)",
-      "--guarantee",
     ),
     failedCas: option(
       "--failed-cas <V>",
@@ -68,7 +67,6 @@ const transactions = {
       ": read-uncommitted, read-committed, snapshot-isolation, repeatable-read, serializable " +
         "(default), strict-serializable, or a variant such as strong-session-serializable or " +
         "strong-snapshot-isolation",
-      "--level",
     ),
     initial: withHelpNote(
       shared.initial,

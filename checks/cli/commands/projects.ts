@@ -66,7 +66,7 @@ const merge = {
   description: "combine JSON reports of check --all, such as the shards of a CI run",
   operands: { "<FILE...>": "reports from check --all with --json or --output-file" },
   options: {
-    ...shared.reporters(...shared.SUITE_FORMATS),
+    ...shared.formats(...shared.SUITE_FORMATS),
     verbose: shared.verbose,
     outputFile: withHelpNote(shared.outputFile, ", by default as JSON"),
     force: shared.force,

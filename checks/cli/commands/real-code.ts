@@ -115,14 +115,10 @@ const validate = {
       "keep reading as the logs grow, until a line fails, Ctrl-C or --timeout",
     ),
     encoding: shared.encoding,
-    maxStates: {
-      ...option(
-        "--max-rule-calls <K>",
-        "stop after K rule calls in search of one more explained line (default: 1000000)",
-        wholeNumber(1),
-      ),
-      older: "--max-states",
-    },
+    maxStates: countOption(
+      "--max-rule-calls <K>",
+      "stop after K rule calls in search of one more explained line (default: 1000000)",
+    ),
     maxMemory: shared.maxMemory,
     timeout: shared.searchTimeout,
     ...shared.pageOutputOptions("validate"),

@@ -22,8 +22,8 @@ export interface DeclaredOption<Value = unknown> {
   readonly group?: string;
   /** The help text of the negated form, such as `--no-reduce`. Absent if there is no such form. */
   readonly negation?: string;
-  /** An older name of the option, which the command still accepts but hides from its help. */
-  readonly older?: OlderSpelling;
+  /** Maelstrom's name for the option, which the command accepts too, but hides from its help. */
+  readonly maelstrom?: keyof typeof MAELSTROM_SPELLINGS;
   /** Applies further settings of `commander`, such as conflicts with other options. */
   readonly configure?: (option: Option) => Option;
 }
@@ -85,13 +85,13 @@ export const repeatableOption = <Value>(
 /**
  * Copies a shared option for use in one command.
  * @param note is appended to the help text, for example to state that command's default.
- * @param older an older name of the option, which that command still accepts.
+ * @param maelstrom Maelstrom's name for the option, which that command accepts too.
  */
 export const withHelpNote = <Value>(
   shared: DeclaredOption<Value>,
   note: string,
-  older?: OlderSpelling,
-): DeclaredOption<Value> => ({ ...shared, note, ...(older && { older }) });
+  maelstrom?: DeclaredOption["maelstrom"],
+): DeclaredOption<Value> => ({ ...shared, note, ...(maelstrom && { maelstrom }) });
 
 /** Puts options, or commands, under one heading of the help. */
 export const underHeading = <T extends Record<string, object>>(group: string, members: T): T =>
@@ -99,31 +99,29 @@ export const underHeading = <T extends Record<string, object>>(group: string, me
     Object.entries(members).map(([name, member]) => [name, { ...member, group }]),
   ) as T;
 
-/** Maps option names from earlier releases, and from the tool Maelstrom, to the current names. */
-export const OLDER_SPELLINGS = {
-  "--reporter": "--format",
+/** Maps Maelstrom's names of options to ours, so that a command line of Maelstrom runs unchanged. */
+export const MAELSTROM_SPELLINGS = {
   "--node-count": "--nodes",
   "--nemesis": "--fault",
   "--test-count": "--runs",
-  "--guarantee": "--consistency",
-  "--level": "--consistency",
   "--consistency-models": "--consistency",
-  "--workers": "--threads",
-  "--check-timeout": "--timeout",
 } as const;
 
-/**
- * An outdated option name that is still accepted. `--max-states` is not in `OLDER_SPELLINGS`, since
- * it is outdated only in `validate`, and a current name in other commands.
- */
-type OlderSpelling = keyof typeof OLDER_SPELLINGS | "--max-states";
+/** The name under which the help lists an option: `--nemesis` gives `--fault`. */
+export const ownSpelling = (long: string): string =>
+  (MAELSTROM_SPELLINGS as Readonly<Record<string, string>>)[long] ?? long;
 
-export const currentSpelling = (long: string): string =>
-  (OLDER_SPELLINGS as Readonly<Record<string, string>>)[long] ?? long;
+/**
+ * The key of `--timeout` in `test` and `cluster`, where it limits only the check after a run. Under
+ * the key `timeout`, it would also limit each call of user code while the command prepares that run.
+ */
+export const CHECK_TIMEOUT = "checkTimeout";
 
 /** Converts a key of the parsed flags to the option's name: `timeLimit` gives `--time-limit`. */
 export const flagOf = (name: string): string =>
-  currentSpelling(`--${name.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`);
+  name === CHECK_TIMEOUT
+    ? "--timeout"
+    : ownSpelling(`--${name.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`);
 
 /**
  * Rejects options that do not apply to the chosen mode of a command.
@@ -165,8 +163,8 @@ export const configureCommand = (command: Command, declared: DeclaredCommand): C
 };
 
 /**
- * Builds an option of `commander` for each spelling of a declared option: current, negated and
- * older. All of them store their value under `key` in the parsed flags.
+ * Builds an option of `commander` for each spelling of a declared option: its own, the negated
+ * one and Maelstrom's. All of them store their value under `key` in the parsed flags.
  */
 const commanderOptionsOf = (key: string, declared: DeclaredOption): readonly Option[] => {
   const {
@@ -174,7 +172,7 @@ const commanderOptionsOf = (key: string, declared: DeclaredOption): readonly Opt
     help,
     note = "",
     negation,
-    older,
+    maelstrom,
     group,
     configure = (option) => option,
   } = declared;
@@ -183,7 +181,7 @@ const commanderOptionsOf = (key: string, declared: DeclaredOption): readonly Opt
     const spelling = new Option(flags, description);
     spelling.attributeName = () => key;
     if (declared.parse)
-      spelling.argParser(argumentParserOf(declared.parse, currentSpelling(long), declared));
+      spelling.argParser(argumentParserOf(declared.parse, ownSpelling(long), declared));
     return group === undefined ? spelling : spelling.helpGroup(group);
   };
 
@@ -192,7 +190,7 @@ const commanderOptionsOf = (key: string, declared: DeclaredOption): readonly Opt
   return [
     configure(createOption(usage, help + separator + note)),
     ...(negation === undefined ? [] : [createOption(`--no-${long.slice(2)}`, negation)]),
-    ...(older === undefined ? [] : [createOption(usage.replace(long, older)).hideHelp()]),
+    ...(maelstrom === undefined ? [] : [createOption(usage.replace(long, maelstrom)).hideHelp()]),
   ];
 };
 

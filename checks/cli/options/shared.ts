@@ -5,6 +5,7 @@
 import { faultNames, type Injector } from "../../results/faults.ts";
 import { STORE_FAULTS } from "../../results/store-faults.ts";
 import {
+  CHECK_TIMEOUT,
   countOption,
   type DeclaredOption,
   flag,
@@ -84,14 +85,11 @@ export const seed = option("--seed <S>", "the seed of the random choices", whole
 export const steps = countOption("--steps <K>", "the most steps of a run");
 
 export const jobs = countOption("--jobs <N>", "work in N processes (default: the number of cores)");
-export const threads: DeclaredOption<number> = {
-  ...option(
-    "--threads <N>",
-    "use N threads in a search (default: its share of the cores, at most 16, once it has lasted a second)",
-    wholeNumber(1, 256),
-  ),
-  older: "--workers",
-};
+export const threads = option(
+  "--threads <N>",
+  "use N threads in a search (default: its share of the cores, at most 16, once it has lasted a second)",
+  wholeNumber(1, 256),
+);
 export const queue = option(
   "--queue <URL>",
   "share jobs with other machines (see the command worker) through the NATS server at nats://HOST[:PORT], or tls://HOST[:PORT]",
@@ -104,7 +102,7 @@ export const queue = option(
  */
 export const queueForSubmitting: typeof queue = {
   ...queue,
-  configure: (option) => option.conflicts(["jobs", "workers", "watch", "replay", "checkpoint"]),
+  configure: (option) => option.conflicts(["jobs", "threads", "watch", "replay", "checkpoint"]),
 };
 
 /** Declares `--format`, which accepts text, json and `extraFormats`, and its shorthand `--json`. */
@@ -118,12 +116,6 @@ export const formats = <Format extends string = never>(...extraFormats: readonly
     ),
     json: flag("--json", "short for --format json"),
   };
-};
-
-/** Declares `--format` and `--json` for commands that also accept the older name `--reporter`. */
-export const reporters = <Format extends string>(...extraFormats: readonly Format[]) => {
-  const { format, json } = formats(...extraFormats);
-  return { format: { ...format, older: "--reporter" as const }, json };
 };
 
 /** The formats that `check --all` and `merge` offer besides text and JSON. */
@@ -230,11 +222,7 @@ const COMMON_RUN_OPTIONS = {
   ),
   seed: withHelpNote(seed, "(default: random)"),
   runs: withHelpNote(runs, ", with consecutive seeds, until one does not pass", "--test-count"),
-  checkTimeout: withHelpNote(
-    searchTimeout,
-    "; for the check after a run (default: 60s)",
-    "--check-timeout",
-  ),
+  [CHECK_TIMEOUT]: withHelpNote(searchTimeout, "; for the check after a run (default: 60s)"),
 };
 
 /**
@@ -246,7 +234,7 @@ export const faultRunOptions = <Fault>(
   defaults: { readonly rate: number; readonly concurrency: string },
 ) =>
   underHeading("The run:", {
-    fault: { ...fault, older: "--nemesis" as const },
+    fault: { ...fault, maelstrom: "--nemesis" as const },
     rate: withHelpNote(rate, `(default: ${defaults.rate})`),
     concurrency: withHelpNote(concurrency, `(default: ${defaults.concurrency})`),
     ...COMMON_RUN_OPTIONS,
@@ -256,6 +244,6 @@ export const runOutput = underHeading("Output:", {
   ...outFolderOptions(
     "the page, JSON, JUnit, history and logs (default: a new folder in .strategos)",
   ),
-  ...reporters("junit"),
+  ...formats("junit"),
   logStderr: flag("--log-stderr", "show the nodes' logs while they run"),
 });

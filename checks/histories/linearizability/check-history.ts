@@ -48,7 +48,7 @@ const STEPS_PER_OPERATION = 16;
 
 /**
  * Checks whether the recorded calls and responses of clients (a history) satisfy a consistency
- * guarantee, by default linearizability. Use `checkHistory` instead of its older name `judge`.
+ * guarantee, by default linearizability.
  *
  * @throws UsageError for an operation that the object does not support.
  * @example

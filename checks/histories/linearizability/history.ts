@@ -46,8 +46,7 @@ export const takesInitial = (object: ObjectKind | OwnObject): boolean =>
   object === "register" || object === "store" || object === "multi-register";
 
 /**
- * The options of `checkHistory`: the data type, the guarantee and the limits. Use
- * `CheckHistoryOptions` instead of its older name `JudgeOptions`.
+ * The options of `checkHistory`: the data type, the guarantee and the limits.
  * @category Histories
  */
 export interface CheckHistoryOptions {

@@ -45,22 +45,22 @@ export const checks: JobKind<JobOf<"check">, CheckOutcome> = {
 };
 
 /**
- * How to spread checks over cores: `jobs` is the number of checks that run at once, and `workers`
+ * How to spread checks over cores: `jobs` is the number of checks that run at once, and `threads`
  * the number of threads for each. The defaults use all cores.
  */
 interface CheckRunnerOptions extends ExecutorOptions {
-  readonly workers?: number;
+  readonly threads?: number;
 }
 
 /** Returns a function that runs checks in parallel. Their models must be among `subjects`. */
 export const checkRunnerFor = (
-  { workers, jobs = coresForEach(workers ?? 1), queue }: CheckRunnerOptions,
+  { threads, jobs = coresForEach(threads ?? 1), queue }: CheckRunnerOptions,
   subjects: readonly Loaded[],
 ): CheckRunner =>
   async function* (requested, signal = new AbortController().signal) {
     const suite = requested.map(({ model, options }) => ({
       model,
-      options: { ...options, ...(workers && { workers }) },
+      options: { ...options, ...(threads && { workers: threads }) },
     }));
 
     const jobAt = (index: number): JobOf<"check"> => {

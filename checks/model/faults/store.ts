@@ -18,7 +18,7 @@ import type { StoreContext } from "../../../models/language/store-replies.ts";
 import { lateTagsOf, replyFields } from "../../../models/language/store-schemas.ts";
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
-import { FAULT_REQUESTS, STORE_FAULTS } from "../../results/store-faults.ts";
+import { STORE_FAULTS } from "../../results/store-faults.ts";
 import { print } from "../schema/print.ts";
 import { expectBudget, refuseUnknown } from "../validation/assertions.ts";
 
@@ -210,16 +210,6 @@ const hasOwnEvent = ({ vocabulary, joint }: Model, tag: string): boolean =>
  */
 export const fairnessNameOf = (model: Model, tag: string): string =>
   hasOwnEvent(model, tag) && storeTagsOf(model).includes(tag) ? `${STORE}.${tag}` : tag;
-
-/**
- * Whether a name is one of the store's legacy fault events, such as `LoseReply`. Scenarios may
- * still list these names, which have no effect. False if the model has its own event of that name.
- */
-export const isFaultRequest = (model: Model, name: string): boolean =>
-  model.vocabulary.store !== undefined &&
-  FAULT_REQUESTS.includes(name) &&
-  !Object.values(model.vocabulary.roles).some(({ receives }) => name in { ...receives }) &&
-  !hasOwnEvent(model, name);
 
 /**
  * Adds to a scenario the network settings of the shared stores, which are built-in database nodes.

@@ -7,7 +7,7 @@ import { faultKeys } from "../../results/faults.ts";
 import { ACCEPTABLE_NAMES, SAMPLE_KINDS } from "../../results/strict.ts";
 import { limitableTags, SCENARIO_FAULTS } from "../faults/budgets.ts";
 import { refuseUnsound } from "../faults/soundness.ts";
-import { fairnessNameOf, isFaultRequest, storeFaultKeysOf } from "../faults/store.ts";
+import { fairnessNameOf, storeFaultKeysOf } from "../faults/store.ts";
 import { NETWORKS, NOTICES } from "../instance/network-kinds.ts";
 import { isWitnessKind, KINDS } from "../kinds.ts";
 import { print } from "../schema/print.ts";
@@ -194,7 +194,6 @@ export const validateScenario = (model: Model, name: string): void => {
   const messages = namesOf(roles.map(({ receives }) => receives));
   const timers = namesOf(roles.map((role) => role.timers));
   const events = [...messages.map((tag) => fairnessNameOf(model, tag)), ...limitableTags(model)];
-  const isOrdinaryEvent = (tag: string): boolean => !isFaultRequest(model, tag);
 
   if (typeof network === "string") expectKnown("network", network, NETWORKS);
   else
@@ -217,9 +216,9 @@ export const validateScenario = (model: Model, name: string): void => {
   // state-space reductions as the fault `suspect` (a false suspicion), so reuse that fault's check.
   if (perfect.length + silence.length > 0) refuseUnsound(scenario, ["suspect"], refuse);
 
-  for (const tag of unused.filter(isOrdinaryEvent))
+  for (const tag of unused)
     expectKnown("name in unused", tag, [...knownFaults, ...limitableTags(model)]);
-  for (const tag of unfair.filter(isOrdinaryEvent))
+  for (const tag of unfair)
     expectKnown("name in unfair", tag, [...events, "restart", "heal", "resume", ...NOTICES]);
   for (const { tag, label } of stronglyFair.map((entry) => readFairEntry(model, entry))) {
     if (label === "")

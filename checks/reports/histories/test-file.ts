@@ -19,7 +19,7 @@ export const historiesTestText = (
   [
     ...comment(`Found by: ${command}`),
     ...comment("Each test fails if the verdict on its calls changes."),
-    'import { judge, type Operation } from "strategos";',
+    'import { checkHistory, type Operation } from "strategos";',
     'import { expect, it } from "vitest";',
     ...(objectPath === undefined ? [] : [`import object from ${inline(objectPath)};`]),
     "",
@@ -36,7 +36,7 @@ const testText = (report: HistoryReport): string => {
     ...(initial !== undefined && { initial }),
     ...(failed.length > 0 && { failed }),
   };
-  const optionsText = literal(options, 2, 44).replace("{", object === "own" ? "{ object," : "{");
+  const optionsText = literal(options, 2, 51).replace("{", object === "own" ? "{ object," : "{");
 
   return [
     ...comment(`In ${file}, ${conflictText(report)}.`),
@@ -44,7 +44,7 @@ const testText = (report: HistoryReport): string => {
     "  const operations: readonly Operation[] = [",
     ...operations.map((operation) => `    ${literal(operation, 4)},`),
     "  ];",
-    `  const { verdict } = await judge(operations, ${optionsText});`,
+    `  const { verdict } = await checkHistory(operations, ${optionsText});`,
     '  expect(verdict).toBe("no");',
     "});",
     "",

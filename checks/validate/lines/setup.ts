@@ -8,7 +8,6 @@ import { UsageError } from "../../base/errors.ts";
 import { callUser } from "../../base/host/host.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { refuseUnknownFields } from "../../model/faults/restarts.ts";
-import { isFaultRequest } from "../../model/faults/store.ts";
 import { type Choice, type Instance, instanceOf, type Node } from "../../model/instance.ts";
 import { refuseUnknown } from "../../model/validation/assertions.ts";
 import type { LogMapping } from "../../results/log.ts";
@@ -72,7 +71,7 @@ export const setupOf = (
   const bounds = logBoundsOf(options);
   const handlers = instance.nodes.map((node) => handlersOf(instance, node));
   const names = namesOf(instance, (options.nodes ?? mapping.nodes ?? []).map(String));
-  const unlogged = selectHandlers(handlers, withoutFaultRequests(model, bounds.unlogged));
+  const unlogged = selectHandlers(handlers, bounds.unlogged);
   const { unit = mapping.unit, jitter = mapping.jitter } = options;
   const time = logTimeOf(instance, { unit, jitter });
   // The global order of lines that the simulator records is enforced only for models with time.
@@ -81,14 +80,6 @@ export const setupOf = (
   const isOrdered = mapping.ordered === true || (isStamped && time !== null);
   return { instance, mapping, names, handlers, unlogged, bounds, time, isOrdered };
 };
-
-/**
- * Removes faults of the model's shared storage service, such as a lost reply, from the list of
- * steps that may be missing in the log (`unlogged`). Listing them is allowed but redundant: the
- * search tries each storage operation with every fault anyway.
- */
-const withoutFaultRequests = (model: Model, names: readonly string[]): readonly string[] =>
-  names.filter((name) => !isFaultRequest(model, name.replace(/^store\./, "")));
 
 /**
  * Applies the log mapping's `durable`, which lists the state fields that survive a restart.

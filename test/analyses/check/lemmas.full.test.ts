@@ -247,7 +247,7 @@ describe("the command", () => {
 
   it("races in a second process", async () => {
     const { status, out } = await strategos(
-      `${five} --fastest --max-states 500000 --workers 2 --json`.split(" "),
+      `${five} --fastest --max-states 500000 --threads 2 --json`.split(" "),
     );
     expect({ status, ...JSON.parse(out) }).toMatchObject({ status: 0, ...PASS });
   });

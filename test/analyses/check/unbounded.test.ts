@@ -1,7 +1,7 @@
 /** Tests that a search with an unbounded channel names the message and the rule that sends it. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { check, type Pile } from "../../../checks/index.ts";
+import { check, type UnboundedChannel } from "../../../checks/index.ts";
 import { unboundedChannelText } from "../../../checks/reports/check/advice-text.ts";
 import { become, vocabulary, type Scenario } from "../../../models/language/protocol.ts";
 
@@ -47,7 +47,7 @@ describe("unbounded channels", () => {
 
   it("are passed to onPile during the search", async () => {
     const controller = new AbortController();
-    const piles: Pile[] = [];
+    const piles: UnboundedChannel[] = [];
     const { stopped } = await check(beats(), {
       signal: controller.signal,
       onPile: (pile) => {

@@ -52,7 +52,7 @@ describe("check --all --cache", () => {
     const cached = await resultsIn(second, "--output-file", "all.json");
     expect(cached).toEqual(fresh.map((result) => ({ ...result, cached: true })));
     const merged = (reporter: string) =>
-      strategosHere(["merge", "all.json", "--reporter", reporter], { cwd: second });
+      strategosHere(["merge", "all.json", "--format", reporter], { cwd: second });
     const { out, status } = await merged("github");
     expect(status).toBe(1);
     expect(out).toContain("ok    counter few  holds-within-bounds, 3 states, cached\n");

@@ -1,11 +1,10 @@
-/** What commit 1fe86137 wrote or asked for, when it announced a store's faults by requests. */
+/** What commit 1fe86137 wrote, when it announced a store's faults by requests. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { followLink } from "../../../checks/analyses/play/follow-link.ts";
 import { parsePlayLink } from "../../../checks/analyses/play/link.ts";
 import {
   check,
-  conform,
   type Counterexample,
   follow,
   replay,
@@ -95,12 +94,11 @@ describe("a stored run of a model with a store", () => {
     expect(story + exported).not.toMatch(/incarnation|LoseReply|StaleRead|~/);
   });
 
-  it.for(files)("is reproduced by code of either release: $name", async ({ trace }) => {
-    for (const adapter of [saverAdapter(), saverAdapter({ counts: true })])
-      expect(await reproduce(saver, adapter, { trace })).toMatchObject({
-        verdict: "violated",
-        departure: null,
-      });
+  it.for(files)("is reproduced by code: $name", async ({ trace }) => {
+    expect(await reproduce(saver, saverAdapter(), { trace })).toMatchObject({
+      verdict: "violated",
+      departure: null,
+    });
   });
 
   it("is continued by a check, with its budget spent", async () => {
@@ -125,13 +123,6 @@ it("keeps the number of states of a scenario with restarts", async () => {
   expect(states).toBe(455);
 });
 
-it("compares an adapter that shows the incarnation of its client", async () => {
-  const { verdict } = await conform(saver, saverAdapter({ counts: true }), {
-    scenario: "restarts",
-  });
-  expect(verdict).toBe("conforms-within-bounds");
-});
-
 it("explains a log with incarnations and announced faults", async () => {
   const own = { key: "own", incarnation: 1 };
   const lines: readonly LogLine[] = [
@@ -145,14 +136,15 @@ it("explains a log with incarnations and announced faults", async () => {
     },
     { node: "client", on: "Failed", fields: own, state: { phase: "retrying" } },
   ];
-  const options = { scenario: "all", properties: ["reads-own-write"], unlogged: ["StaleRead"] };
+  const options = { scenario: "all", properties: ["reads-own-write"] };
 
   expect((await validate(saver, [lines], options)).verdict).toBe("explained");
 });
 
-it("accepts a scenario that names the requests of the faults", async () => {
-  const lost = { ...saver.scenarios["lost"]!, unfair: ["LoseReply"], unused: ["StaleRead"] };
-  const report = await check({ ...saver, scenarios: { lost } }, { properties: ["saves"] });
+it.for(["unfair", "unused"])("refuses the request of a fault in a scenario's %s", async (field) => {
+  const lost = { ...saver.scenarios["lost"]!, [field]: ["LoseReply"] };
 
-  expect(report.verdict).toBe("holds-within-bounds");
+  await expect(check({ ...saver, scenarios: { lost } })).rejects.toThrow(
+    `unknown name in ${field} "LoseReply"`,
+  );
 });

@@ -36,19 +36,17 @@ describe("designs on a store", () => {
 });
 
 /** The writer of `fenced-manifest`, as code. The bug forgets to look for its own commit. */
-const writerOf = (isBuggy: boolean, incarnation?: number): RunningNode => {
-  const own = incarnation === undefined ? {} : { incarnation };
+const writerOf = (isBuggy: boolean): RunningNode => {
   const send = (tag: string, fields = {}) => [
-    { to: ["store" as NodeId], tag, payload: { key: "manifest", ...fields, ...own } },
+    { to: ["store" as NodeId], tag, payload: { key: "manifest", ...fields } },
   ];
   const state = { mine: 0, end: null as string | null };
   const end = (how: string) => ((state.end = how), []);
   return {
     sent: send("Read"),
-    state: () => ({ ...state, ...own }),
-    restarted: () => writerOf(isBuggy, (incarnation ?? 0) + 1),
+    state: () => ({ ...state }),
+    restarted: () => writerOf(isBuggy),
     take: ({ tag, fields }) => {
-      if (fields["incarnation"] !== incarnation) return [];
       if (tag === "Conflict" || tag === "Failed") return send("Read");
       const { epoch, log } = fields["value"] as { epoch: number; log: number[] };
       const { mine } = state;
@@ -88,7 +86,7 @@ describe("a model with a store", () => {
       (
         await validate(manifest, [lines], {
           scenario,
-          unlogged: ["Read", "CompareAndSwap", "LoseReply", "StaleRead"],
+          unlogged: ["Read", "CompareAndSwap"],
           maxUnlogged: 8,
         })
       ).verdict;

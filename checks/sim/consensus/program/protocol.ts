@@ -6,12 +6,8 @@ import { type Fields, isRecord, orNull } from "../../../base/values.ts";
 import { JsonText } from "../json-text.ts";
 import { ProgramError } from "./blocking-process.ts";
 
-/**
- * The fields of `reset` that name the versions of the protocol. A program answers with the version that
- * it speaks. Version 2 adds lines, which a program gets only if it asks for them. In that version,
- * messages are not parsed, and a process that dies in a step counts as an exception of that node.
- */
-export const STEPPED_VERSIONS = { version: 1, latest_version: 2 };
+/** The version of the protocol, which a program must name in `reset_ok`. */
+export const STEPPED_VERSION = 2;
 /** The simulator's address in `src` and `dest`. */
 export const SIMULATOR = "sim";
 
@@ -83,7 +79,7 @@ const REPLY = { in_reply_to: NATURAL };
 const FIELDS: Readonly<
   Record<Exclude<ProgramOutput["type"], "send" | "death">, Record<string, Rule>>
 > = {
-  reset_ok: { version: ["1 or 2", (value) => value === 1 || value === 2] },
+  reset_ok: { version: NATURAL },
   init_ok: {
     operations: optional([
       `a list with some of ${OPERATIONS.join(", ")}`,

@@ -27,7 +27,7 @@ import {
   type ProgramOutput,
   quoteLine,
   SIMULATOR,
-  STEPPED_VERSIONS,
+  STEPPED_VERSION,
 } from "./protocol.ts";
 
 /** Each traced run has a control, and so have runs 2, 8, 32 and so on, since a start is slow. */
@@ -60,8 +60,6 @@ export class SteppedProgram {
   static wasUsed = false;
 
   readonly #executable: Executable;
-  /** The version of the protocol that the program speaks. */
-  #version = 1;
   /** How the process has died in a step of the current run; null if it is alive. */
   #death: ProgramExit | null = null;
   #process: BlockingProcess | null = null;
@@ -132,12 +130,23 @@ export class SteppedProgram {
     }
     if (this.#failure === null) await this.#startProcesses(run);
     run.problem ??= this.#failure;
-    if (run.problem !== null) return;
+    if (run.problem === null) this.#reset(run);
+  }
 
-    const body = { type: "reset", ...STEPPED_VERSIONS };
+  #reset(run: Run): void {
+    const body = { type: "reset", version: STEPPED_VERSION, latest_version: STEPPED_VERSION };
     const outputs = this.exchange(run, { src: SIMULATOR, dest: SIMULATOR, time: 0, body });
-    if (outputs.length === 2 && outputs[0]!.type === "reset_ok") this.#version = outputs[0].version;
-    else this.reject(run, 'must print only "reset_ok" and "done"');
+    const [answer] = outputs;
+    if (outputs.length !== 2 || answer?.type !== "reset_ok")
+      return this.reject(run, 'must print only "reset_ok" and "done"');
+    if (answer.version === STEPPED_VERSION) return;
+
+    const message =
+      `${this.#executable.name} speaks version ${answer.version} of the stepped protocol: ` +
+      `make it answer "reset" with version ${STEPPED_VERSION}, or copy the current helper ` +
+      "from `strategos init --consensus`";
+    this.#failure = { message, host: null, stack: null };
+    run.problem = this.#failure;
   }
 
   async #startProcesses(run: Run): Promise<void> {
@@ -164,7 +173,7 @@ export class SteppedProgram {
       process.writeLine(exchange.input, stepLimit());
       while (outputs.at(-1)?.type !== "done") {
         const line = process.readLine();
-        const compact = this.#version >= 2 ? decodeCompact(line, exchange.id, exchange.host) : null;
+        const compact = decodeCompact(line, exchange.id, exchange.host);
         if (compact === null && line.trim() === "") continue;
         lines.push(line);
         outputs.push(compact ?? decodeOutput(line, exchange.id, exchange.host));
@@ -176,7 +185,7 @@ export class SteppedProgram {
         this.#fail(run, process, exchange, SHARING_MISTAKE);
         return { lines: [], outputs: [] };
       }
-      if (error instanceof ProgramExit && this.#blamesNode(error, exchange)) {
+      if (error instanceof ProgramExit && blamesNode(error, exchange)) {
         this.#death = error;
         const text = `an error with which the program ${error.message}${lastWordsIn(process.stderr)}`;
         return { lines: [error.message], outputs: [{ type: "death", text } as const] };
@@ -191,10 +200,6 @@ export class SteppedProgram {
       );
       return { lines: [], outputs: [] };
     }
-  }
-
-  #blamesNode({ status }: ProgramExit, { host }: Exchange): boolean {
-    return this.#version >= 2 && host !== SIMULATOR && !OUTSIDE_STATUSES.has(status);
   }
 
   #compareWithControl(run: Run): void {
@@ -238,6 +243,10 @@ export class SteppedProgram {
     run.problem ??= this.#failure;
   }
 }
+
+/** Whether the death of the process counts as an exception of the node that was handling a line. */
+const blamesNode = ({ status }: ProgramExit, { host }: Exchange): boolean =>
+  host !== SIMULATOR && !OUTSIDE_STATUSES.has(status);
 
 /**
  * Quotes the line in which a runtime explains its death, such as `fatal error: stack overflow`, or else

@@ -30,7 +30,6 @@ type order struct {
 	Added, Removed, Applied      []string
 	MsgID                        int      `json:"msg_id"`
 	InReplyTo                    int      `json:"in_reply_to"`
-	LatestVersion                int      `json:"latest_version"`
 	NodeID                       string   `json:"node_id"`
 	NodeIDs                      []string `json:"node_ids"`
 	ElectionTimeout              float64  `json:"election_timeout"`

@@ -52,7 +52,7 @@ func Run[R Replica](start func(*Node) R) {
 			clear(nodes)
 			clear(states)
 			beginRun(line)
-			emit(simulator, simulator, encode(fields{"type": "reset_ok", "version": min(version, max(1, o.LatestVersion))}))
+			emit(simulator, simulator, encode(fields{"type": "reset_ok", "version": version}))
 			emitDone(in, -1)
 		case "init":
 			node := newNode(in.dest, o)

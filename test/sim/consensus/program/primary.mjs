@@ -1,6 +1,6 @@
 // A stepped program in which n1 always leads, and sends its whole log to the others.
 //
-//     node primary.mjs [VARIANT [VERSION]]    a variant adds one feature or one mistake
+//     node primary.mjs [VARIANT]    a variant adds one feature or one mistake
 import { writeSync } from "node:fs";
 import { createInterface } from "node:readline";
 
@@ -51,7 +51,7 @@ function handle(line) {
     if (variant === "dies-in-second-run" && runs === 2) process.exit(4);
     // A replay has fewer runs than this, and so survives.
     if (variant === "dies-in-shrinking" && runOfError > 0 && runs > 7) process.exit(3);
-    reply({ version: variant === "version" ? 4 : Number(process.argv[3] ?? 1) });
+    reply({ version: variant === "version-1" ? 1 : 2 });
   } else if (body.type === "init") {
     const operations =
       variant === "pulls" ? [] : ["propose", "read", "compact", "remove_member", "add_member"];
@@ -91,7 +91,10 @@ function handle(line) {
     if (variant === "garbage") output += "proposing\n";
     if (variant === "two-dones") tell("done", { in_reply_to: id });
     if (variant === "wrong-reply") tell("propose_ok", { in_reply_to: 999 });
-    if (variant === "rejects") process.exit(64);
+    if (variant === "rejects") {
+      writeSync(2, "no quorum\n");
+      process.exit(64);
+    }
     if (variant === "dies") {
       writeSync(2, "out of luck\n");
       process.exit(3);

@@ -17,13 +17,8 @@ describe("a node of a program", () => {
     expect(report).toMatchObject({ problem: null, reason: null, verdict: "nothing-found" });
   });
 
-  it.for(["correct", "large", "byte-order-mark"])("passes in version 2: %s", async (variant) => {
-    const report = await searchProgram([...primary(variant), "2"], FAULTLESS, { runs: 2 });
-    expect(report).toMatchObject({ problem: null, reason: null, verdict: "nothing-found" });
-  });
-
-  it("has a violation in version 2 if its process dies, and no pass with twins", async () => {
-    const program = [...primary("dies"), "2"];
+  it("has a violation if its process dies, and no pass with twins", async () => {
+    const program = primary("dies");
     expect(await searchProgram(program)).toMatchObject({
       reason: "n1 throws an error with which the program exited with status 3: out of luck",
       schedule: { deviations: [] },
@@ -96,9 +91,11 @@ describe("a faulty program", () => {
     ["is missing", ["no-such-program"], /`no-such-program` was not found/],
     ["is not executable", ["./programs.ts"], /is not executable/],
     ["ends at once", ["true"], /exited with status 0/],
-    ["dies", primary("dies"), /exited with status 3.*"propose".*stderr: out of luck$/],
-    ["rejects the test", [...primary("rejects"), "2"], /exited with status 64/],
-    ["dies at a reset", [...primary("dies-in-second-run"), "2"], /exited with status 4.*"reset"/],
+    [
+      "rejects the test",
+      primary("rejects"),
+      /exited with status 64.*"propose".*stderr: no quorum$/,
+    ],
     ["dies in its second run", primary("dies-in-second-run"), /exited with status 4.*"reset"/],
     ["dies before its child", shell("sleep 600 & kill -s KILL $$"), /was killed by signal 9/],
     ["prints garbage", primary("garbage"), /printed `proposing` \(it is no JSON object/],
@@ -107,7 +104,6 @@ describe("a faulty program", () => {
     ["answers no request", primary("wrong-reply"), /no such request with msg_id 999/],
     ["ignores init", primary("no-init"), /did not print "init_ok"/],
     ["misspells a field", primary("typo"), /unknown field "isLeader"/],
-    ["speaks another version", primary("version"), /version must be 1 or 2/],
     ["differs between processes", primary("pid"), /is not deterministic/],
     ["keeps state after a run", primary("leaks"), /is not deterministic.*again/],
     ["keeps state after several runs", primary("leaks-late"), /is not deterministic.*again/],

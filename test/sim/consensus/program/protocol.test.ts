@@ -9,6 +9,15 @@ it.for(["correct", "byte-order-mark"])("a program passes: %s", async (variant) =
   });
 });
 
+it("a program of version 1 is refused in one sentence that says what to do", async () => {
+  const { verdict, problem } = await searchProgram(primary("version-1"));
+
+  expect(verdict).toBe("invalid-model");
+  expect(problem?.message).toMatch(
+    /speaks version 1 of the stepped protocol: make it answer "reset" with version 2, [^.]*$/,
+  );
+});
+
 it.for<[object, string]>([
   [{ src: "n2", body: {} }, "src must be n1"],
   [{}, "a line needs src, dest and body"],
