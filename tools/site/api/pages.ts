@@ -100,21 +100,19 @@ async function renderModule(module: Module, places: readonly Place[]): Promise<s
     }
   }
 
-  const aliases = module.items.flatMap(({ name, sameAs }) => {
+  const reexports = module.items.flatMap(({ sameAs }) => {
     const place = places.find(
       (other) => other.module.name === sameAs?.module && other.title === sameAs.name,
     );
     if (place === undefined) return [];
-    return place.title === name
-      ? `- ${linkTo(place, module)} is the same as in \`${place.module.name}\`.`
-      : `- \`${name}\` is another name of ${linkTo(place, module)}.`;
+    return `- ${linkTo(place, module)} is the same as in \`${place.module.name}\`.`;
   });
   return pageOf([
     `# API of \`${module.name}\``,
     `Import \`${module.name}\` to ${module.purpose}. ${module.introduction} [The index](README.md) lists the other modules.`,
     contents.join("\n"),
     ...body,
-    ...(aliases.length === 0 ? [] : ["## Also exported", aliases.join("\n")]),
+    ...(reexports.length === 0 ? [] : ["## Also exported", reexports.join("\n")]),
   ]);
 }
 
@@ -140,7 +138,6 @@ async function renderEntry(
 }
 
 const LABELS: Readonly<Record<string, string>> = {
-  "@deprecated": "**Deprecated.** ",
   "@default": "Default: ",
   "@defaultValue": "Default: ",
   "@param": "",

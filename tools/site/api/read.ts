@@ -25,7 +25,7 @@ export interface Item extends Signature {
   readonly tags: readonly Tag[];
   /** Without those that it inherits from an export that its signature names. */
   readonly members: readonly Item[];
-  /** The export that describes it, if this is a second name or a second place to import it from. */
+  /** The export that describes it, if this is a second place to import it from. */
   readonly sameAs?: { readonly module: string; readonly name: string };
 }
 
