@@ -17,7 +17,7 @@ interface ProgramModule {
 
 export const commandFacts = async (
   root: string,
-  earlier: readonly Fact[],
+  recorded: readonly Fact[],
 ): Promise<readonly Fact[]> => {
   // The build does not export its commands, so they come from its sources.
   const source = pathToFileURL(join(root, "checks/cli/program.ts"));
@@ -26,20 +26,24 @@ export const commandFacts = async (
     const subject = `command ${command.name()}`;
     const flags = command.options.flatMap(({ long, short }) => [long ?? [], short ?? []].flat());
     const values = command.options.flatMap((option) =>
-      valueFacts(`${subject} ${option.long}`, option, earlier),
+      valueFacts(`${subject} ${option.long}`, option, recorded),
     );
     return [...factsAbout(subject, flags), ...values];
   });
 };
 
-const valueFacts = (subject: string, option: Option, earlier: readonly Fact[]): readonly Fact[] => {
+const valueFacts = (
+  subject: string,
+  option: Option,
+  recorded: readonly Fact[],
+): readonly Fact[] => {
   if (!option.required && !option.optional) return [];
   const errorFor = (value: string): unknown =>
     catchError(Error, () => option.parseArg?.(value, undefined));
 
   const refusal = errorFor(NONSENSE);
   const words = `${option.description} ${String(refusal)}`.match(/[a-z][\w-]*/gi) ?? [];
-  const known = earlier.filter((fact) => fact[0] === subject).map(([, value]) => value);
+  const known = recorded.filter((fact) => fact[0] === subject).map(([, value]) => value);
   const candidates = [...known, ...(refusal instanceof Error ? [...SAMPLES, ...words] : [])];
   const accepted = candidates.filter((value) => !(errorFor(value) instanceof Error));
   return factsAbout(subject, accepted);

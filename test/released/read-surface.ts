@@ -1,4 +1,4 @@
-/** Reads the public surface of this checkout, or of any released one that is built. */
+/** Reads the public surface of a built checkout. */
 import { catalogueFacts } from "./catalogue.ts";
 import { commandFacts } from "./commands.ts";
 import { documentFacts } from "./documents.ts";
@@ -6,14 +6,14 @@ import { exitStatusFacts } from "./exit-statuses.ts";
 import { libraryFacts } from "./library.ts";
 import type { Fact } from "./surface.ts";
 
-/** @param earlier the facts of earlier releases, for values that a flag accepts but does not list. */
+/** @param recorded the facts of the snapshot, for values that a flag accepts but does not list. */
 export const readSurface = async (
   root: string,
-  earlier: readonly Fact[],
+  recorded: readonly Fact[],
 ): Promise<readonly Fact[]> => [
   ...libraryFacts(root),
   ...catalogueFacts(root),
-  ...(await commandFacts(root, earlier)),
+  ...(await commandFacts(root, recorded)),
   ...(await exitStatusFacts(root)),
   ...documentFacts(root),
 ];

@@ -29,7 +29,7 @@
  *     portfolio       only by name: `--fastest` against the best single method, on 15 models
  *     simulate        only by name: time that guided simulation takes for each bug
  *     consensus       only by name: time to find and to shrink planted bugs of Raft
- *     stepped         only by name: speed of the starters in Go and Python; give --baseline 03b9b629a
+ *     stepped         only by name: speed of the starters in Go and Python
  *     consensus-soak  only by name: alarms, speed and heap of our Raft, Multi-Paxos, ZAB and PBFT
  *     service         only by name, since it installs packages: the first race of a NestJS service
  *     service-heap    only by name: the heap over 1,000 runs of that service
