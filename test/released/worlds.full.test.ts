@@ -34,18 +34,26 @@ describe("as in earlier versions", () => {
       w.always("patient", () => !hasGivenUp);
     });
     const { schedule } = await simulate(subject, { deviations: 1 });
-    expect(schedule?.token).toBe("1; net ann>api #1=race");
+    expect(schedule?.token).toBe("v4; 1; net ann>api #1=race");
+    expect((await simulate(subject, { replay: "1; net ann>api #1=race" })).verdict).toBe(
+      "violated",
+    );
   });
 });
 
-it("a violation that needs an advancing clock gets a token of version 3", async () => {
+it("a violation that needs an advancing clock replays from version 3 on", async () => {
   const scene: Scene = {
     hosts: { a: saying(COUNT_TIMES) },
     properties: (w, _, seen) => w.always("early", () => !/^a \d\d+ 3$/.test(seen.join())),
   };
-  const replay = (await search(scene, { deviations: 1 })).schedule!.token;
-  expect(replay).toMatch(/^v3; /);
-  expect((await search(scene, { replay })).verdict).toBe("violated");
+  const { token } = (await search(scene, { deviations: 1 })).schedule!;
+  const verdictIn = async (version: string) =>
+    (await search(scene, { replay: token.replace("v4", version) })).verdict;
+
+  expect(token).toMatch(/^v4; /);
+  expect(await verdictIn("v2")).toBe("nothing-found");
+  expect(await verdictIn("v3")).toBe("violated");
+  expect(await verdictIn("v4")).toBe("violated");
 });
 
 it.for(["E", "É"])("the locale C is named only if %s is beyond ASCII", async (letter) => {
