@@ -373,7 +373,8 @@ export interface Definition<
   readonly thresholds?: { readonly [K in T]: string };
   /**
    * Whether a `mixedCertificate` has one member for each signer, or one for each distinct value.
-   * Without it, `atLeast` can count signers, but no verdict may depend on the number of members.
+   * A model needs this field if it reads a certificate's size or members. Only `true` allows it to
+   * count the signers, by hand or with `atLeast`.
    */
   readonly countsInCertificates?: boolean;
   /** The sizes for which `strategos prove` proves the properties, such as `"n > 3t"`. */

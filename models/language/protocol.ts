@@ -315,8 +315,8 @@ export function certificate(vote: S.Struct<S.Struct.Fields>, needed?: Bound): S.
 
 /**
  * Creates the schema of a certificate in which `needed` nodes have each signed a value, not
- * necessarily the same. It holds the set of the distinct values. A rule can count its signers,
- * as with `atLeast(2, proof, { value })`. If it also reads its size, set `countsInCertificates`.
+ * necessarily the same. It is a set of votes without their signers. A model that counts in it, or
+ * reads its size or members, must set `countsInCertificates`; `highest` and `atLeast(1, ...)` need not.
  *
  * @example
  * ```ts

@@ -1,40 +1,85 @@
 /** No verdict rests on a guess of whether a certificate's size counts signers or distinct votes. */
 import { describe, expect, it } from "vitest";
-import { expectationOf, unmetExpectations } from "../../checks/analyses/suite/expectation.ts";
 import { check, follow, replay, simulate } from "../../checks/index.ts";
 import {
+  add,
   atLeast,
   become,
+  contentsOf,
   dropVotes,
+  empty,
   equal,
+  hasVoted,
+  highest,
   type Model,
   remove,
+  Schema as S,
 } from "../../models/language/protocol.ts";
 import type { Any } from "../laws/table-models.ts";
-import { Signed, toyModelOf } from "../proofs/flows/toy.ts";
+import { Signed, to, toyModelOf, Value } from "../proofs/flows/toy.ts";
 import { forwarding, isB, isUnanimous, Mixed, type Proof, type Test } from "./forwarding.ts";
 
-const AMBIGUOUS = /^its result depends on whether a certificate has a member for each signer/;
-const WARNING = "may count signers or distinct votes";
-
-/** Is true of three votes for b, and makes the checker keep the counts. */
-const lacksA: Test = (proof) => !atLeast(2, proof, { value: "a" });
-
-/** The model is violated if `test` is true of three votes for b. */
-const counting = (test: (proof: Proof) => boolean): Model =>
-  forwarding((proof) => lacksA(proof, null) && [proof].every(test));
+const UNDECLARED =
+  /^it reads the size or the members of a certificate; give the model countsInCertificates: true if/;
 
 const problemOf = async (model: Model) => (await check(model)).problem?.message;
 
-describe("a model whose verdict depends on the meaning must state it", () => {
-  it.each<[string, (proof: Proof) => boolean]>([
-    ["a helper of another file", isUnanimous],
+const verdictOf = async (model: Model, countsInCertificates: boolean) =>
+  (await check({ ...model, countsInCertificates })).verdict;
+
+/**
+ * Three nodes sign a value. Each makes a certificate of the first two votes that it gets, and adopts
+ * a if that passes the test, and otherwise b. All must adopt the same value.
+ */
+const adopting = (isForA: (proof: Proof) => boolean): Model =>
+  toyModelOf({
+    state: { votes: [S.ReadonlySet(Signed), empty], adopted: [S.NullOr(Value), null] },
+    receives: { Vote: { vote: Signed }, Proof: { proof: Mixed } },
+    rules: {
+      Sign: (node, { value }, { self, everyone }) =>
+        node.sent
+          ? null
+          : become({ ...node, sent: true }, to(everyone, "Vote", { vote: { by: self, value } })),
+      Vote: (node, { vote }, { self }) => {
+        if (node.done || hasVoted(node.votes, vote.by)) return null;
+        const votes = add<Any>(node.votes, vote);
+        return atLeast(2, votes)
+          ? become(
+              { ...node, done: true, votes: empty },
+              to(self, "Proof", { proof: contentsOf(votes) }),
+            )
+          : become({ ...node, votes });
+      },
+      Proof: (node, { proof }) => become({ ...node, adopted: isForA(proof) ? "a" : "b" }),
+    },
+    observe: ({ adopted }) => adopted,
+    holds: ({ node }: Any) => !(node.includes("a") && node.includes("b")),
+    quorum: "2",
+  });
+
+describe.each<[string, (proof: Proof) => boolean]>([
+  ["its size", (proof) => proof.size >= 2 && ![...proof].some(isB)],
+  [
+    "the size of its projected values",
+    (proof) =>
+      new Set([...proof].map((vote) => JSON.stringify(vote))).size >= 2 && !atLeast(1, proof, isB),
+  ],
+])("a fork that needs two equal votes in a certificate, found by %s,", (_, hasTwoForA) => {
+  it("is refused without the field", async () => {
+    expect(await problemOf(adopting(hasTwoForA))).toMatch(UNDECLARED);
+  });
+
+  it("is found if the certificate has a member for each signer", async () => {
+    expect(await verdictOf(adopting(hasTwoForA), true)).toBe("violated");
+  });
+});
+
+describe("a model without countsInCertificates is refused", () => {
+  it.each<[string, Test]>([
+    ["size", isUnanimous],
     ["destructuring", ({ size }) => size < 2],
-    [
-      "a computed name",
-      (proof) => Reflect.get(proof, "ezis".split("").toReversed().join("")) === 1,
-    ],
-    ["spreading", (proof) => [...proof][1] === undefined],
+    ["spreading", (proof) => [...proof].every(isB)],
+    ["projecting", (proof) => new Set([...proof].map(({ value }) => value)).size >= 2],
     ["entries", (proof) => Array.from(proof.entries()).length === 1],
     [
       "forEach",
@@ -45,135 +90,113 @@ describe("a model whose verdict depends on the meaning must state it", () => {
       },
     ],
     ["a copy", (proof) => new Set(proof).size === 1],
-    ["a clone", (proof) => structuredClone({ proof }).proof.size === 1],
+    ["has", (proof) => proof.has({ value: "b" })],
     ["equal", (proof) => equal(proof, new Set([{ value: "b" }]))],
     ["remove", (proof) => remove(proof, { value: "b" }).size === 0],
-    ["dropVotes", (proof) => dropVotes(proof, { value: "a" }).size === 1],
-    ["a test that only signers pass", (proof) => proof.size === 3],
-  ])("if it reads the size by %s", async (_, test) => {
-    expect(await problemOf(counting(test))).toMatch(AMBIGUOUS);
+    ["the size after dropVotes", (proof) => dropVotes(proof, { value: "a" }).size === 1],
+    ["the size of its contents", (proof) => contentsOf(proof).size === 1],
+    ["a read after which it throws", (proof) => isB([...proof][1]!)],
+  ])("if it reads a certificate by %s", async (_, test) => {
+    expect(await problemOf(forwarding(test))).toMatch(UNDECLARED);
+  });
+
+  it("if it counts with atLeast", async () => {
+    const model = forwarding((proof) => atLeast(2, proof, isB));
+    expect(await problemOf(model)).toContain("give the model countsInCertificates: true");
   });
 
   it("where the certificate is built, observed or given to a predicate", async () => {
     const shows: Any = ({ held }: Any) => held;
     for (const model of [
-      forwarding(lacksA, {}, isUnanimous),
-      forwarding(lacksA, { observe: ({ held }) => held !== null && isUnanimous(held) }),
-      forwarding(lacksA, {
+      forwarding(() => true, {}, isUnanimous),
+      forwarding(() => true, { observe: ({ held }) => held !== null && isUnanimous(held) }),
+      forwarding(() => true, {
         observe: shows,
         holds: ({ node }) => !node.some((held: Any) => held !== null && isUnanimous(held)),
       }),
     ])
-      expect(await problemOf(model)).toMatch(AMBIGUOUS);
+      expect(await problemOf(model)).toMatch(UNDECLARED);
   });
 
-  it("if only traitors build certificates", async () => {
+  it("if no votes have merged, since a traitor could add a signature", async () => {
     const model = toyModelOf({
       receives: { Vote: { vote: Signed }, Proof: { proof: Mixed } },
       rules: {
         Vote: () => null,
-        Proof: (node, { proof }) =>
-          atLeast(2, proof, isB) && [proof].every(isUnanimous)
-            ? become({ ...node, done: true })
-            : null,
+        Proof: (node, { proof }) => (proof.size >= 2 ? become({ ...node, done: true }) : null),
       },
-      quorum: "2",
-      scenario: { parameters: { nodes: 4, traitors: 2 } },
+      quorum: "1",
+      scenario: { parameters: { nodes: 3, traitors: 2 } },
     });
-    expect(await problemOf(model)).toMatch(AMBIGUOUS);
-    expect((await simulate(model, { runs: 50 })).problem?.message).toMatch(AMBIGUOUS);
+    expect(await problemOf(model)).toMatch(UNDECLARED);
+    expect(await verdictOf(model, true)).toBe("violated");
   });
 
-  it("if one meaning makes a rule throw", async () => {
-    const second = (proof: Proof) => isB([...proof][1]!);
-    const last = (proof: Proof) => isB([...proof].slice(0, 1)[proof.size - 1]!);
-    for (const model of [counting((proof) => !second(proof)), counting(last)]) {
-      expect(await problemOf(model)).toMatch(AMBIGUOUS);
-      expect((await simulate(model, { runs: 50 })).problem?.message).toMatch(AMBIGUOUS);
-    }
+  it("if an ordinary set can hold a certificate, which then notices no read", async () => {
+    const model = forwarding(() => true, {
+      state: {
+        votes: [S.ReadonlySet(Signed), empty],
+        held: [S.NullOr(S.ReadonlySet(S.Struct({ value: Value }))), null],
+      },
+    });
+    await expect(check(model)).rejects.toThrow(
+      "a set of {value} may hold a copy of a certificate; give the model countsInCertificates",
+    );
   });
 
   it("in a simulation, and never passes by lemmas", async () => {
-    const model = counting(isUnanimous);
+    const model = forwarding((proof) => proof.size >= 2);
     for (const guided of [false, true])
-      expect((await simulate(model, { runs: 50, guided })).problem?.message).toMatch(AMBIGUOUS);
+      expect((await simulate(model, { runs: 50, guided })).problem?.message).toMatch(UNDECLARED);
     expect((await check(model, { method: "lemmas" })).verdict).not.toBe("holds-within-bounds");
   });
 
-  it("and then gets the verdict of that meaning", async () => {
-    const verdictWith = async (countsInCertificates: boolean) =>
-      (await check({ ...counting(isUnanimous), countsInCertificates })).verdict;
-    expect(await verdictWith(true)).toBe("holds-within-bounds");
-    expect(await verdictWith(false)).toBe("violated");
-  });
-});
-
-describe("a model keeps its verdict", () => {
-  it.each<[string, (proof: Proof) => boolean]>([
-    ["tests every vote", (proof) => [...proof].every(isB)],
-    ["tests that there is a vote", (proof) => proof.size > 0],
-    ["counts distinct values", (proof) => new Set([...proof].map(({ value }) => value)).size === 1],
-  ])("in one search, if it only %s", async (_, test) => {
-    const report = await check(counting(test));
-    expect(report.verdict).toBe("violated");
-    expect(report.ambiguousSize).toBeUndefined();
-    expect(report.warnings.join()).not.toContain(WARNING);
-  });
-
-  /** The size decides whether the certificate is stored, on which the property does not depend. */
-  const storing = (isViolated: boolean): Model => {
-    const base = forwarding(lacksA);
-    const Proof = (node: Any, { proof }: Any) =>
-      become({
-        ...node,
-        done: isViolated && atLeast(3, proof, isB),
-        held: isUnanimous(proof) ? null : proof,
-      });
-    return { ...base, rules: { node: { ...base.rules["node"], Proof } } };
-  };
-
-  it("if it holds with both meanings", async () => {
-    const model = storing(false);
-    const report = await check(model);
-    const { states } = await check({ ...model, countsInCertificates: true });
-    expect(report).toMatchObject({ verdict: "holds-within-bounds", ambiguousSize: true, states });
-    expect(report.warnings.join()).toContain(WARNING);
-    expect((await simulate(model, { runs: 20 })).verdict).toBe("nothing-found");
-
-    const pinned = { ...expectationOf(model, { scenario: "only" }, "only"), counts: { states: 1 } };
-    expect(unmetExpectations(pinned, report)).toEqual([]);
-  });
-
-  it("if it is violated with both meanings, and its runs replay", async () => {
-    const model = storing(true);
-    const report = await check(model);
-    expect(report).toMatchObject({ verdict: "violated", ambiguousSize: true });
-    expect(() =>
-      replay(model, { ...report, counterexample: report.counterexample! }),
-    ).not.toThrow();
-
-    const { counterexample } = await simulate(model, { runs: 50 });
-    expect(follow(model, counterexample!.path!).property).toBe("safe");
-  });
-});
-
-it("reports an error that both meanings have, with its run", async () => {
-  const base = forwarding(lacksA, { observe: ({ done }) => done && isB(null as never) });
-  const Proof = (node: Any, { proof }: Any) =>
-    become({ ...node, done: atLeast(3, proof, isB), held: isUnanimous(proof) ? null : proof });
-  const model = { ...base, rules: { node: { ...base.rules["node"], Proof } } };
-  for (const { problem } of [await check(model), await simulate(model, { runs: 50 })]) {
-    expect(problem?.message).toMatch(/^it throws/);
+  it("with the line that reads, and the run to it", async () => {
+    const { problem } = await check(forwarding(isUnanimous));
+    expect(JSON.stringify(problem)).toMatch(/forwarding\.ts/);
     expect(problem?.trace).toBeDefined();
-  }
+  });
+
+  it.each([true, false])("if it replays a run that was stored with %s", async (counts) => {
+    const model = forwarding((proof) => proof.size > 0);
+    const declared = { ...model, countsInCertificates: counts };
+    const report = await check(declared);
+    const trace = { ...report, counterexample: report.counterexample! };
+    expect(() => replay(model, trace)).toThrow("give the model countsInCertificates");
+    expect(replay(declared, trace).outcome).toBe("violates");
+
+    const { counterexample } = await simulate(declared, { runs: 50 });
+    expect(follow(declared, counterexample!.path!).property).toBe("safe");
+  });
 });
 
-it("does not pass if the check of the second meaning reaches a limit", async () => {
-  // Only distinct votes let the second node store the certificate, which adds states.
-  const model = forwarding((proof) => lacksA(proof, null) && isUnanimous(proof), {
-    observe: ({ held }) => held !== null && !atLeast(1, held, isB),
+it("gives a size the meaning that the model has declared", async () => {
+  expect(await verdictOf(forwarding(isUnanimous), true)).toBe("holds-within-bounds");
+  expect(await verdictOf(forwarding(isUnanimous), false)).toBe("violated");
+});
+
+describe("a model needs no countsInCertificates", () => {
+  it.each<[string, Test]>([
+    ["stores a certificate", () => true],
+    ["looks for one vote", (proof) => atLeast(1, proof, isB)],
+    ["drops votes", (proof) => !atLeast(1, dropVotes(proof, isB))],
+    ["takes the highest vote", (proof) => highest(proof, isB, Number) === true],
+  ])("if it only %s", async (_, test) => {
+    const { verdict, warnings } = await check(forwarding(test));
+    expect(verdict).toBe("violated");
+    expect(warnings.join()).not.toContain("certificate");
   });
-  const options = { maxStates: (await check({ ...model, countsInCertificates: true })).states };
-  expect((await check({ ...model, countsInCertificates: true }, options)).stopped).toBeNull();
-  expect((await check(model, options)).verdict).toBe("budget-exceeded");
+
+  it("if it has no mixed certificate, and reads the contents of its votes", async () => {
+    const model = toyModelOf({
+      state: { votes: [S.ReadonlySet(Signed), empty] },
+      rules: {
+        Sign: (node, { value }, { self }) => {
+          const votes = add<Any>(node.votes, { by: self, value });
+          return become({ ...node, votes, done: contentsOf(votes).size > 1 });
+        },
+      },
+    });
+    expect((await check(model)).verdict).toBe("violated");
+  });
 });

@@ -16,22 +16,23 @@ import {
   Schema as S,
 } from "../../models/language/protocol.ts";
 import type { Any } from "../laws/table-models.ts";
-import { Signed, to, toyModelOf, Value } from "../proofs/flows/toy.ts";
+import { Signed, to, type Toy, toyModelOf, Value } from "../proofs/flows/toy.ts";
 import { forwarding, isB, Mixed, type Proof, type Test } from "./forwarding.ts";
 
 const REFUSAL = /^it counts the members of a certificate/;
 
+/** `forwarding`, in a model whose certificates have a member for each distinct vote. */
+const merging = (test: Test, more: Partial<Toy> = {}, maySend?: Test) =>
+  forwarding(test, { ...more, countsInCertificates: false }, maySend);
+
 describe.each<[string, Test]>([
-  ["atLeast in a callback", (proof) => [proof].some((votes) => atLeast(2, votes, { value: "b" }))],
+  ["atLeast", (proof) => atLeast(2, proof, { value: "b" })],
   ["atLeast on a copy", (proof) => atLeast(2, new Set([...proof].filter(isB)), isB)],
   [
     "atLeast on copied votes",
     (proof) => atLeast(2, new Set([...proof].map((vote) => ({ ...vote }))), isB),
   ],
-  [
-    "atLeast after dropVotes in a callback",
-    (proof) => [proof].some((votes) => atLeast(2, dropVotes(votes, { value: "a" }), isB)),
-  ],
+  ["atLeast after dropVotes", (proof) => atLeast(2, dropVotes(proof, { value: "a" }), isB)],
   ["a length", (proof) => [...proof].filter(isB).length === 2],
   ["a sum", (proof) => Array.from(proof.values()).reduce((sum) => sum + 1, 0) > 2],
   ["size", (proof) => proof.size >= 3],
@@ -39,16 +40,16 @@ describe.each<[string, Test]>([
   ["size after remove", (proof) => remove(proof, { value: "a" }).size >= 2],
 ])("a count by %s is refused", (_, test) => {
   it("in a search and in a simulation", async () => {
-    expect((await check(forwarding(test))).problem?.message).toMatch(REFUSAL);
-    expect((await simulate(forwarding(test), { runs: 20 })).problem?.message).toMatch(REFUSAL);
+    expect((await check(merging(test))).problem?.message).toMatch(REFUSAL);
+    expect((await simulate(merging(test), { runs: 20 })).problem?.message).toMatch(REFUSAL);
   });
 
   it("where the certificate is built, observed or given to a predicate", async () => {
     const shows: Any = ({ held }: Any) => held;
     for (const model of [
-      forwarding(() => true, {}, test),
-      forwarding(() => true, { observe: ({ held }) => held !== null && test(held, null) }),
-      forwarding(() => true, {
+      merging(() => true, {}, test),
+      merging(() => true, { observe: ({ held }) => held !== null && test(held, null) }),
+      merging(() => true, {
         observe: shows,
         holds: ({ node }) => !node.some((held: Any) => held !== null && test(held, null)),
       }),
@@ -57,38 +58,15 @@ describe.each<[string, Test]>([
   });
 });
 
-describe("a forwarded quorum of three votes keeps its counts", () => {
-  const verdictsOf = async (testOf: (count: number) => Test, more = {}) => [
-    (await check({ ...forwarding(testOf(3)), ...more })).verdict,
-    (await check({ ...forwarding(testOf(4)), ...more })).verdict,
-  ];
-
-  it.each<[string, (count: number) => Test]>([
-    ["directly", (count) => (proof) => atLeast(count, proof, isB)],
-    [
-      "in a local function, after dropVotes",
-      (count) => (proof) => {
-        const rest = dropVotes(proof, { value: "a" });
-        const isEnough = (votes: Proof) => atLeast(count, votes, isB);
-        return isEnough(rest);
-      },
-    ],
-  ])("if a helper calls atLeast %s", async (_, testOf) => {
-    expect(await verdictsOf(testOf)).toEqual(["violated", "holds-within-bounds"]);
-  });
-
-  it("for a count by hand, if the model asks for it", async () => {
-    const byHand = (count: number) => (proof: Proof) => [...proof].filter(isB).length >= count;
-    expect(await verdictsOf(byHand, { countsInCertificates: true })).toEqual([
-      "violated",
-      "holds-within-bounds",
-    ]);
-  });
-});
-
-it("keeps counts beside the size of another set", async () => {
-  const model = forwarding((proof) => empty.size < 2 * empty.size + 1 && atLeast(3, proof, isB));
-  expect((await check(model)).verdict).toBe("violated");
+it.each<[string, (count: number) => Test]>([
+  ["with atLeast", (count) => (proof) => atLeast(count, proof, isB)],
+  ["after dropVotes", (count) => (proof) => atLeast(count, dropVotes(proof, { value: "a" }), isB)],
+  ["by hand", (count) => (proof) => [...proof].filter(isB).length >= count],
+])("a model that keeps counts finds three votes in a forwarded quorum %s", async (_, testOf) => {
+  const verdictOf = async (count: number) =>
+    (await check(forwarding(testOf(count), { countsInCertificates: true }))).verdict;
+  expect(await verdictOf(3)).toBe("violated");
+  expect(await verdictOf(4)).toBe("holds-within-bounds");
 });
 
 it("lets a traitor drop the surplus votes of a certificate", async () => {
@@ -111,12 +89,13 @@ it("lets a traitor drop the surplus votes of a certificate", async () => {
     },
     quorum: "2",
     scenario: { parameters: { nodes: 3, traitors: 1 } },
+    countsInCertificates: true,
   });
   expect((await check(model)).verdict).toBe("violated");
 });
 
 it("refuses a comparison of size with a quorum of 2", async () => {
-  const model = forwarding((proof, { parameters }) => proof.size >= parameters.quorum, {
+  const model = merging((proof, { parameters }) => proof.size >= parameters.quorum, {
     quorum: "2",
   });
   expect((await check(model)).problem?.message).toMatch(REFUSAL);
@@ -138,8 +117,7 @@ it("refuses a count in a certificate that may have had more votes than it shows"
         const sends = atLeast(3, votes) ? [to(self, "Proof", { proof: contentsOf(votes) })] : [];
         return become({ ...node, votes }, ...sends);
       },
-      Proof: (node, { proof }) =>
-        become({ ...node, done: [proof].some((votes) => atLeast(2, votes, isB)) }),
+      Proof: (node, { proof }) => become({ ...node, done: atLeast(2, proof, isB) }),
     },
     quorum: "2",
   });
@@ -159,14 +137,14 @@ it.each<[string, Test]>([
   ["distinct values", (proof) => new Set([...proof].map(({ value }) => value)).size < 3],
   ["a member of a copy", (proof) => new Set(proof).has({ value: "b" })],
 ])("allows a test of %s", async (_, test) => {
-  expect((await check(forwarding(test))).verdict).toBe("violated");
+  expect((await check(merging(test))).verdict).toBe("violated");
 });
 
 it.each<Test>([
   (proof, { parameters }) => proof.size > parameters.nodes / 2,
   (proof, { nodes }) => proof.size > nodes.node.length / 2,
 ])("refuses a comparison of size with half of three nodes (%#)", async (test) => {
-  const model = forwarding(test, {
+  const model = merging(test, {
     quorum: "3",
     scenario: { parameters: { nodes: 3, traitors: 0 } },
   });
@@ -193,6 +171,7 @@ const keeping = (schema: Any, keep: (proof: Proof) => unknown, test: (kept: Any)
     },
     quorum: "2",
     scenario: { parameters: { nodes: 4, traitors: 2 } },
+    countsInCertificates: false,
   });
 
 it("counts in a certificate that an earlier step has stored", async () => {
@@ -201,7 +180,7 @@ it("counts in a certificate that an earlier step has stored", async () => {
     (proof) => proof,
     (kept: Proof) => atLeast(2, kept, isB),
   );
-  expect((await check(model)).verdict).toBe("violated");
+  expect((await check({ ...model, countsInCertificates: true })).verdict).toBe("violated");
 });
 
 it("warns of a size that is stored for a later step", async () => {

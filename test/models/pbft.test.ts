@@ -61,7 +61,8 @@ describe("the shared modules, from which users derive models", () => {
   it("let a view change choose among certificates", async () => {
     const statesWith = async (choose: Choose) => {
       const replica = { ...pbft.rules["replica"], ...viewChange({ choose }) };
-      const model = { ...pbft, rules: { ...pbft.rules, replica } } as typeof pbft;
+      const rules = { ...pbft.rules, replica };
+      const model = { ...pbft, rules, countsInCertificates: false } as typeof pbft;
       return (await check(model, { scenario: "single-votes", properties: ["agreement"] })).states;
     };
     expect(await statesWith((one) => one)).toBe(6_463);

@@ -40,16 +40,16 @@ export const PROOFS: readonly Mutant[] = [
     replace: "",
   },
   {
-    name: "an-ambiguous-size-counts-signers",
-    ...inSizes("checks/model/byzantine/certificate-size.ts"),
-    find: "!equal([result], callWithoutCopies(call))",
-    replace: "false",
+    name: "an-undeclared-size-counts-values",
+    ...inSizes("checks/model/merged-counts.ts"),
+    find: "if (isUndeclared(votes))",
+    replace: "if (false)",
   },
   {
-    name: "an-unfinished-second-meaning-confirms",
-    ...inSizes("checks/analyses/check/size-meanings.ts"),
-    find: "const result = isUnfinished",
-    replace: "const result = false",
+    name: "a-full-certificate-needs-no-declaration",
+    ...inSizes("models/language/merged-votes.ts"),
+    find: "further > 0 || undeclared",
+    replace: "further > 0",
   },
   {
     name: "too-few-voters-limit-the-votes",
@@ -87,7 +87,7 @@ export const PROOFS: readonly Mutant[] = [
   },
   {
     name: "a-stored-copy-hides-merged-votes",
-    ...inCounting("checks/model/instance.ts"),
+    ...inCounting("checks/model/byzantine/declared-counts.ts"),
     find: "findCertificateCopies(shapes)",
     replace: "[]",
   },

@@ -31,8 +31,8 @@ import {
   type Handler,
   withSchemaErrors,
   type RuleResult,
+  uncheckedOf,
 } from "../../model/apply.ts";
-import { uncheckedOf } from "../../model/byzantine/forgery.ts";
 import { firstDifference } from "../../model/first-difference.ts";
 import {
   fileUseOf,

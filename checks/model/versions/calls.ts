@@ -2,8 +2,7 @@
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { lateTag } from "../../../models/language/store-names.ts";
 import type { StoreState } from "../../../models/language/store-state.ts";
-import { callModel, type Handler, outcomesOfRule } from "../apply.ts";
-import { uncheckedOf } from "../byzantine/forgery.ts";
+import { callModel, type Handler, outcomesOfRule, uncheckedOf } from "../apply.ts";
 import type { Instance, Node } from "../instance.ts";
 import type { JointStep } from "../instance/joint-steps.ts";
 import { jointOutcomesOf, mayInitiate } from "../joint-rule.ts";

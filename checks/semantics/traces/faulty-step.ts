@@ -2,7 +2,6 @@
  * Finds the step of a counterexample at which a bug first acts. The run is replayed with the correct
  * rules, and up to that step both runs are equal.
  */
-import { isCopy } from "../../../models/language/counted-votes.ts";
 import { equal } from "../../../models/language/protocol.ts";
 import { unlessThrows, UsageError } from "../../base/errors.ts";
 import { isRecord, orNull } from "../../base/values.ts";
@@ -19,10 +18,7 @@ import { recordTrace } from "./round-counterexample.ts";
  * Returns null if the correct rules can take the whole run, as when a bug only declines an event.
  * @param correct the instance of the trace's scenario with the correct rules.
  */
-export const faultyStepOf = (correct: Instance, recorded: Counterexample): FaultyStep | null => {
-  // If only the bug counts in certificates, its trace lists equal votes that the correct rules merge.
-  // That difference must not make a step look faulty.
-  const trace = correct.signatures.keepsCounts ? recorded : withoutRepeatedVotes(recorded);
+export const faultyStepOf = (correct: Instance, trace: Counterexample): FaultyStep | null => {
   const replayed = (correct.inRounds ? correctTurnsOf : correctStepsOf)(correct, trace);
   if (replayed === null) return null;
 
@@ -39,15 +35,6 @@ export const faultyStepOf = (correct: Instance, recorded: Counterexample): Fault
       return { ...place, isDeclined: false, fields, missing, surplus };
   }
   return null;
-};
-
-/** Copies a trace, or a part of it, so that a certificate with the votes a, a, b has only a and b. */
-const withoutRepeatedVotes = <T>(value: T): T => {
-  if (Array.isArray(value))
-    return value.filter((item) => !isCopy(item)).map(withoutRepeatedVotes) as T;
-  if (!isRecord(value)) return value;
-  const fields = Object.entries(value).map(([name, part]) => [name, withoutRepeatedVotes(part)]);
-  return Object.fromEntries(fields) as T;
 };
 
 /** Replays as many of a trace's steps as are possible; null if the trace cannot even begin. */

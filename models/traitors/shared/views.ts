@@ -7,10 +7,6 @@ export { leaderOf } from "../../language/protocol.ts";
  */
 export const BYZANTINE_QUORUM = "> (n + t) / 2";
 
-/** The value of `BYZANTINE_QUORUM` for some parameters. */
-export const quorumOf = ({ nodes, traitors }: Record<"nodes" | "traitors", number>): number =>
-  Math.floor((nodes + traitors) / 2) + 1;
-
 /** The value that a loyal leader proposes when no lock constrains its choice. */
 export const valueOf = (view: number): "a" | "b" => (view % 2 === 0 ? "a" : "b");
 

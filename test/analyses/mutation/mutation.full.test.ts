@@ -476,6 +476,7 @@ it("mutates a rule that counts in a certificate, although the first scenario lac
     const Show = (node, { proof }) => become({ ...node, agrees: !atLeast(2, proof, { value: 1 }) });
     export default model({
       name: "court",
+      countsInCertificates: true,
       population: ({ judges }) => ({ voter: 1, judge: judges }),
       initial: { voter: () => [become({})], judge: () => [become({ agrees: false })] },
       rules: { voter: { Cast }, judge: { Show } },

@@ -77,6 +77,7 @@ describe("runs of flows", () => {
             atLeast(2, proof, "b") ? become({ ...node, done: true }) : null,
         },
         quorum: "n - 1",
+        countsInCertificates: true,
       });
       const { run } = await findRun(model, {}, sized(n, 2));
       // All loyal nodes but one sign, and then the certificate arrives.

@@ -62,6 +62,8 @@ const signing = (proof: unknown, rules: Toy["rules"], more: Partial<Toy> = {}): 
   rules: { Vote: () => null, Proof: (node) => finish(node), ...rules },
   ...more,
 });
+const counting = (rules: Toy["rules"], more: Partial<Toy> = {}): Toy =>
+  signing(Mixed, rules, { ...more, countsInCertificates: true });
 const acceptsB: ToyRule = (node, { proof }) => finish(node, proof.value === "b");
 
 const A = { value: "a" };
@@ -275,19 +277,19 @@ const DECIDED: Record<string, readonly [Toy, violated: Size | null, safe: Size |
     SignA,
     Proof: (node, { proof }) => finish(node, !atLeast(1, proof, "a")),
   }, { quorum: "2" }), [4, 2], [3, 1]],
-  "each traitor signs once in a mixed certificate": [signing(Mixed, {
+  "each traitor signs once in a mixed certificate": [counting({
     SignA,
     Proof: (node, { proof }) => finish(node, atLeast(2, proof, "b")),
   }), [4, 2], [3, 1]],
-  "a mixed certificate has too few votes for a value": [signing(Mixed, {
+  "a mixed certificate has too few votes for a value": [counting({
     SignA,
     Proof: (node, { proof }) => finish(node, !atLeast(2, proof, "a")),
   }), [4, 2], [3, 1]],
-  "a mixed certificate has more signers than it needs": [signing(Mixed, {
+  "a mixed certificate has more signers than it needs": [counting({
     SignA,
     Proof: (node, { proof }) => finish(node, atLeast(4, proof)),
   }, { quorum: "2" }), [4, 1], [3, 1]],
-  "one signature fills a counted certificate": [signing(Mixed, {
+  "one signature fills a counted certificate": [counting({
     Proof: (node, { proof }, { parameters }) => finish(node, atLeast(parameters.quorum, proof, "b")),
   }, { quorum: "t + 1", flaws: [passesFor(Signed, Mixed)] }), [3, 1], [2, 0]],
   "a traitor is one voter": [voting({
@@ -390,7 +392,7 @@ const REFUSED: readonly (readonly [reason: string, Toy])[] = [
   ["may forge the certificate", proving(Mixed, (votes) => contentsOf(votes))],
   ["may count a signer twice", proving(Mixed, (votes, quorum) => atLeast(quorum, votes) && contentsOf(votes))],
   ["without contentsOf", proving(Mixed, () => add(empty, { value: "a" }))],
-  ["counts the members of a certificate", signing(Mixed, { Proof: (node, { proof }) => finish(node, [proof].some((votes) => atLeast(2, votes))) })],
+  ["counts the members of a certificate", signing(Mixed, { Proof: (node, { proof }) => finish(node, atLeast(2, proof)) })],
   ["the voters of a certificate", signing(Mixed, { Proof: (node, { proof }) => finish(node, atLeastVoters(2, proof)) })],
   ["a voter in a certificate", signing(Mixed, { Proof: (node, { from, proof }) => finish(node, hasVoted(proof, from)) })],
   ["adds to a certificate", signing(Mixed, { Proof: (node, { proof }) => finish(node, add(proof, { value: "a" })) })],

@@ -28,6 +28,7 @@ export interface Toy {
   readonly scenario?: object;
   /** The flaws of signatures in the bug `flawed`. */
   readonly flaws?: readonly unknown[];
+  readonly countsInCertificates?: boolean;
 }
 
 export const Value = S.Literal("a", "b");
@@ -39,7 +40,7 @@ export const to: Any = vocabulary({
 }).to;
 
 export const toyModelOf = (toy: Toy): Model => {
-  const { rules, receives = {}, constant, flaws } = toy;
+  const { rules, receives = {}, constant, flaws, countsInCertificates } = toy;
   const fields = Object.entries({
     sent: [S.Boolean, false],
     done: [S.Boolean, false],
@@ -69,6 +70,7 @@ export const toyModelOf = (toy: Toy): Model => {
     population: ({ nodes }: Any) => (constant ? { node: constant, idle: nodes } : { node: nodes }),
     traitors: "traitors",
     thresholds: { quorum: toy.quorum ?? "3" },
+    ...(countsInCertificates !== undefined && { countsInCertificates }),
     initial: { node: () => [become(start)], ...(constant && { idle: () => [become({})] }) },
     rules: { node: rules, ...(constant && { idle: {} }) },
     properties: {

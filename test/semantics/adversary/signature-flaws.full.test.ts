@@ -89,6 +89,7 @@ describe("a bug with flawed signatures", () => {
       source: "a toy",
       population: () => ({ node: 3 }),
       traitors: "traitors",
+      countsInCertificates: false,
       initial: { node: () => [become({ values: 0 })] },
       rules: { node: { Show: (_, { proof }) => become({ values: proof.size }) } },
       properties: {

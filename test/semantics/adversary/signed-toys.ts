@@ -107,6 +107,7 @@ export const election = ({
     source: "this file",
     population: (given) => ({ voter: given.nodes }),
     traitors: "traitors",
+    countsInCertificates: false,
     initial: {
       voter: () => [become({ hasVoted: false, votes: empty, proved: empty, isDivided: false })],
     },

@@ -77,7 +77,7 @@ describe("does not blame an earlier step that sends a certificate with equal vot
     expect(JSON.stringify(report.counterexample)).not.toContain("~copy");
   });
 
-  it("in a bug that counts votes, although the correct rules do not", async () => {
+  it("in a bug of a model that keeps its counts", async () => {
     const correct = oneSlot.rules["replica"]!;
     const replica: typeof correct = {
       NewView: (node, event, context) => {
@@ -88,7 +88,8 @@ describe("does not blame an earlier step that sends a certificate with equal vot
         correct["Commit"]!(node, { ...event, view: Reflect.get(node, "view") }, context),
     };
     const bugs = { counts: { breaks: "agreement", in: "no-traitor", rules: { replica } } };
-    const report = await check({ ...oneSlot, bugs }, { bug: "counts", parameters: { views: 4 } });
+    const model = { ...oneSlot, bugs, countsInCertificates: true };
+    const report = await check(model, { bug: "counts", parameters: { views: 4 } });
     expect(JSON.stringify(report.counterexample)).toContain("~copy");
     expect(report.faultyStep).toMatchObject({ rule: "replica.Commit", isDeclined: true });
   });

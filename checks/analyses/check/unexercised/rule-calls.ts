@@ -13,7 +13,7 @@ import type { CallBranch } from "../../../engine/lemmas/graphs/rule-branches.ts"
 import { EvenSample } from "../../../engine/memos/sample.ts";
 import type { FoundStates } from "../../../engine/search/found.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
-import { uncheckedOf } from "../../../model/byzantine/forgery.ts";
+import { uncheckedOf } from "../../../model/apply.ts";
 import { jointOutcomesOf } from "../../../model/joint-rule.ts";
 import { NONE } from "../../../semantics/network/events.ts";
 
