@@ -126,7 +126,7 @@ describe("a model without countsInCertificates is refused", () => {
         Proof: (node, { proof }) => (proof.size >= 2 ? become({ ...node, done: true }) : null),
       },
       quorum: "1",
-      scenario: { parameters: { nodes: 3, traitors: 2 } },
+      scenario: { parameters: { nodes: 4, traitors: 2 } },
     });
     expect(await problemOf(model)).toMatch(UNDECLARED);
     expect(await verdictOf(model, true)).toBe("violated");

@@ -125,7 +125,7 @@ it("refuses a count in a certificate that may have had more votes than it shows"
 });
 
 it("refuses to look for a voter in a certificate", async () => {
-  const model = forwarding((proof, { self }) => hasVoted(proof as Any, self));
+  const model = merging((proof, { self }) => hasVoted(proof as Any, self));
   expect((await check(model)).problem?.message).toContain("which a certificate lacks");
 });
 

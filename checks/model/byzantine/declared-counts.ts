@@ -1,7 +1,8 @@
 /**
- * Applies `countsInCertificates` to what a model's schemas show. Reads of a certificate are refused
- * only when they happen, in `merged-counts.ts`.
+ * Applies `countsInCertificates` to a model's schemas, and to the traces that it replays. A read of a
+ * certificate is refused only when it happens, in `merged-counts.ts`.
  */
+import { COPY_FIELD } from "../../../models/language/counted-votes.ts";
 import {
   type CertificateCounts,
   UNDECLARED_COUNTS,
@@ -17,6 +18,7 @@ import {
 } from "../schema/counted-certificates.ts";
 import type { Shape } from "../schema/shape.ts";
 import { warn } from "../warnings.ts";
+import type { Signatures } from "./signatures.ts";
 
 /**
  * Returns how the model's rules build certificates, and warns of each ordinary set that may hold a
@@ -47,3 +49,20 @@ export const historyShapeOf = (model: Model, shape: Shape, nodes: number): Shape
   model.countsInCertificates === undefined
     ? withCertificateCounts(shape, "undeclared", nodes)
     : shape;
+
+/**
+ * Refuses a trace whose certificates keep their counts, if the model lacks the field. No rule would
+ * send those certificates, so the run would seem impossible, as if its violation had been fixed.
+ */
+export const refuseUndeclaredCounts = (
+  model: Model,
+  signatures: Signatures,
+  trace: object,
+): void => {
+  if (model.countsInCertificates !== undefined) return;
+  const hasMixed = signatures.certificates.some(({ isMixed }) => isMixed);
+  if (hasMixed && JSON.stringify(trace).includes(`"${COPY_FIELD}":`))
+    throw new UsageError(
+      "the certificates of this trace have a member for each signer; give the model countsInCertificates: true",
+    );
+};
