@@ -118,6 +118,38 @@ describe("a model without countsInCertificates is refused", () => {
       expect(await problemOf(model)).toMatch(UNDECLARED);
   });
 
+  it("if it reads a certificate in the history variable", async () => {
+    const base = forwarding(() => true);
+    const record = {
+      Proof: (past: Any, { proof }: Any) => ({ ...past, proof }),
+      Sign: (past: Any) => ({ ...past, isSplit: past.proof?.size > 1 }),
+    };
+    const model: Any = {
+      ...base,
+      vocabulary: {
+        ...base.vocabulary,
+        history: S.Struct({ proof: S.NullOr(Mixed), isSplit: S.Boolean }),
+      },
+      history: { initial: { proof: null, isSplit: false }, record: { node: record } },
+      rules: {
+        node: {
+          ...base.rules["node"],
+          Sign: (node: Any, ...rest: [Any, Any]) =>
+            base.rules["node"]!["Sign"]!(node, ...rest) ?? become(node),
+        },
+      },
+      properties: {
+        whole: {
+          ...base.properties["safe"],
+          observation: { history: ({ isSplit }: Any) => isSplit },
+          holds: ({ history }: Any) => !history,
+        },
+      },
+    };
+    expect(await problemOf(model)).toMatch(UNDECLARED);
+    expect(await verdictOf(model, false)).toBe("holds-within-bounds");
+  });
+
   it("if no votes have merged, since a traitor could add a signature", async () => {
     const model = toyModelOf({
       receives: { Vote: { vote: Signed }, Proof: { proof: Mixed } },

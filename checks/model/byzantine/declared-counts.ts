@@ -45,7 +45,7 @@ export const reviewCertificates = (
 };
 
 /** Adapts the schema of the history variable, whose certificates never keep their counts. */
-export const historyShapeOf = (model: Model, shape: Shape, nodes: number): Shape =>
+export const withHistoryCounts = (model: Model, shape: Shape, nodes: number): Shape =>
   model.countsInCertificates === undefined
     ? withCertificateCounts(shape, "undeclared", nodes)
     : shape;
