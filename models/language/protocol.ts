@@ -316,7 +316,8 @@ export function certificate(vote: S.Struct<S.Struct.Fields>, needed?: Bound): S.
 /**
  * Creates the schema of a certificate in which `needed` nodes have each signed a value, not
  * necessarily the same. It is a set of votes without their signers. A model that counts in it, or
- * reads its size or members, must set `countsInCertificates`; `highest` and `atLeast(1, ...)` need not.
+ * reads its size or members, must set `countsInCertificates`. A call of `highest`, or of `atLeast`
+ * with a threshold of 1, needs no such field.
  *
  * @example
  * ```ts

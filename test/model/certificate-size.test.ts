@@ -211,7 +211,7 @@ describe("a model needs no countsInCertificates", () => {
   it.each<[string, Test]>([
     ["stores a certificate", () => true],
     ["looks for one vote", (proof) => atLeast(1, proof, isB)],
-    ["drops votes", (proof) => !atLeast(1, dropVotes(proof, isB))],
+    ["drops votes", (proof) => !atLeast(1, dropVotes(proof, isB), isB)],
     ["takes the highest vote", (proof) => highest(proof, isB, Number) === true],
   ])("if it only %s", async (_, test) => {
     const { verdict, warnings } = await check(forwarding(test));
