@@ -114,6 +114,7 @@ const WRONG_PASSES = [
   "test/io/log-inputs.test.ts",
   "test/io/process-exit.full.test.ts",
   "test/io/source-digest.full.test.ts",
+  "test/io/store-pins.full.test.ts",
   "test/jobs/cache/check-cache.full.test.ts",
   "test/jobs/cache/unknown-inputs.full.test.ts",
   "test/jobs/checkpoint/command.full.test.ts",

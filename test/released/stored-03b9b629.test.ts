@@ -51,7 +51,6 @@ describe("a model whose store has version 2", () => {
     const source = read("claims.js");
     write(cwd, "wrong.js", source.replace("states: 345", "states: 344"));
 
-    // A pin of an older version only warns, so the wrong one fails only if version 2 is current.
     expect((await run("check --all claims.js --threads 1")).status).toBe(0);
     expect(await run("check wrong.js --threads 1")).toMatchObject({
       status: 1,
