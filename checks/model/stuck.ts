@@ -64,5 +64,5 @@ export const unlessStuck = async <T>(
 };
 
 /** Whether an error is a defect of the model, other than a call that has run out of time. */
-export const isModelError = (error: unknown): error is InvalidModel =>
+const isModelError = (error: unknown): error is InvalidModel =>
   error instanceof InvalidModel && !(error instanceof Stuck);

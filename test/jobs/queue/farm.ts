@@ -123,7 +123,7 @@ export class Farm {
     return this.inspect(async ({ streams, consumers }) => {
       const names = await streams.names().next();
       const infos = await Promise.all(names.map((name) => consumers.list(name).next()));
-      return infos.flat().map(({ config: _, ...state }) => state);
+      return infos.flat();
     });
   }
 
