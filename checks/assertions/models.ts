@@ -38,7 +38,7 @@ import { causeLines } from "../reports/check/diagnosis-text.ts";
 import { failingRunLines } from "../reports/check/failure-text.ts";
 import { mutationWarnings } from "../reports/check/mutation-text.ts";
 import { HEAP_LIMIT_TEXT, limitWords, problemLine } from "../reports/check/stop-text.ts";
-import { refusalText } from "../reports/check/strict-ending.ts";
+import { refusalText } from "../reports/render/refusals.ts";
 import { unexercisedNotes } from "../reports/check/unexercised-text.ts";
 import { choiceWords, faultTextsOf } from "../reports/render/command-lines.ts";
 import { lengthUnit, statesText } from "../reports/render/numbers.ts";

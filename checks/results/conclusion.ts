@@ -4,6 +4,7 @@
  * they cannot disagree about what passes.
  */
 import type { Cell } from "./bounds-report.ts";
+import type { RefusedCaveat } from "./caveats.ts";
 import type { CheckAllReport } from "./check-all-report.ts";
 import type { ConformResult } from "./conform-report.ts";
 import type { CoverReport } from "./cover-report.ts";
@@ -108,11 +109,20 @@ export const conclusionOfCheck = (
   return conclusion === "passed" ? "failed" : conclusion;
 };
 
-/** Makes a pass incomplete if the option `strict` has refused anything that it rests on. */
+/** Gives a pass the conclusion of the gravest caveat that refuses it. Other conclusions stay. */
 export const conclusionWithRefusals = (
   conclusion: Conclusion,
-  refused: CheckReport["refused"] = [],
-): Conclusion => (conclusion === "passed" && refused.length > 0 ? "incomplete" : conclusion);
+  refused: readonly RefusedCaveat[] = [],
+): Conclusion =>
+  conclusion === "passed"
+    ? worstConclusion(refused.map((refusal) => refusal.conclusion ?? "incomplete"))
+    : conclusion;
+
+/** The conclusion of any report: that of its verdict, unless a caveat refuses the pass. */
+export const conclusionOfReport = (report: {
+  readonly verdict: AnyVerdict;
+  readonly refused?: readonly RefusedCaveat[] | undefined;
+}): Conclusion => conclusionWithRefusals(conclusionOf(report.verdict), report.refused);
 
 /** The most severe conclusion of all checks. A run that has left out a model is incomplete. */
 export const conclusionOfAll = ({

@@ -1,7 +1,7 @@
 /** Which results of the option `mutate` need the user's attention. */
 import { listed } from "../base/text.ts";
 import type { MutantReport, MutationReport } from "./mutation-report.ts";
-import type { StrictRefusal } from "./report.ts";
+import type { RefusedCaveat } from "./caveats.ts";
 
 /** The words with which a comment in a model accepts the mutants of its code. */
 export const ACCEPTANCE = "accepted mutant";
@@ -17,7 +17,7 @@ export const placesText = (mutants: readonly MutantReport[]): string =>
   listed([...new Set(mutants.map(({ source }) => source))]);
 
 /** Returns what the option `strict` refuses: mutants that no property notices, or that were not decided. */
-export const refusalsOfMutation = (mutation: MutationReport): readonly StrictRefusal[] => {
+export const refusalsOfMutation = (mutation: MutationReport): readonly RefusedCaveat[] => {
   const accept = `or write "// ${ACCEPTANCE}: REASON" above the line`;
   const unnoticed = unacceptedMutants(mutation, "unnoticed");
   const undecided = unacceptedMutants(mutation, "undecided");

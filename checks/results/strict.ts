@@ -15,9 +15,10 @@ import {
   assumptionRemedy,
   assumptionText,
 } from "./assumptions.ts";
+import type { RefusedCaveat } from "./caveats.ts";
 import { SAMPLED_DENSE_TIME } from "./constants.ts";
 import type { FamilyReport } from "./prove-report.ts";
-import type { CheckReport, PropertyReport, StrictRefusal } from "./report.ts";
+import type { CheckReport, PropertyReport } from "./report.ts";
 
 /** The assumptions that make a pass a sample. No scenario can accept them. */
 export const SAMPLE_KINDS: readonly string[] = [
@@ -88,7 +89,7 @@ export const refusedFieldOfProof = (
     : {};
 
 const fieldOf = (
-  candidates: readonly StrictRefusal[],
+  candidates: readonly RefusedCaveat[],
   name: string,
   scenario: Scenario | undefined,
 ): Pick<CheckReport, "refused"> => {
@@ -104,7 +105,7 @@ const fieldOf = (
 };
 
 /** Reads the verdict's own assumptions, since `assumed` also has those of other properties. */
-const ofAssumptions = ({ assumptions = [], assumed = [] }: Assuming): readonly StrictRefusal[] =>
+const ofAssumptions = ({ assumptions = [], assumed = [] }: Assuming): readonly RefusedCaveat[] =>
   assumptions.map((text) => {
     const assumption = assumed.find((candidate) => assumptionText(candidate) === text);
     return assumption === undefined
@@ -112,7 +113,7 @@ const ofAssumptions = ({ assumptions = [], assumed = [] }: Assuming): readonly S
       : ofAssumption(assumption);
   });
 
-const ofAssumption = (assumption: Assumption): StrictRefusal => {
+const ofAssumption = (assumption: Assumption): RefusedCaveat => {
   const { kind } = assumption;
   const basis = SAMPLE_KINDS.includes(kind) ? "a sample, which suggests" : "the assumption";
   return {
@@ -122,7 +123,7 @@ const ofAssumption = (assumption: Assumption): StrictRefusal => {
   };
 };
 
-const ofSanityCheck = (entry: string): StrictRefusal => {
+const ofSanityCheck = (entry: string): RefusedCaveat => {
   const known = SANITY_CHECKS.find(({ matches }) => matches(entry));
   return known === undefined
     ? { kind: "unnamed", text: `a sample for ${entry}`, remedy: "leave out strict" }
@@ -134,7 +135,7 @@ const DECIDED = new Set<PropertyReport["status"]>(["holds", "met", "not-met", "o
 const ofProperty = (
   { name, status }: PropertyReport,
   scenario?: Scenario,
-): readonly StrictRefusal[] => {
+): readonly RefusedCaveat[] => {
   if (DECIDED.has(status)) return [];
   const text = `leaving out the property ${name} (${status})`;
   return status === "not-judged" && scenario?.skip?.includes(name) === true

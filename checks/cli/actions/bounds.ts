@@ -32,7 +32,7 @@ import { gridOf } from "../../reports/bounds/grid.ts";
 import { problemText } from "../../reports/check/failure-text.ts";
 import { problemEnding } from "../../reports/check/problem-ending.ts";
 import { problemLine } from "../../reports/check/stop-text.ts";
-import { refusalText, withRefusals } from "../../reports/check/strict-ending.ts";
+import { refusalText, withRefusals } from "../../reports/render/refusals.ts";
 import { overridesOf, subjectOfCheck } from "../../reports/check/titles.ts";
 import { type Assignment, choiceWords } from "../../reports/render/command-lines.ts";
 import { withEnding } from "../../reports/render/ending.ts";

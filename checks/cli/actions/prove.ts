@@ -18,7 +18,7 @@ import { withDefaults } from "../../model/instance/parameters.ts";
 import { sizeParametersOf } from "../../model/instance/thresholds.ts";
 import { print } from "../../model/schema/print.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
-import { withRefusals } from "../../reports/check/strict-ending.ts";
+import { withRefusals } from "../../reports/render/refusals.ts";
 import { automatonJson } from "../../reports/prove/automaton-json.ts";
 import { proveEnding, resilienceEnding } from "../../reports/prove/prove-ending.ts";
 import { proveText, resilienceText } from "../../reports/prove/prove-text.ts";

@@ -16,7 +16,7 @@ import type { Unexercised } from "../../results/report.ts";
 import { caveatNotes, qualifiersOf } from "../check/caveats.ts";
 import { failingRunLines } from "../check/failure-text.ts";
 import { problemLine } from "../check/stop-text.ts";
-import { refusalText } from "../check/strict-ending.ts";
+import { refusalText } from "../render/refusals.ts";
 import { unexercisedParts } from "../check/unexercised-text.ts";
 import { memoryText, secondsText, statesText } from "../render/numbers.ts";
 import { stripColours } from "../render/terminal.ts";

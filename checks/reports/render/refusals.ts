@@ -1,0 +1,19 @@
+/** Words why a verdict without a violation is no pass, and what to do about it. */
+import { nonEmptyTexts } from "../../base/text.ts";
+import type { RefusedCaveat } from "../../results/caveats.ts";
+import type { Ending } from "./ending.ts";
+
+export const refusalText = ({ text, remedy }: RefusedCaveat): string =>
+  nonEmptyTexts([text, remedy]).join(": ");
+
+/** Turns the ending of a pass into that of a refused one. Without refusals, it stays unchanged. */
+export const withRefusals = (ending: Ending, refused: readonly RefusedCaveat[] = []): Ending => {
+  const [first, ...others] = refused;
+  if (first === undefined) return ending;
+  return {
+    ...ending,
+    result: `${ending.result}, but ${first.text}`,
+    details: [...(ending.details ?? []), ...others.map(({ text }) => `Also, ${text}.`)],
+    next: first.remedy === "" ? undefined : { text: first.remedy },
+  };
+};
