@@ -6,9 +6,11 @@
  * its own value. Two successive trials give a factor, and the factors predict which trials would be
  * too large to be worth starting.
  */
+import type { Model } from "../../../../models/language/protocol.ts";
 import { picked } from "../../../base/values.ts";
 import { leastValueOf } from "../../../model/instance/parameters.ts";
 import type { Cost, Diagnosis, SmallerScenario } from "../../../results/diagnosis-report.ts";
+import { keepsQuorums } from "./quorums.ts";
 import type { Trials } from "./trials.ts";
 import { BUDGET_FIELDS, numbersIn, scenarioWith, type Variant } from "./variant.ts";
 
@@ -28,6 +30,13 @@ interface Dial {
   product: number;
 }
 
+/** The variants among which the trials choose. */
+interface VariantSpace {
+  readonly base: Variant;
+  /** Whether the model accepts a variant, and the variant keeps the model's quorums. */
+  readonly isAllowed: (variant: Variant) => boolean;
+}
+
 type Findings = Pick<Diagnosis, "costs" | "largest" | "estimated">;
 
 /** Up to this value a number rises by one. A larger number doubles, and is then bisected. */
@@ -37,19 +46,30 @@ const MAX_REFUSALS = 8;
 
 /** @param base bounds that all trials keep, since the scenario is infinite without them. */
 export const measureCosts = async (trials: Trials, base: Variant): Promise<Findings> => {
-  const dials = dialsOf(trials, base);
-  const ascent = new Ascent(trials, base, dials);
+  const original = trials.instanceWith(base);
+  if (original === null) return { costs: [], largest: null, estimated: null };
+
+  const given = { ...original.scenario.parameters, ...trials.options.parameters };
+  const isAllowed = (variant: Variant): boolean => {
+    const smaller = trials.instanceWith(variant);
+    return smaller !== null && keepsQuorums(original, smaller, Object.keys(given));
+  };
+  const space = { base, isAllowed };
+
+  const dials = dialsOf(trials, space, original.model, given);
+  const ascent = new Ascent(trials, space, dials);
   const largest = await ascent.climb();
   const costs = dials.flatMap(costOf).toSorted((a, b) => b.estimatedTotal - a.estimatedTotal);
   return { costs, largest, estimated: ascent.estimateFurther() };
 };
 
 /** Lists the parameters that were given, and the finite budgets, each set to its least value. */
-const dialsOf = (trials: Trials, base: Variant): readonly Dial[] => {
-  const instance = trials.instanceWith(base);
-  if (instance === null) return [];
-
-  const given = { ...instance.scenario.parameters, ...trials.options.parameters };
+const dialsOf = (
+  trials: Trials,
+  { base, isAllowed }: VariantSpace,
+  model: Model,
+  given: object,
+): readonly Dial[] => {
   const budgets = picked(scenarioWith(trials.scenario, base), ...BUDGET_FIELDS);
   const dials = [...numbersIn(given, ["parameters"]), ...numbersIn(budgets, [])]
     .filter(({ value }) => Number.isSafeInteger(value) && value > 0)
@@ -67,10 +87,10 @@ const dialsOf = (trials: Trials, base: Variant): readonly Dial[] => {
   // has been lowered, as with n > 3t.
   for (const dial of [...dials, ...dials]) {
     const [field, name] = dial.path;
-    const declared = field === "parameters" ? leastValueOf(instance.model, name) : 0;
+    const declared = field === "parameters" ? leastValueOf(model, name) : 0;
     const lowest = field === "faults" ? 0 : Math.max(1, declared);
     for (let value = lowest; value < Math.min(dial.least, lowest + MAX_REFUSALS); value++)
-      if (trials.instanceWith(variantOf(base, dials, dial, value)) !== null) {
+      if (isAllowed(variantOf(base, dials, dial, value))) {
         dial.least = value;
         dial.value = value;
       }
@@ -121,6 +141,7 @@ const progressOf = ({ value, least, target }: Dial): number =>
 class Ascent {
   readonly #trials: Trials;
   readonly #base: Variant;
+  readonly #isAllowed: VariantSpace["isAllowed"];
   readonly #dials: readonly Dial[];
   /** The states that a scenario may have, if it is to finish within the limits of the check. */
   readonly #limit: number;
@@ -130,10 +151,11 @@ class Ascent {
   #states: number | null = null;
   #largest: SmallerScenario | null = null;
 
-  constructor(trials: Trials, base: Variant, dials: readonly Dial[]) {
+  constructor(trials: Trials, { base, isAllowed }: VariantSpace, dials: readonly Dial[]) {
     const { report, options } = trials;
     this.#trials = trials;
     this.#base = base;
+    this.#isAllowed = isAllowed;
     this.#dials = dials;
     this.#limit = report.stopped === "depth" ? (options.maxStates ?? Infinity) : report.states;
   }
@@ -172,7 +194,7 @@ class Ascent {
     for (let dial; (dial = this.#nextDial(this.#limit / 2)) !== undefined;) {
       const to = nextValueOf(dial);
       const variant = variantOf(this.#base, this.#dials, dial, to);
-      if (this.#trials.instanceWith(variant) === null) dial.ceiling = dial.value;
+      if (!this.#isAllowed(variant)) dial.ceiling = dial.value;
       else {
         this.#states *= predictedFactor(dial, dial.value, to);
         dial.value = to;
@@ -226,7 +248,9 @@ class Ascent {
     dial.product *= dial.step.factor;
   }
 
-  #try(variant: Variant) {
+  async #try(variant: Variant): ReturnType<Trials["run"]> {
+    if (!this.#isAllowed(variant)) return { kind: "invalid" };
+
     const trials = this.#trials;
     const maxStates = Math.min(this.#limit, trials.statesLeft);
     return trials.run(variant, { ...picked(trials.options, "maxDepth"), maxStates });
