@@ -82,7 +82,11 @@ const extentRows = (report: WorldReport): readonly Row[] => {
 };
 
 /** Says which kinds of nondeterminism were explored exhaustively, and which only sampled. */
-const choicesText = ({ search: { choices = [], skipped = 0 } }: WorldReport): string => {
+const choicesText = ({ coverage, search }: WorldReport): string => {
+  const { choices = [], skipped = 0 } = search;
+  // The counts are those of systematic runs, which a consensus test makes only on request.
+  if (coverage.consensus !== undefined && choices.every(({ tried }) => tried === 0)) return "";
+
   const exhausted = choices.filter(({ depth }) => depth > 0);
   const sampled = choices
     .filter(({ depth }) => depth === 0)

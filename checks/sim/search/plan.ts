@@ -41,54 +41,21 @@ export interface Plan {
 
 /**
  * Plans the runs that follow the fault-free run. Without the option `deviations`, the systematic
- * runs try single deviations, and also combinations if the world is small enough.
+ * runs try single deviations, and also combinations if the world is small enough. A consensus test
+ * has only random runs, since they soon find any of its bugs that one deviation would show.
  */
 export const planWorldSearch = async (
   searcher: WorldSearcher,
   stopped: AfterRun,
 ): Promise<Plan> => {
   const { runs, deviations } = searcher.subject.settings;
-  if (deviations === null && contractOf(searcher.subject.world)) return planInFixedOrder(searcher);
+  if (deviations === null && contractOf(searcher.subject.world))
+    return planUpTo(0, randomJobs(runs - 1, WORLD_BATCHING.size));
 
   const spare = (runs - 1) * SHARE.other - searcher.singles.length;
   const deeperSizes = deviations === null ? await searcher.countDeeper(spare, stopped) : [];
   return planRuns(searcher, groupsOf(searcher), WORLD_BATCHING, { runs, deeperSizes });
 };
-
-/**
- * Plans the start of one endless sequence of runs, so that a larger search repeats a smaller one before
- * it goes on. A tenth of the runs try single deviations, until none is left.
- */
-const planInFixedOrder = (searcher: WorldSearcher): Plan => {
-  const { size, inARow } = WORLD_BATCHING;
-  const singles = interleave(groupsOf(searcher).map(inSpreadOrder));
-  const singlesPerRound = Math.round((size * inARow * SHARE.marked) / (1 - SHARE.marked));
-
-  const jobs: Job[] = [];
-  let random = 0;
-  let sampled = 0;
-  const left = (): number => searcher.subject.settings.runs - 1 - random - sampled;
-  while (left() > 0) {
-    for (let job = 0; job < inARow && left() > 0; job++) {
-      const from = random;
-      random += Math.min(size, left());
-      jobs.push({ kind: "random", from, to: random });
-    }
-
-    const firsts = singles.slice(sampled, sampled + Math.min(singlesPerRound, left()));
-    sampled += firsts.length;
-    if (firsts.length > 0) jobs.push({ kind: "systematic", deviations: 1, firsts });
-  }
-  return planUpTo(sampled === singles.length ? 1 : 0, jobs);
-};
-
-const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
-
-/** Reorders a list so that each of its prefixes is spread evenly over the whole list. */
-const inSpreadOrder = (items: readonly number[]): readonly number[] =>
-  range(items.length)
-    .toSorted((a, b) => ((a * GOLDEN_RATIO) % 1) - ((b * GOLDEN_RATIO) % 1))
-    .map((at) => items[at]!);
 
 /**
  * The overtakings that a pair of `w.races` tries right after its fault-free run. They replace its

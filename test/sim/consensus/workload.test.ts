@@ -1,6 +1,7 @@
 /** The requests that clients make of mature libraries. */
 import { expect, it } from "vitest";
 import type { ConsensusOptions } from "../../../checks/sim.ts";
+import { worldWords } from "../../reports/world-report-text.ts";
 import { type Change, searchPrimary } from "./primary.ts";
 
 const OPERATIONS = [
@@ -88,4 +89,10 @@ it("a larger search begins with the runs of a smaller one", async () => {
   };
   const [few, many] = [await runsOf(120), await runsOf(700)];
   expect(many.slice(0, few.length)).toEqual(few);
+});
+
+it("a search has only random runs, and its pass counts no single deviations", async () => {
+  const report = await searchPrimary(() => ({}), { duration: 120 }, { runs: 120 });
+  expect(report).toMatchObject({ verdict: "nothing-found", search: { runs: 120, random: 119 } });
+  expect(worldWords(report, { verbose: true })).not.toContain("sampled:");
 });
