@@ -18,7 +18,7 @@ import { assignmentWords } from "../reports/render/command-lines.ts";
 import { htmlOf } from "../reports/html.ts";
 import { progressLine } from "../reports/render/progress.ts";
 import { sanitize } from "../base/text.ts";
-import { conclusionOf } from "../results/conclusion.ts";
+import { conclusionOfReport } from "../results/conclusion.ts";
 import { execute, type ExitStatus, withConclusion } from "./execute.ts";
 import { flagOf } from "./options/declaration.ts";
 import type { RunFlags } from "./options/program-options.ts";
@@ -82,7 +82,7 @@ export const runTests = (flags: RunFlags, test: FaultTest): Promise<ExitStatus> 
 
       const command = test.commandOf(seed);
       const junit = runJunit(run);
-      const conclusion = conclusionOf(run.report.verdict);
+      const conclusion = conclusionOfReport(run.report);
       prepareDestination(folder, RUN_REPORT_FILES, true).write([
         jsonFileText("test", withConclusion(run.report, conclusion), folder),
         htmlOf(pageOfRun(run, command)),

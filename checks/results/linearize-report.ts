@@ -13,7 +13,7 @@ import {
   Text,
   Texts,
 } from "./fields.ts";
-import { caveatFields } from "./report.ts";
+import { caveatFields, RefusedSchema } from "./report.ts";
 
 /**
  * What a client asks of a service, such as `{ do: "write", value: 1 }`: `do` names the function,
@@ -139,6 +139,8 @@ const resultFields = {
   ),
   /** Unverified assumptions of the verdict `yes`. Each completes the phrase "assuming that". */
   assumptions: caveatFields.assumptions,
+  /** The caveats that keep the verdict from passing. Absent if there are none. */
+  refused: RefusedSchema,
 };
 /**
  * The result of `checkHistory`: whether the recorded calls satisfy the guarantee, and the evidence

@@ -2,7 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { recordOf, count, type Decoded, described, optional, struct, Texts } from "./fields.ts";
 import { historyReportFields } from "./linearize-report.ts";
-import { caveatFields } from "./report.ts";
+import { caveatFields, RefusedSchema } from "./report.ts";
 import { type TransactionsReport, transactionsReportFields } from "./transactions-report.ts";
 
 const Counts = S.Struct({
@@ -82,7 +82,7 @@ export const testReportFields = {
   program: described(Texts, "The program and its arguments."),
   /**
    * The outcome of the test:
-   * - `nothing-found`: the test passed;
+   * - `nothing-found`: the test passed, unless `refused` is set;
    * - `violated`: the system violated its guarantee;
    * - `vacuous`: some kind of call never succeeded;
    * - `budget-exceeded`: the run was interrupted, a final read got no response, or the checker
@@ -102,12 +102,14 @@ export const testReportFields = {
     Texts,
     "Why the verdict is no pass, where `history`, `transactions` and `validation` do not say it.",
   ),
-  /** Caveats about a passing test, such as a fault that was never injected. */
+  /** What limited the test, such as a node on which no call succeeded. */
   warnings: Texts,
   /**
    * Unverified assumptions of a passing test, such as the absence of faults that were not tried.
    */
   assumptions: caveatFields.assumptions,
+  /** The caveats that keep the verdict from passing. Absent if there are none. */
+  refused: RefusedSchema,
   problem: described(S.NullOr(Problem), "How the program broke the protocol."),
   bounds: Bounds,
   /**

@@ -11,7 +11,7 @@ import {
   Texts,
 } from "./fields.ts";
 import { ANOMALIES, type AnomalyName, LEVELS } from "./levels.ts";
-import { caveatFields } from "./report.ts";
+import { caveatFields, RefusedSchema } from "./report.ts";
 
 const LevelSchema = S.Literal(...LEVELS).annotations({ identifier: "Level" });
 
@@ -111,6 +111,8 @@ export const transactionsReportFields = {
    * Unverified assumptions of the verdict `possible`. Each completes the phrase "assuming that".
    */
   assumptions: caveatFields.assumptions,
+  /** The caveats that keep the verdict from passing. Absent if there are none. */
+  refused: RefusedSchema,
   /**
    * One example of each kind of anomaly found. The anomalies that violate `level` come first, and
    * the order is otherwise by severity.

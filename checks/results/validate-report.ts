@@ -14,6 +14,7 @@ import { LOG_CAVEAT_KINDS } from "./log-caveats.ts";
 import type { LogMapping, LogOptions } from "./log.ts";
 import {
   ProblemSchema,
+  RefusedSchema,
   type ReportSubject,
   type Stop,
   stopFields,
@@ -30,6 +31,8 @@ export interface ValidateOptions extends LogOptions {
   readonly mapping?: LogMapping | undefined;
   /** The name of a bug to inject, from the model's `bugs`. */
   readonly bug?: string | undefined;
+  /** The kinds of caveat that may be left open, such as `no-common-clock`. */
+  readonly accepts?: readonly string[] | undefined;
   /** Checks only the invariants with these names. */
   readonly properties?: readonly string[] | undefined;
   /**
@@ -226,6 +229,8 @@ export const validateReportFields = {
     S.Array(S.Struct({ kind: S.Literal(...LOG_CAVEAT_KINDS), about: Texts })),
     "Each assumption of the report as data: its kind, and the names that its text mentions.",
   ),
+  /** The caveats that keep the verdict from passing. Absent if there are none. */
+  refused: RefusedSchema,
   /** How many log lines were read, explained and skipped. */
   lines: described(
     struct<LineCounts>(lineCountsFields),

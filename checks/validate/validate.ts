@@ -18,8 +18,9 @@ import { host } from "../base/host/host.ts";
 import { Pacer } from "../base/pacer.ts";
 import { limitsOf, memoryLimitOf } from "../engine/search/limits.ts";
 import { toJsonRecord } from "../model/schema/to-json.ts";
+import { refusalsUnlessAccepted } from "../results/accepts-option.ts";
 import { UNSTOPPED } from "../results/constants.ts";
-import { logCaveatText } from "../results/log-caveats.ts";
+import { classifiedLogCaveat, logCaveatText } from "../results/log-caveats.ts";
 import type { Logs, LogSource } from "../results/log.ts";
 import type { Stop } from "../results/report.ts";
 import type { LineCounts, ValidateOptions, ValidateReport } from "../results/validate-report.ts";
@@ -139,6 +140,8 @@ const runSearch = async (
     ofTime: timeAssumptions.map(logCaveatText),
     assumptions: assumed.map(logCaveatText),
     assumed,
+    ...(verdict === "explained" &&
+      refusalsUnlessAccepted(assumed.map(classifiedLogCaveat), options.accepts)),
     lines: lineCounts(),
     nodes: logs
       .map(({ node, length, shared, stateFields }) => ({

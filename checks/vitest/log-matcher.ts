@@ -12,7 +12,7 @@ import { printError } from "../io/process/print-error.ts";
 import { validateEnding } from "../reports/validate/validate-ending.ts";
 import { validateBody } from "../reports/validate/validate-text.ts";
 import type { LimitOptions } from "../results/check-options.ts";
-import { conclusionOf } from "../results/conclusion.ts";
+import { conclusionOfReport } from "../results/conclusion.ts";
 
 const VERDICT_TEXTS = {
   explained: "they are explained",
@@ -30,16 +30,18 @@ export const checkLogsExplained = async (
   options: LogsOptions,
 ): Promise<MatcherResult> => {
   const report = await validateAny(model, logs, options);
-  const { verdict } = report;
+  const { verdict, refused } = report;
   // A passing test prints no report, so the report's warnings are printed here.
   for (const warning of report.warnings) printError(warning);
 
   const expectation = `be explained by ${model.name}`;
-  const isSatisfied = isPass(verdict);
-  const found = VERDICT_TEXTS[verdict];
+  const conclusion = conclusionOfReport(report);
+  const isSatisfied = refused === undefined ? isPass(verdict) : null;
+  const found =
+    refused === undefined ? VERDICT_TEXTS[verdict] : `unknown, since ${refused[0]!.text}`;
   const assertion = { subject: "the logs", expectation, isSatisfied, found };
   return matcherResult(context, assertion, () => [
     [validateBody(report).trimEnd()],
-    failureEndingLines(conclusionOf(verdict), validateEnding(report, options as LimitOptions)),
+    failureEndingLines(conclusion, validateEnding(report, options as LimitOptions)),
   ]);
 };

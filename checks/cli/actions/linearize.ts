@@ -20,7 +20,7 @@ import { historyBody } from "../../reports/histories/histories-text.ts";
 import { historyEnding } from "../../reports/histories/history-ending.ts";
 import { historiesTestText } from "../../reports/histories/test-file.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
-import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
+import { conclusionOfReport, worstConclusion } from "../../results/conclusion.ts";
 import { GUARANTEES, OBJECTS } from "../../results/constants.ts";
 import type { HistoryReport } from "../../results/linearize-report.ts";
 import type { Json } from "../../results/trace.ts";
@@ -39,6 +39,7 @@ const VERDICT_FLAGS = [
   "readsOfNil",
   "encoding",
   "negativeBalances",
+  "accepts",
 ] as const;
 
 export const runLinearize = async (
@@ -60,7 +61,7 @@ export const runLinearize = async (
     for (const history of histories) reports.push(await checkFile(session, history, flags));
 
     const results = reports.map((report) => ({
-      conclusion: conclusionOf(report.verdict),
+      conclusion: conclusionOfReport(report),
       body: () => historyBody(report),
       ending: historyEnding(report),
     }));
@@ -87,7 +88,7 @@ type HistoryChoices = Partial<CheckHistoryOptions>;
 const choicesOfFlags = async (flags: Flags<"linearize">): Promise<HistoryChoices> => {
   const { object, initial, consistency } = flags;
   return {
-    ...picked(flags, "negativeBalances"),
+    ...picked(flags, "negativeBalances", "accepts"),
     ...(consistency !== undefined && { guarantee: consistency }),
     ...(object !== undefined && { object: await resolveObject(object) }),
     ...(initial !== undefined && { initial: parseInitialValue(initial) }),
@@ -176,7 +177,7 @@ const loadHistory = async (
       ...readOptions,
       ...choices,
     });
-    const { operations, object, failed, skipped, warnings } = history;
+    const { operations, object, failed, skipped, nilReads, warnings } = history;
     validateOperations(operations, object);
 
     const name = typeof object === "string" ? object : "an object of your own";
@@ -191,6 +192,7 @@ const loadHistory = async (
       object,
       failed,
       skipped,
+      nilReads,
       warnings,
       ...withoutUndefined({ seconds: timeout, memory: maxMemory }),
     };

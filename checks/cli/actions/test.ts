@@ -5,6 +5,7 @@ import { commandLine } from "../../base/text.ts";
 import type { JournalEntry } from "../../harness/maelstrom/report.ts";
 import { testProgram } from "../../harness/maelstrom/test-program.ts";
 import { problemLine } from "../../reports/check/stop-text.ts";
+import { LOG_ACCEPTS } from "../../results/log-caveats.ts";
 import type { Flags } from "../commands/all.ts";
 import type { ExitStatus } from "../execute.ts";
 import {
@@ -44,7 +45,13 @@ export const runTest = async (
     validation:
       model === undefined
         ? undefined
-        : (folder) => commandLine("validate", model, folder, ...rerunFlagWords(logFlagsOf(flags))),
+        : (folder) =>
+            commandLine(
+              "validate",
+              model,
+              folder,
+              ...rerunFlagWords({ ...logFlagsOf(flags), ...logAcceptsOf(flags) }),
+            ),
     commandOf: (seed) =>
       commandLine(
         "test",
@@ -67,6 +74,12 @@ export const runTest = async (
 const logFlagsOf = (flags: Flags<"test">): Flags<"validate"> =>
   Object.fromEntries(Object.entries(flags).filter(([name]) => name in logs));
 
+/** The part of `--accepts` that concerns the logs. */
+const logAcceptsOf = (flags: Flags<"test">): Flags<"validate"> => {
+  const accepts = flags.accepts?.filter((kind) => LOG_ACCEPTS.includes(kind)) ?? [];
+  return accepts.length === 0 ? {} : { accepts };
+};
+
 /**
  * Returns a function that checks the nodes' logs against the model of `--model`; undefined without
  * that flag. The function is first tried on no logs, so that mistakes show before the test runs.
@@ -88,7 +101,14 @@ const prepareLogCheck = async (flags: Flags<"test">, nodes: readonly string[], t
   const mapping = flags.mapping === undefined ? undefined : await loadMapping(flags.mapping);
 
   const check = (paths: readonly string[], signal: AbortSignal) =>
-    checkLogs(loaded, mapping, paths, { ...logFlags, timeout }, signal, nodes);
+    checkLogs(
+      loaded,
+      mapping,
+      paths,
+      { ...logFlags, ...logAcceptsOf(flags), timeout },
+      signal,
+      nodes,
+    );
   const { model, problem } = await check([], new AbortController().signal);
   if (problem !== null) throw new UsageError(`${model}: ${problemLine(problem)}`);
   return check;

@@ -16,7 +16,7 @@ import { progressLine } from "../../reports/render/progress.ts";
 import type { FileReport } from "../../reports/transactions/transactions-wording.ts";
 import { transactionsEnding } from "../../reports/transactions/transactions-ending.ts";
 import { transactionsBody } from "../../reports/transactions/transactions-text.ts";
-import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
+import { conclusionOfReport, worstConclusion } from "../../results/conclusion.ts";
 import { type Level, parseLevel } from "../../results/levels.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Flags } from "../commands/all.ts";
@@ -37,10 +37,10 @@ export const runTransactions = async (
 
     const unreadable = files.filter((file) => !histories.some((history) => history.file === file));
     const given = { ...flags, consistency: histories[0]!.level };
-    const words = wordsOfFlags(given, ["consistency", "initial", "encoding"]);
+    const words = wordsOfFlags(given, ["consistency", "initial", "encoding", "accepts"]);
     const command = commandLine("transactions", ...files, ...words);
     const results = histories.map((report) => ({
-      conclusion: conclusionOf(report.verdict ?? "unknown"),
+      conclusion: conclusionOfReport({ verdict: "unknown", ...report }),
       body: () => transactionsBody(report),
       ending: transactionsEnding(report),
     }));
@@ -73,7 +73,7 @@ const checkFiles = (
   files: readonly string[],
   chosenLevel: Level | undefined,
   initial: Json | undefined,
-  { encoding, timeout: seconds, maxMemory: memory }: Flags<"transactions">,
+  { encoding, accepts, timeout: seconds, maxMemory: memory }: Flags<"transactions">,
 ): Promise<readonly FileReport[]> => {
   let isInterrupted = false;
   return readAll(files, async (file) => {
@@ -101,7 +101,7 @@ const checkFiles = (
       progress.clear();
     }
 
-    const report = check.reportFor(level);
+    const report = check.reportFor(level, accepts);
     isInterrupted = check.isInterrupted;
     return { file, ...report };
   });

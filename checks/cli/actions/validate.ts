@@ -18,7 +18,7 @@ import { progressLine } from "../../reports/render/progress.ts";
 import { validateEnding } from "../../reports/validate/validate-ending.ts";
 import { pageOfValidation } from "../../reports/validate/validate-page.ts";
 import { validateBody } from "../../reports/validate/validate-text.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import type { LogSource } from "../../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
 import type { Flags } from "../commands/all.ts";
@@ -36,7 +36,7 @@ export const runValidate = async (
   return execute(flags, "validate", async ({ limits, signal }) => {
     const report = await checkLogs(loaded, chosenMapping, paths, flags, signal);
     return {
-      conclusion: conclusionOf(report.verdict),
+      conclusion: conclusionOfReport(report),
       document: report,
       text: () => validateBody(report, flags.verbose),
       ending: () =>
@@ -64,7 +64,7 @@ const commandOf = (name: string, paths: readonly string[], flags: Flags<"validat
     maxRuleCalls,
   };
   const names = ["mapping", "nodes", "unlogged", "maxUnlogged", "window", "encoding"] as const;
-  const given = wordsOfFlags(printable, [...names, "unit", "jitter"]);
+  const given = wordsOfFlags(printable, [...names, "unit", "jitter", "accepts"]);
   const limits = flags.follow
     ? []
     : wordsOfFlags(printable, ["maxRuleCalls", "maxMemory", "timeout"]);
@@ -190,7 +190,7 @@ const optionsOf = (
   const assignments = assignmentsOf({ param, ...(typeof nodes === "number" && { nodes }) });
   return {
     ...picked(flags, "scenario", "bug", "unlogged", "maxUnlogged", "window"),
-    ...picked(flags, "unit", "jitter", "maxStates", "maxMemory"),
+    ...picked(flags, "unit", "jitter", "maxStates", "maxMemory", "accepts"),
     mapping: chosenMapping?.mapping,
     properties: flags.property,
     nodes: names,

@@ -1,6 +1,7 @@
 /** Declares `linearize` and `transactions`, the commands that check recorded histories. */
 import { INTERPRETATIONS } from "../../histories/formats/event.ts";
 import { GUARANTEES, OBJECTS } from "../../results/constants.ts";
+import { HISTORY_ACCEPTS, TRANSACTIONS_ACCEPTS } from "../../results/history-caveats.ts";
 import { type DeclaredCommand, flag, withHelpNote, option } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
 import { asTyped, choice } from "../options/values.ts";
@@ -32,9 +33,10 @@ const linearize = {
     readsOfNil: option(
       "--reads-of-nil <V>",
       "how to treat a read of nil: observed (there was no value) or skipped (ignored, as in " +
-        "Knossos); default: skipped in Jepsen's EDN, JSON and timeline, observed elsewhere",
+        "Knossos); default: both must pass in Jepsen's EDN, JSON and timeline, observed elsewhere",
       choice(INTERPRETATIONS),
     ),
+    accepts: shared.accepts(HISTORY_ACCEPTS),
     encoding: shared.encoding,
     timeout: withHelpNote(shared.searchTimeout, "; for each history (default: 60s)"),
     maxMemory: {
@@ -53,7 +55,7 @@ JSON lines (see docs/code/histories.md). The format is detected from the content
 compressed with gzip, - is standard input, and a run's folder stands for its history.
 
 Exit status: 0 if all histories are consistent, 1 if one is not or no call of it succeeded, 3 if a
-limit left one undecided, 2 if a file cannot be read (the other files are still checked).
+limit or a caveat left one open, 2 if a file cannot be read (the other files are still checked).
 `,
   examples: ["linearize history.edn --out answer"],
 } satisfies DeclaredCommand;
@@ -72,6 +74,7 @@ const transactions = {
       shared.initial,
       "(default: null, or in Jepsen's formats the one value that is read but never written)",
     ),
+    accepts: shared.accepts(TRANSACTIONS_ACCEPTS),
     encoding: shared.encoding,
     timeout: withHelpNote(shared.searchTimeout, "; for each history"),
     maxMemory: {
@@ -86,7 +89,7 @@ transactions append to lists, or write registers, and read them (see docs/code/t
 {:type :ok, :f :txn, :process 0, :value [[:append "x" 1] [:r "y" [1 2]]]}.
 
 Exit status: 0 if no history violates the isolation level, 1 if one does or committed nothing, 3 if
-a limit left one undecided, 2 if a file is not a valid history.
+a limit or a caveat left one open, 2 if a file is not a valid history.
 `,
   examples: ["transactions history.edn --out answer"],
 } satisfies DeclaredCommand;

@@ -3,6 +3,8 @@
  * another language, `validate` for its logs, and `test` for a running program under faults.
  */
 import { LATENCY_DISTS, TOPOLOGY_NAMES, WORKLOAD_NAMES } from "../../harness/maelstrom/names.ts";
+import { LOG_ACCEPTS } from "../../results/log-caveats.ts";
+import { RUN_ACCEPTS } from "../../results/run-caveats.ts";
 import {
   countOption,
   type DeclaredCommand,
@@ -91,6 +93,7 @@ const validate = {
     ),
     bug: shared.bug,
     property: shared.property,
+    accepts: shared.accepts(LOG_ACCEPTS),
     maxUnlogged: countOption(
       "--max-unlogged <N>",
       "maximum unlogged steps of a node between two of its lines (default: 3)",
@@ -131,7 +134,8 @@ A folder stands for its *.jsonl, *.ndjson and *.log files, and the folder of a r
 A file may be compressed with gzip, and - is standard input.
 
 Exit status: 0 if a run of the model explains the logs; 1 if none does, that run violates an
-invariant, or no rule fired; 2 if a log cannot be read; 3 if a limit left lines unexplained.
+invariant, or no rule fired; 2 if a log cannot be read; 3 if a limit left lines unexplained, or
+an invariant, a field or a named event was not checked.
 `,
   examples: ["validate two-phase-commit logs"],
 } satisfies DeclaredCommand;
@@ -196,6 +200,7 @@ const test = {
       rate: 50,
       concurrency: "2n",
     }),
+    ...underHeading("The run:", { accepts: shared.accepts([...RUN_ACCEPTS, ...LOG_ACCEPTS]) }),
     ...underHeading("The logs:", {
       model: textOption(
         "--model <MODEL>",
@@ -214,7 +219,7 @@ The program is a node: it reads and prints Maelstrom's messages as JSON lines, a
 error (see docs/code/harness.md). Put arguments that begin with a dash after --.
 
 Exit status: 0 if nothing was found, 1 for a violation or a vacuous run, 2 if the program cannot
-start or breaks the protocol, 3 if the run or its check did not finish.
+start or breaks the protocol, 3 if the run or its check did not finish, or left a caveat open.
 `,
   examples: ["test -w lin-kv --bin ./my-node --nodes 5 --time-limit 20s --fault partition"],
 } satisfies DeclaredCommand;

@@ -1,4 +1,5 @@
 /** Declares `cluster`, `serve` and `node`, the commands that run a protocol as real processes. */
+import { RUN_ACCEPTS } from "../../results/run-caveats.ts";
 import {
   type DeclaredCommand,
   flag,
@@ -59,6 +60,7 @@ const cluster = {
       shared.faults("cluster", processFaults("cluster"), " (default: all that apply)"),
       CHAOS_LOAD,
     ),
+    ...underHeading("The run:", { accepts: shared.accepts(RUN_ACCEPTS) }),
     ...shared.runOutput,
   },
   note: `
@@ -67,7 +69,8 @@ protocols a key-value store (see docs/learn/clusters.md). The options of a run, 
 --chaos; without it, JSON is a line for each event.
 
 Exit status of --chaos: 0 if nothing was found, 1 for a violation, a vacuous run or a cluster that
-does not recover, 2 if a node exits by itself, 3 if the run or its check did not finish.
+does not recover, 2 if a node exits by itself, 3 if the run or its check did not finish, or left
+a caveat open.
 `,
   examples: ["cluster raft --nodes 3", "cluster raft --chaos --fault crash,power-loss"],
 } satisfies DeclaredCommand;

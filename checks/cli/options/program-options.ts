@@ -61,6 +61,7 @@ export const runOptions = (flags: RunFlags, nodeCount: number) => ({
   recovery: atMost("--recovery", flags.recovery, MAX.seconds),
   availability: flags.availability,
   checkSeconds: flags.checkTimeout,
+  accepts: flags.accepts,
 });
 
 /**

@@ -2,6 +2,7 @@
  * The options that several commands share. Each has one name, parser and help text. A command may
  * append a note to the help text, or accept only some of the option's values.
  */
+import { validateAccepts } from "../../results/accepts-option.ts";
 import { faultNames, type Injector } from "../../results/faults.ts";
 import { STORE_FAULTS } from "../../results/store-faults.ts";
 import {
@@ -151,6 +152,17 @@ export const consistency = <Value>(parse: Parser<Value>) =>
   option("--consistency <NAME>", "the consistency model to check", parse);
 
 export const initial = textOption("--initial <VALUE>", "the value before the first write, as JSON");
+/** Declares `--accepts`, which takes the given kinds of caveat. */
+export const accepts = (kinds: readonly string[]) =>
+  repeatableOption(
+    "--accepts <KINDS>",
+    "pass although these caveats are open, separated by commas; a report names those it has",
+    (text, name) => {
+      const given = commaList(text, name);
+      validateAccepts(given, kinds, name);
+      return given;
+    },
+  );
 export const encoding = option(
   "--encoding <NAME>",
   "the file encoding, such as gbk or shift_jis (default: any UTF, else Latin-1)",

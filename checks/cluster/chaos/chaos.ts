@@ -15,6 +15,7 @@ import { Recorder, writeHistory } from "../../harness/run/recorder.ts";
 import type { RunReport } from "../../harness/run/report.ts";
 import { type DriveOptions, driveWorkload } from "../../harness/run/run-workload.ts";
 import type { KeyOptions } from "../../harness/workloads/keys.ts";
+import { runCaveat } from "../../results/run-caveats.ts";
 import { freeAddresses, urlOf } from "../addresses.ts";
 import { createFolders } from "../folders.ts";
 import { fetchStatuses, takesRequests } from "../http-client.ts";
@@ -118,9 +119,7 @@ const reportOf = (
 ): ProgramReport => {
   const { outages, refusals, signal } = cluster;
   const { problem, logs } = cluster.supervisor;
-  const refused = refusals.map(
-    ({ name, error }) => `a fault of the kind ${name} was not carried out: ${error}`,
-  );
+  const refused = refusals.map(({ name, error }) => runCaveat("declined-fault", name, error).text);
   const untested = run.bounds.faults.filter((kind) => {
     const countIn = (faults: readonly { name: string }[]) =>
       faults.filter(({ name }) => name === kind).length;

@@ -4,11 +4,12 @@ import { assertPlatformRuns } from "../../base/host/platform-support.ts";
 import { Random } from "../../base/random.ts";
 import { stableLatencies } from "../../histories/invariants/elements.ts";
 import { faultNames, type FaultOf } from "../../results/faults.ts";
+import { runCaveat } from "../../results/run-caveats.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
 import { isLinkFault } from "../nemesis/faults.ts";
 import { startupHintsOf } from "../processes/command.ts";
 import { MAX_VALIDATED_LOG } from "../processes/limits.ts";
-import { assumptionsOfRun, dropAssumptionsUnlessPassed } from "../run/assumptions.ts";
+import { assumptionsOfRun, dropAssumptionsUnlessPassed, withCaveats } from "../run/assumptions.ts";
 import { withValidation, worsenVerdict } from "../run/check-run.ts";
 import { Recorder, writeHistory } from "../run/recorder.ts";
 import type { RunReport } from "../run/report.ts";
@@ -108,17 +109,15 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
   const effective = run.faults.filter(
     ({ name }) => !ineffectiveFaults.some((kind) => kind === name),
   );
+  const caveats = ineffectiveFaults.map((name) => runCaveat("ineffective-fault", name, reason));
+  run = withCaveats(run, caveats, options.accepts);
   const report = dropAssumptionsUnlessPassed<ProgramReport>({
     ...run,
     assumptions: [
       ...assumptionsOfErrors(calls),
       ...assumptionsOf({ ...run, faults: effective }, network.hasUsedLinks),
     ],
-    warnings: [
-      ...run.warnings,
-      ...ineffectiveFaults.map((name) => `the fault ${name} had no effect: ${reason}`),
-      ...cluster.warnings,
-    ],
+    warnings: [...run.warnings, ...cluster.warnings],
     // A node that exits, hangs or violates Maelstrom's protocol ends the run early. The report's
     // `reasons` and `warnings` would only describe consequences of that, so they are replaced.
     ...(problem !== null && {
@@ -145,7 +144,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
 const assumptionsOf = (run: RunReport, hasUsedLinks: boolean): readonly string[] => {
   const known = faultNames("harness").filter((name) => hasUsedLinks || !isLinkFault(name));
   const assumptions = assumptionsOfRun(run, [...known, "clock skew"]);
-  const fsync = "nodes fsync what must survive a power loss (SIGKILL keeps unsynced files)";
+  const fsync = runCaveat("fsync").text;
   return run.faults.some(({ name }) => name === "crash") ? [...assumptions, fsync] : assumptions;
 };
 

@@ -4,6 +4,7 @@
  */
 import { listed, truncated } from "../../base/text.ts";
 import type { CasRefusal } from "../../histories/linearizability/history.ts";
+import { runCaveat } from "../../results/run-caveats.ts";
 import type { Json } from "../../results/trace.ts";
 import { Failed, type RecordedCall, type Request, thrownBy } from "../run/recorder.ts";
 import type { Workload } from "../run/workload.ts";
@@ -93,7 +94,7 @@ export const assumptionsOfErrors = (calls: readonly RecordedCall[]): readonly st
       });
       return kinds.length === 0
         ? []
-        : [`the error ${name} of ${listed([...new Set(kinds)])} says nothing about the key`];
+        : [runCaveat("unchecked-error", name, listed([...new Set(kinds)])).text];
     },
   );
 

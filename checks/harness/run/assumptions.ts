@@ -1,11 +1,14 @@
 /**
- * Lists the assumptions of a passing test run. Each text is printed after the words "assuming
- * that".
+ * The caveats of a test run: the assumptions of a pass, which follow the words "assuming that", and
+ * what the run has left untested.
  */
 import { listed } from "../../base/text.ts";
+import { refusalsUnlessAccepted } from "../../results/accepts-option.ts";
+import type { Caveat } from "../../results/caveats.ts";
+import { runCaveat } from "../../results/run-caveats.ts";
 import type { RunReport } from "./report.ts";
 
-const ONE_SAMPLE = "other runs are like this one, which is one sample";
+const ONE_SAMPLE = runCaveat("one-sample").text;
 
 /** What the checker of the run's history assumed. */
 export const assumptionsOfCheck = ({ history, transactions }: RunReport): readonly string[] => [
@@ -21,14 +24,11 @@ export const assumptionsOfCheck = ({ history, transactions }: RunReport): readon
 export const assumptionsOfRun = (run: RunReport, known: readonly string[]): readonly string[] => {
   const tried = run.bounds.faults.filter((kind) => run.faults.some(({ name }) => name === kind));
   const untried = known.filter((kind) => !tried.includes(kind));
-  const faults =
-    tried.length === 0
-      ? "no fault occurs"
-      : `no fault occurs but ${listed(tried, "or")}, one at a time`;
+  const triedText = tried.length === 0 ? "" : listed(tried, "or");
   return [
     ...assumptionsOfCheck(run),
     ONE_SAMPLE,
-    untried.length === 0 ? faults : `${faults} (not tried: ${untried.join(", ")})`,
+    runCaveat("other-faults", triedText, untried.join(", ")).text,
   ];
 };
 
@@ -41,11 +41,23 @@ export const assumptionsOfSystem = (run: RunReport): readonly string[] => {
   return (run.assumptions ?? []).filter((assumption) => !others.has(assumption));
 };
 
+/** Adds what a run has left untested to its warnings, and to `refused` if it refuses a pass. */
+export const withCaveats = <R extends RunReport>(
+  run: R,
+  caveats: readonly Caveat[],
+  accepts: readonly string[] | undefined,
+): R => {
+  const { refused: added = [] } = refusalsUnlessAccepted(caveats, accepts);
+  const refused = [...added, ...(run.refused ?? [])];
+  const warnings = [...new Set([...run.warnings, ...caveats.map(({ text }) => text)])];
+  return { ...run, warnings, ...(refused.length > 0 && { refused }) };
+};
+
 /**
- * Removes the assumptions from a report unless it passed. A later step, such as log validation, may
- * have turned a pass into a failure.
+ * Removes the assumptions and refusals from a report unless nothing was found. A later step, such
+ * as log validation, may have turned a pass into a failure.
  */
 export const dropAssumptionsUnlessPassed = <R extends RunReport>(run: R): R => {
-  const { assumptions: _, ...rest } = run;
+  const { assumptions: _, refused: __, ...rest } = run;
   return run.verdict === "nothing-found" ? run : (rest as R);
 };

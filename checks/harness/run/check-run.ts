@@ -2,6 +2,7 @@
  * Decides the verdict of a finished run from its history, its availability, and any validation of
  * the nodes' logs.
  */
+import { distinctBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import { readTransactionRecords } from "../../histories/formats/read-events.ts";
@@ -9,6 +10,7 @@ import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts
 import { checkHistory } from "../../histories/linearizability/check-history.ts";
 import { LimitedCheck } from "../../histories/transactions/check-transactions.ts";
 import { type AnyVerdict, type Conclusion, conclusionOf } from "../../results/conclusion.ts";
+import { HISTORY_ACCEPTS } from "../../results/history-caveats.ts";
 import type { Level } from "../../results/levels.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
 import { dropAssumptionsUnlessPassed } from "./assumptions.ts";
@@ -24,6 +26,8 @@ export interface CheckRunOptions {
   readonly availability?: number | undefined;
   /** The time limit of the checker, in seconds. Default: 60. */
   readonly checkSeconds?: number | undefined;
+  /** The kinds of caveat that may be left open, such as `uninjected-fault`. */
+  readonly accepts?: readonly string[] | undefined;
 }
 
 export const WORKLOAD_INTERRUPTED = "the run was interrupted";
@@ -73,8 +77,14 @@ export const checkRun = async (
     ["vacuous", checked.verdict === "vacuous" || untested.length > 0],
     ["budget-exceeded", unfinished.length > 0],
   ] as const;
+  const results = [checked.history, ...checked.transactions];
+  const refused = distinctBy(
+    results.flatMap((result) => result?.refused ?? []),
+    ({ text }) => text,
+  );
   return {
     ...checked,
+    ...(refused.length > 0 && { refused }),
     verdict: verdicts.find(([, applies]) => applies)?.[0] ?? checked.verdict,
     reasons: [...unavailable, ...(untested.length > 0 ? untested : checked.reasons), ...unfinished],
     ...statistics,
@@ -103,17 +113,20 @@ const runVerdict = (verdict: AnyVerdict): Verdict => VERDICTS[conclusionOf(verdi
 
 const checkCalls = async (
   recorder: Recorder,
-  { workload: { check }, checkSeconds: seconds = 60 }: CheckRunOptions,
+  { workload: { check }, checkSeconds: seconds = 60, accepts = [] }: CheckRunOptions,
   signal: AbortSignal | undefined,
 ): Promise<Checked> => {
-  if ("levels" in check) return checkTransactions(recorder, check.levels, seconds, signal);
+  if ("levels" in check) return checkTransactions(recorder, check.levels, seconds, accepts, signal);
 
   const failed = recorder.calls
     .filter(({ completion }) => completion?.outcome === "failed")
     .map(operationOf);
   const { guarantee = defaultGuarantee(check.object) } = check;
   const options = { ...check, failed, marksFinalReads: true, seconds, signal };
-  const result = await checkHistory(recorder.operations(), options);
+  const result = await checkHistory(recorder.operations(), {
+    ...options,
+    accepts: accepts.filter((kind) => HISTORY_ACCEPTS.includes(kind)),
+  });
   return {
     verdict: runVerdict(result.verdict),
     reasons: result.verdict === "vacuous" ? [result.reason!] : [],
@@ -127,6 +140,7 @@ const checkTransactions = async (
   recorder: Recorder,
   levels: readonly Level[],
   seconds: number,
+  accepts: readonly string[],
   signal: AbortSignal | undefined,
 ): Promise<Checked> => {
   if (levels.length === 0) throw new UsageError("a workload of transactions needs a level");
@@ -134,7 +148,7 @@ const checkTransactions = async (
   await limited.read((consume) => readTransactionRecords(recorder.history(), consume));
   await limited.analyse(signal);
 
-  const transactions = levels.map((level) => limited.reportFor(level));
+  const transactions = levels.map((level) => limited.reportFor(level, accepts));
   const worst =
     transactions.find(({ isExcluded }) => isExcluded) ??
     transactions.find(({ verdict }) => verdict !== "possible") ??
@@ -178,7 +192,9 @@ export const withValidation = async (
 ): Promise<RunReport> => {
   try {
     const validation = await validate();
-    return { ...worsenVerdict(run, runVerdict(validation.verdict)), validation };
+    const refused = [...(run.refused ?? []), ...(validation.refused ?? [])];
+    const merged = { ...run, ...(refused.length > 0 && { refused }), validation };
+    return worsenVerdict(merged, runVerdict(validation.verdict));
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     return worsenVerdict(run, "invalid-model", `the logs cannot be validated: ${error.message}`);

@@ -7,12 +7,15 @@ import {
   isFunction,
   isListOf,
   isText,
+  NAME_LIST,
   type Rule,
   SIGNAL,
   enforceOptionRules,
   whole,
 } from "../../base/options.ts";
 import { isRecord } from "../../base/values.ts";
+import { validateAccepts } from "../../results/accepts-option.ts";
+import { RUN_ACCEPTS } from "../../results/run-caveats.ts";
 import { type RecordedCall, Recorder, type Request } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
 import { type DriveOptions, driveWorkload } from "./run-workload.ts";
@@ -64,6 +67,7 @@ export const runWorkload = async <R extends Request>(
   options: RunOptions<R>,
 ): Promise<WorkloadRun> => {
   const valid = enforceOptionRules(options, "runWorkload", RULES, ["workload", "invoke"]);
+  validateAccepts(valid.accepts, RUN_ACCEPTS);
   const recorder = new Recorder();
   return { report: await driveWorkload({ ...valid, recorder }), calls: recorder.calls };
 };
@@ -107,6 +111,7 @@ const RULES: Readonly<Record<keyof RunOptions, Rule>> = {
   seed: whole(0),
   availability: ["a fraction from 0 to 1", (value) => isBetween(value, 0, 1)],
   checkSeconds: seconds(0.001),
+  accepts: NAME_LIST,
   signal: SIGNAL,
   onProgress: FUNCTION,
 };

@@ -1,10 +1,11 @@
 /** Runs a workload against a real system: calls under faults, healing, final reads, the check. */
 import { setMaxListeners } from "node:events";
 import { Random } from "../../base/random.ts";
+import { runCaveat } from "../../results/run-caveats.ts";
 import type { CallCounts } from "../../results/test-report.ts";
 import { defaultInterval, runNemesis, type Fault } from "../nemesis/schedule.ts";
 import { abortableSleep } from "../processes/sleep.ts";
-import { assumptionsOfRun, dropAssumptionsUnlessPassed } from "./assumptions.ts";
+import { assumptionsOfRun, dropAssumptionsUnlessPassed, withCaveats } from "./assumptions.ts";
 import { checkRun, WORKLOAD_INTERRUPTED, type CheckRunOptions } from "./check-run.ts";
 import { Clients, type Invoke } from "./clients.ts";
 import { Recorder, type RecordedCall, type Request } from "./recorder.ts";
@@ -158,15 +159,18 @@ export const driveWorkload = async <R extends Request>(
       version: 1,
       workload: workload.name,
       ...checked,
-      warnings: [
-        ...uninjected.map((name) => `the run ended before any fault of the kind ${name}`),
-        ...unresponsiveNodes(nodes, recorder.calls).map((node) => `no call to ${node} succeeded`),
-        ...new Set(checked.transactions.flatMap(({ notes = [] }) => notes)),
-      ],
+      warnings: checked.transactions.flatMap(({ notes = [] }) => notes),
       bounds: { seed, seconds, rate: rateLimit, concurrency, nodes, faults: faultNames, interval },
       faults: periods,
     };
-    return dropAssumptionsUnlessPassed({ ...run, assumptions: assumptionsOfRun(run, []) });
+    const caveats = [
+      ...uninjected.map((name) => runCaveat("uninjected-fault", name)),
+      ...unresponsiveNodes(nodes, recorder.calls).map((node) => runCaveat("silent-node", node)),
+    ];
+    return dropAssumptionsUnlessPassed({
+      ...withCaveats(run, caveats, options.accepts),
+      assumptions: assumptionsOfRun(run, []),
+    });
   } finally {
     clearInterval(progressTimer);
     options.signal?.removeEventListener("abort", abort);

@@ -13,6 +13,7 @@ import {
   type Operation,
   type OwnObject,
 } from "../linearizability/history.ts";
+import { isNilStep } from "../linearizability/nil-reads.ts";
 import { callsOf } from "../linearizability/validate.ts";
 import { isRead } from "../linearizability/values.ts";
 import { excerptForError, toArithmeticValue, isJsonList } from "./entry.ts";
@@ -34,7 +35,7 @@ export interface ReadHistoryOptions {
   readonly failedCas?: Interpretation;
   /**
    * Whether a read of nil shows that there was no value (`observed`) or is dropped (`skipped`). The
-   * default depends on the format.
+   * default depends on the format. Where it is to drop them, `checkHistory` tries both readings.
    */
   readonly readsOfNil?: Interpretation;
 }
@@ -56,6 +57,11 @@ export interface History {
    * `failedCas` and `readsOfNil`.
    */
   readonly skipped: number;
+  /**
+   * The calls from which a read of nil was dropped although `readsOfNil` was not given.
+   * `checkHistory` checks the history with them too.
+   */
+  readonly nilReads: readonly Operation[];
   /** Counts of the other records that are not checked, such as `{ "nemesis event": 4 }`. */
   readonly ignored: Ignored;
   /** Guesses that the reader made and that the verdict depends on, such as sorting by timestamp. */
@@ -93,14 +99,16 @@ export const readHistory = (
     options.object ??
     inferObject(others.length === 0 ? result.operations : [...result.operations, ...others]);
   const { operations, failed, skipped, strays } = classifyAbsentReads(result, object, options);
-  if (typeof object === "string") for (const group of [operations, failed]) adaptTo(object, group);
+  const nilReads = options.readsOfNil === undefined ? result.nilReads : [];
+  if (typeof object === "string")
+    for (const group of [operations, failed, nilReads]) adaptTo(object, group);
 
   const ignored = {
     ...(failed.length > 0 && { "failed call": failed.length }),
     ...(strays > 0 && { "unpaired outcome": strays }),
     ...read.ignored,
   };
-  return { operations, object, failed, skipped, ignored, warnings: read.warnings };
+  return { operations, object, failed, skipped, nilReads, ignored, warnings: read.warnings };
 };
 
 /**
@@ -124,7 +132,7 @@ const classifyAbsentReads = (
     : { ...paired, operations: byInvocation([...operations, ...absences]) };
 };
 
-interface Operations extends Pick<History, "operations" | "failed" | "skipped"> {
+interface Operations extends Pick<History, "operations" | "failed" | "skipped" | "nilReads"> {
   /** The reads that failed because their key does not exist, recorded with the response null. */
   readonly absences: readonly Operation[];
   /**
@@ -138,6 +146,7 @@ const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Oper
   const operations: Operation[] = [];
   const failed: Operation[] = [];
   const absences: Operation[] = [];
+  const nilReads: Operation[] = [];
   let skipped = 0;
   let strays = 0;
 
@@ -163,12 +172,14 @@ const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Oper
       else operations.push(createOperation(invoked, isAbsent ? "absent" : false, at));
     } else if ((policy.readsOfNil ?? defaultInterpretation) !== "skipped")
       operations.push(createOperation(invoked, answer, at, call));
-    else if (answer === null && isRead(call.do)) skipped++;
-    else if (call.do === "txn" && isJsonList(answer) && isJsonList(call["value"])) {
-      const isKept = (step: Json, place: number): boolean =>
-        !(isJsonList(step) && step[0] === "r" && isNil(answer[place]));
+    else if (answer === null && isRead(call.do)) {
+      skipped++;
+      nilReads.push(createOperation(invoked, answer, at, call));
+    } else if (call.do === "txn" && isJsonList(answer) && isJsonList(call["value"])) {
+      const isKept = (_: Json, place: number): boolean => !isNilStep(answer[place]);
       const steps = answer.filter(isKept);
       skipped += answer.length - steps.length;
+      if (steps.length < answer.length) nilReads.push(createOperation(invoked, answer, at, call));
       if (steps.length > 0 || answer.length === 0)
         operations.push(
           createOperation(invoked, steps, at, { ...call, value: call["value"].filter(isKept) }),
@@ -177,7 +188,7 @@ const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Oper
   };
 
   forEachPair(events, add, rejectOverlap);
-  return { operations: sortByStart(operations), failed, absences, skipped, strays };
+  return { operations: sortByStart(operations), failed, absences, skipped, nilReads, strays };
 };
 
 /**
@@ -194,8 +205,6 @@ const sortByStart = (operations: readonly Operation[]): readonly Operation[] => 
     if (numbers[at]! > 0) sorted.push(operations[numbers[at]! - 1]!);
   return sorted;
 };
-
-const isNil = (step: Json | undefined): boolean => isJsonList(step) && step[2] === null;
 
 const createOperation = (
   { event, at: start }: Indexed<InvocationEvent>,

@@ -2,6 +2,7 @@
 import { groupedBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
+import { historyCaveat } from "../../results/history-caveats.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
 import { byKey, keyText, sortedJson } from "../linearizability/values.ts";
@@ -54,7 +55,8 @@ export const bankChecker: InvariantChecker<Name> = {
             ? `no initial total is given, so the total of the only read, ${total.value}, was compared with nothing`
             : `no initial total is given: ${total.value} was inferred from the reads`,
         );
-        findings.assume(`the initial total is ${total.value}`);
+        const kind = completeReads.length === 1 ? "single-read" : "initial-total";
+        findings.assume(historyCaveat(kind, String(total.value)));
       }
 
       const balancedReads = completeReads.filter((read) =>
@@ -182,8 +184,10 @@ const checkTransfers = (
   const changes = part.filter(({ call }) => call.do === "transfer").flatMap(changesOf);
   const finals = reads.filter(({ isFinal }) => isFinal);
   const amounts = [...changes.map(({ amount }) => amount), ...Object.values(initial ?? {})];
-  if (initial === null || finals.length === 0 || !amounts.every(Number.isSafeInteger))
-    return findings.assume(UNCOMPARED);
+  const giveUp = (reason: string) => findings.assume(historyCaveat("uncompared-balances", reason));
+  if (initial === null) return findings.assume(historyCaveat("only-total"));
+  if (finals.length === 0) return giveUp("no read is marked as final");
+  if (!amounts.every(Number.isSafeInteger)) return giveUp("some amounts are not whole");
 
   const byAccount = groupedBy(changes, ({ account }) => account);
   const budget = { steps: SUMS_STEPS };
@@ -191,12 +195,12 @@ const checkTransfers = (
   // such a transfer could count as done for one account and as not done for another. With several
   // such transfers, state that gap as an assumption.
   if (part.filter(({ call, end }) => call.do === "transfer" && end === null).length > 1)
-    findings.assume("one choice of the transfers of unknown outcome explains all accounts");
+    findings.assume(historyCaveat("unknown-transfers"));
 
   for (const read of finals)
     for (const [account, balance] of Object.entries(read.answer as Record<string, number>)) {
       const sums = sumsFor(read, byAccount.get(account) ?? [], budget);
-      if (sums === null) return findings.assume(UNCOMPARED);
+      if (sums === null) return giveUp("too many have an unknown outcome");
       if (sums.allows(balance - initial[account]!)) continue;
       const { begun, done, sum } = sums;
       findings.report("wrong-balance", () => [
@@ -209,8 +213,6 @@ const checkTransfers = (
       break;
     }
 };
-
-const UNCOMPARED = "the balances match the transfers (only their total was checked)";
 
 const changesOf = (operation: Operation): readonly Change[] => {
   const { from, to, amount } = operation.call;

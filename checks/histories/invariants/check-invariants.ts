@@ -5,10 +5,10 @@
 import { UsageError } from "../../base/errors.ts";
 import type {
   CheckHistoryOptions,
-  CheckHistoryResult,
   Guarantee,
   ObjectKind,
   Operation,
+  QualifiedResult,
 } from "../linearizability/history.ts";
 import { byKey, mapKey } from "../linearizability/values.ts";
 import { bankChecker } from "./bank.ts";
@@ -108,7 +108,7 @@ const checkerOf = (object: AnyObject, guarantee: Guarantee): InvariantChecker | 
 export const checkInvariants = (
   operations: readonly Operation[],
   options: CheckHistoryOptions & { readonly guarantee: Guarantee },
-): CheckHistoryResult | null => {
+): QualifiedResult | null => {
   const checker = checkerOf(options.object, options.guarantee);
   if (checker === null) return null;
 

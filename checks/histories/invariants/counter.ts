@@ -1,6 +1,7 @@
 /** Checks an eventually consistent counter: each read is a possible sum of the adds. */
 import { firstIndex } from "../../base/collections.ts";
 import { counted } from "../../base/text.ts";
+import { historyCaveat } from "../../results/history-caveats.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
 import { byKey } from "../linearizability/values.ts";
 import { successfulReads } from "./elements.ts";
@@ -8,6 +9,7 @@ import {
   type InvariantChecker,
   type CheckerFindings,
   checkFinalMarks,
+  closingReads,
   takeLastAsFinal,
 } from "./findings.ts";
 import { subsetSums, type Sums, SUMS_STEPS, type SumsBudget, sumsFor } from "./subset-sums.ts";
@@ -36,16 +38,15 @@ export const counterChecker: InvariantChecker<Name> = {
       for (const { end } of adds)
         if (end !== null && !(end < (finals.at(-1)?.start ?? -Infinity))) {
           findings.count("add", "not checked: no final read began later");
-          findings.assume("the adds that no final read followed are not lost");
+          findings.assume(historyCaveat("no-final-read", "adds"));
         }
       if (adds.some(({ answer }) => typeof answer === "number")) {
         findings.note("the values that increments returned were not checked");
-        findings.assume("increments returned the right values");
+        findings.assume(historyCaveat("unchecked-increments"));
       }
-      if (finals.some(({ answer }) => answer !== finals[0]!.answer)) {
-        findings.note("the final reads differ from each other");
-        findings.assume("the replicas whose final reads differ will still converge");
-      }
+      const closing = isMarked ? finals : closingReads(part, reads);
+      if (closing.some(({ answer }) => answer !== closing[0]!.answer))
+        findings.assume(historyCaveat("replicas-differ", isMarked ? "final reads" : "last reads"));
     }
   },
 };

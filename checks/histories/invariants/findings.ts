@@ -4,13 +4,14 @@
  */
 import { getOrCreate } from "../../base/collections.ts";
 import { counted, truncated } from "../../base/text.ts";
+import { type HistoryCaveat, historyCaveat } from "../../results/history-caveats.ts";
 import type { HistoryAnomaly } from "../../results/linearize-report.ts";
 import type { Json } from "../../results/trace.ts";
 import {
   byInvocation,
   type CheckHistoryOptions,
-  type CheckHistoryResult,
   type Operation,
+  type QualifiedResult,
 } from "../linearizability/history.ts";
 import { sortedJson } from "../linearizability/values.ts";
 
@@ -38,7 +39,7 @@ export class CheckerFindings<Name extends string> {
   undecided: string | null = null;
   readonly #anomalies = new Map<string, { count: number; readonly example: Example }>();
   readonly #notes = new Set<string>();
-  readonly #assumptions = new Set<string>();
+  readonly #caveats = new Map<string, HistoryCaveat>();
   readonly #counts = new Map<string, { count: number; readonly noun: string }>();
 
   /** Counts a violation. Only the first of its kind is described. */
@@ -50,12 +51,9 @@ export class CheckerFindings<Name extends string> {
     this.#notes.add(text);
   }
 
-  /**
-   * Adds an assumption to a passing verdict.
-   * @param text is printed after "assuming that".
-   */
-  assume(text: string): void {
-    this.#assumptions.add(text);
+  /** Adds a caveat to a passing verdict. */
+  assume(caveat: HistoryCaveat): void {
+    this.#caveats.set(caveat.text, caveat);
   }
 
   /**
@@ -66,7 +64,7 @@ export class CheckerFindings<Name extends string> {
     getOrCreate(this.#counts, rest, () => ({ count: 0, noun })).count++;
   }
 
-  result(checker: InvariantChecker<Name>): CheckHistoryResult {
+  result(checker: InvariantChecker<Name>): QualifiedResult {
     const anomalies = checker.anomalies.flatMap((name): HistoryAnomaly[] => {
       const found = this.#anomalies.get(name);
       if (found === undefined) return [];
@@ -84,8 +82,8 @@ export class CheckerFindings<Name extends string> {
     const reason = this.undecided ?? (this.hasChecked ? null : checker.vacuity);
     const verdict = this.undecided === null ? "vacuous" : "unknown";
     if (reason !== null) return { verdict, conflict: null, reason, ...found };
-    const assumptions = [...this.#assumptions];
-    return { verdict: "yes", conflict: null, reason, ...found, assumptions };
+    const caveats = [...this.#caveats.values()];
+    return { verdict: "yes", conflict: null, reason, ...found, caveats };
   }
 }
 
@@ -125,5 +123,21 @@ export const checkFinalMarks = <Name extends string>(
 
 export const takeLastAsFinal = <Name extends string>(findings: CheckerFindings<Name>): void => {
   findings.note("no read is marked as final, so the last one was taken as final");
-  findings.assume("all replicas agree with the last read");
+  findings.assume(historyCaveat("last-read-as-final"));
+};
+
+/**
+ * For a history that marks no final reads: the last read of each node, or else of each client, if
+ * it began after every write had ended. Replicas that have converged agree in these reads.
+ */
+export const closingReads = (
+  operations: readonly Operation[],
+  reads: readonly Operation[],
+): readonly Operation[] => {
+  const lastWrite = operations.reduce(
+    (last, { call, start, end }) => (call.do === "read" ? last : Math.max(last, end ?? start)),
+    -Infinity,
+  );
+  const late = reads.filter(({ start }) => start > lastWrite);
+  return [...new Map(late.map((read) => [read.node ?? read.client, read])).values()];
 };

@@ -1,4 +1,5 @@
 /** Checks a grow-only set, as Jepsen's `set-full` does: no element is lost or invented. */
+import { historyCaveat } from "../../results/history-caveats.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
 import { byKey, mapKey } from "../linearizability/values.ts";
@@ -9,6 +10,7 @@ import {
   type FailedWriteOf,
   type CheckerFindings,
   checkFinalMarks,
+  closingReads,
   valueExcerpt,
   takeLastAsFinal,
 } from "./findings.ts";
@@ -35,6 +37,8 @@ export const setChecker: InvariantChecker<Name> = {
       const reads = successfulReads(part);
       const finals = isMarked ? reads.filter(({ isFinal }) => isFinal) : reads.slice(-1);
       if (!isLinearizable && !isMarked && reads.length > 0) takeLastAsFinal(findings);
+      if (!isLinearizable && !haveSameElements(isMarked ? finals : closingReads(part, reads)))
+        findings.assume(historyCaveat("replicas-differ", isMarked ? "final reads" : "last reads"));
 
       const elements = elementsOf(part, reads);
       const finalElements = elementsOf(part, finals);
@@ -51,6 +55,13 @@ export const setChecker: InvariantChecker<Name> = {
       if (isLinearizable && isSound) checkOrder(reads, elements, findings);
     }
   },
+};
+
+const haveSameElements = (reads: readonly Operation[]): boolean => {
+  const lists = reads.map(({ answer }) => answer as readonly Json[]);
+  if (lists.length < 2) return true;
+  const all = new Set(lists.flatMap((list) => list.map(mapKey)));
+  return lists.every(({ length }) => length >= all.size);
 };
 
 /**
@@ -114,7 +125,7 @@ const checkPresence = (
     // No final read shows whether this element has survived. Eventual consistency promises that it
     // will appear, so a pass must state that as an assumption. Linearizability promises nothing
     // beyond the recorded calls.
-    if (!isLinearizable) findings.assume("the elements that no final read followed are not lost");
+    if (!isLinearizable) findings.assume(historyCaveat("no-final-read", "elements"));
   }
   return true;
 };

@@ -15,22 +15,31 @@
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
+import { counted } from "../../base/text.ts";
+import { validateAccepts } from "../../results/accepts-option.ts";
 import { OBJECTS, GUARANTEES } from "../../results/constants.ts";
+import {
+  HISTORY_ACCEPTS,
+  type HistoryCaveat,
+  historyCaveat,
+  historyCaveatFields,
+} from "../../results/history-caveats.ts";
 import type { Json } from "../../results/trace.ts";
 import { checkInvariants, defaultGuarantee } from "../invariants/check-invariants.ts";
 import { smallestConflict } from "./conflicts/smallest.ts";
 import { searchParts, type OrderLimits, takeTurn } from "./decide.ts";
 import { isSessionGuarantee, refuteWithoutSearch, searchFor } from "./dispatch.ts";
 import {
-  assumptionsOfReading,
   byInvocation,
   type CheckHistoryOptions,
   type CheckHistoryResult,
   type HistorySpec,
   type Operation,
+  type QualifiedResult,
   takesInitial,
 } from "./history.ts";
 import type { RegisterStep } from "./multi-register.ts";
+import { countNilReads, withNilReads } from "./nil-reads.ts";
 import { normalFormOf } from "./normal-form.ts";
 import { validateOwnObject } from "./own-object.ts";
 import { unsupportedReason } from "./sessions.ts";
@@ -48,7 +57,7 @@ const STEPS_PER_OPERATION = 16;
 
 /**
  * Checks whether the recorded calls and responses of clients (a history) satisfy a consistency
- * guarantee, by default linearizability.
+ * guarantee, by default linearizability. The verdict `yes` is a pass only if `refused` is absent.
  *
  * @throws UsageError for an operation that the object does not support.
  * @example
@@ -74,28 +83,80 @@ export const checkHistory = async (
   if (typeof object === "string") expectOneOf("object", object, OBJECTS);
   else validateOwnObject(object);
   expectOneOf("guarantee", guarantee, GUARANTEES);
+  validateAccepts(options.accepts, HISTORY_ACCEPTS);
   validateOperations(operations, object);
 
   return checkValidHistory(operations, { ...options, guarantee });
 };
 
+type ValidOptions = CheckHistoryOptions & Pick<HistorySpec, "guarantee">;
+
 /** `checkHistory` for options and operations that are already validated. */
 export const checkValidHistory = async (
   operations: readonly Operation[],
-  options: CheckHistoryOptions & Pick<HistorySpec, "guarantee">,
+  options: ValidOptions,
 ): Promise<CheckHistoryResult> => {
-  const { guarantee } = options;
-  const result = checkInvariants(operations, options) ?? (await checkOrder(operations, options));
+  const { guarantee, accepts, warnings = [] } = options;
+  const { caveats = [], ...result } = await checkReading(operations, options);
   if (result.verdict !== "yes") return result;
-
-  const { assumptions: checkerAssumptions = [], ...bare } = result;
-  if (operations.some(hasSucceeded)) {
-    const assumptions = [...checkerAssumptions, ...assumptionsOfReading(options)];
-    return { ...bare, ...(assumptions.length > 0 && { assumptions }) };
+  if (!operations.some(hasSucceeded)) {
+    const holds = guarantee === "linearizable" ? guarantee : "consistent";
+    const reason = `no call succeeded, so it is trivially ${holds}`;
+    return { ...result, verdict: "vacuous", reason };
   }
 
-  const holds = guarantee === "linearizable" ? guarantee : "consistent";
-  return { ...bare, verdict: "vacuous", reason: `no call succeeded, so it is trivially ${holds}` };
+  const all = [
+    ...caveats,
+    ...(await caveatsOfSkipping(operations, options)),
+    ...warnings.map((warning) => historyCaveat("file-guess", warning)),
+  ];
+  return { ...result, ...historyCaveatFields(all, accepts) };
+};
+
+const checkReading = async (
+  operations: readonly Operation[],
+  options: ValidOptions,
+): Promise<QualifiedResult> =>
+  checkInvariants(operations, options) ?? checkOrder(operations, options);
+
+/**
+ * The caveats of a pass for which ambiguous responses were dropped. Reads of nil cause none if the
+ * history passes with them too.
+ */
+const caveatsOfSkipping = async (
+  operations: readonly Operation[],
+  options: ValidOptions,
+): Promise<readonly HistoryCaveat[]> => {
+  const { skipped = 0, nilReads = [] } = options;
+  const others = skipped - countNilReads(nilReads);
+  const caveats =
+    others > 0 ? [historyCaveat("skipped-responses", counted(others, "ambiguous response"))] : [];
+  if (nilReads.length === 0) return caveats;
+
+  const doubt = await doubtWithNilReads(operations, nilReads, options);
+  return doubt === null ? caveats : [historyCaveat("reads-of-nil", doubt), ...caveats];
+};
+
+/** Says why a history does not pass with its reads of nil; null if it does. */
+const doubtWithNilReads = async (
+  operations: readonly Operation[],
+  nilReads: readonly Operation[],
+  options: ValidOptions,
+): Promise<string | null> => {
+  try {
+    validateOperations(nilReads, options.object);
+    const restored = withNilReads(operations, nilReads);
+    const { verdict, conflict, reason } = await checkReading(restored, options);
+    if (verdict === "yes") return null;
+    if (verdict !== "no") return `with them it is undecided (${reason})`;
+
+    const inConflict = new Set(conflict);
+    const read = nilReads.find((operation) => inConflict.has(operation));
+    return read ? `the one in line ${read.line} is a violation` : "with them it has a violation";
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return `with them it is invalid (line ${error.message})`;
+  }
 };
 
 /**
@@ -110,8 +171,8 @@ type OrderOptions = CheckHistoryOptions & HistorySpec & { seconds: number; memor
 
 const checkOrder = async (
   operations: readonly Operation[],
-  options: CheckHistoryOptions & Pick<HistorySpec, "guarantee">,
-): Promise<CheckHistoryResult> => {
+  options: ValidOptions,
+): Promise<QualifiedResult> => {
   const hasInitial = takesInitial(options.object);
   const { initial = hasInitial ? defaultInitial(operations) : null } = options;
   const { seconds = DEFAULT_SECONDS, memory = DEFAULT_MEMORY_MIB } = options;
@@ -133,7 +194,7 @@ const checkOrder = async (
     ...result,
     conflict,
     ...(hasInitial && { initial }),
-    ...(isAssumed && { assumptions: [`the initial value is ${JSON.stringify(initial)}`] }),
+    ...(isAssumed && { caveats: [historyCaveat("initial-value", JSON.stringify(initial))] }),
   };
 };
 

@@ -1,7 +1,7 @@
 /** Types for histories of client operations, and for the options of checking them. */
 import type { SharedObject } from "../../../models/language/objects.ts";
-import { counted } from "../../base/text.ts";
 import type { GUARANTEES, OBJECTS, SEARCHED_OBJECTS } from "../../results/constants.ts";
+import type { HistoryCaveat } from "../../results/history-caveats.ts";
 import type { Call, CheckHistoryResult, Operation } from "../../results/linearize-report.ts";
 import type { Json } from "../../results/trace.ts";
 
@@ -84,9 +84,16 @@ export interface CheckHistoryOptions {
    * assumption.
    */
   readonly skipped?: number;
-  /** The warnings of `readHistory`. A passing result lists each as an assumption. */
+  /**
+   * The calls from which `readHistory` dropped a read of nil although `readsOfNil` was not given. A
+   * pass is refused unless the history passes with them too.
+   */
+  readonly nilReads?: readonly Operation[];
+  /** The guesses of `readHistory`. Each refuses a pass, unless `accepts` has `file-guess`. */
   readonly warnings?: readonly string[];
-  /** The time limit in seconds. Default: 60. */
+  /** The kinds of caveat that may be left open, such as `no-final-read`. */
+  readonly accepts?: readonly string[] | undefined;
+  /** The time limit in seconds, for each reading of `nilReads`. Default: 60. */
   readonly seconds?: number;
   /** The memory limit for the search, in MiB. Default: 512. */
   readonly memory?: number;
@@ -109,14 +116,7 @@ export interface AnyObject extends SharedObject<unknown, Operation, unknown> {
   readonly effectOf?: (operation: Operation) => Json;
 }
 
-/**
- * Returns the caveats that a pass must state because of problems in parsing the history file, such
- * as "skipping 2 ambiguous responses hides no violation". Each is printed after "assuming that".
- */
-export const assumptionsOfReading = ({
-  skipped = 0,
-  warnings = [],
-}: Pick<CheckHistoryOptions, "skipped" | "warnings">): readonly string[] => [
-  ...(skipped > 0 ? [`skipping ${counted(skipped, "ambiguous response")} hides no violation`] : []),
-  ...warnings.map((warning) => `the warning hides no violation (line ${warning})`),
-];
+/** The result of one way to read a history. The caveats apply only if the verdict is `yes`. */
+export interface QualifiedResult extends CheckHistoryResult {
+  readonly caveats?: readonly HistoryCaveat[];
+}

@@ -13,6 +13,8 @@
 import { Interrupted, OutOfMemory, UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
+import { validateAccepts } from "../../results/accepts-option.ts";
+import { TRANSACTIONS_ACCEPTS } from "../../results/history-caveats.ts";
 import { type Level, parseLevel } from "../../results/levels.ts";
 import type { Json } from "../../results/trace.ts";
 import type { TransactionsReport } from "../../results/transactions-report.ts";
@@ -39,11 +41,13 @@ export interface TransactionsOptions {
    * instead.
    */
   readonly initial?: Json;
+  /** The kinds of caveat that may be left open, such as `no-invocations`. */
+  readonly accepts?: readonly string[];
 }
 
 /**
  * Determines which isolation levels a record of database transactions violates, with an anomaly
- * such as a lost update as evidence.
+ * such as a lost update as evidence. The verdict `possible` is a pass only if `refused` is absent.
  *
  * @param operations native records, or maps in Jepsen's format: `type` is `invoke`, `ok`, `fail` or
  * `info`, `process` pairs completions with invocations, and `value` has the steps, such as
@@ -67,16 +71,21 @@ export interface TransactionsOptions {
  */
 export const transactions = (
   operations: readonly unknown[],
-  { level = "serializable", initial }: TransactionsOptions = {},
+  { level = "serializable", initial, accepts }: TransactionsOptions = {},
 ): TransactionsReport => {
   const checkedLevel = parseLevel(level);
+  validateAccepts(accepts, TRANSACTIONS_ACCEPTS);
   const { result: history, ...reading } = readTransactionRecords(operations, (events) =>
     new TxnHistory(() => {}, initial).read(events),
   );
 
   const findings = new TxnFindings();
   for (const _ of analyse(history, findings));
-  return transactionsReport({ history, findings, ...reading, stopped: null }, checkedLevel);
+  return transactionsReport(
+    { history, findings, ...reading, stopped: null },
+    checkedLevel,
+    accepts,
+  );
 };
 
 /**
@@ -168,9 +177,9 @@ export class LimitedCheck {
    * Builds the report for one isolation level. If a limit stopped the analysis, the verdict is
    * `unknown`, unless an anomaly found until then already violates the level.
    */
-  reportFor(level: Level): TransactionsReport {
+  reportFor(level: Level, accepts?: readonly string[]): TransactionsReport {
     const found = { history: this.#history, findings: this.#findings, stopped: this.#stopped };
-    return transactionsReport({ ...this.#reading, ...found }, level);
+    return transactionsReport({ ...this.#reading, ...found }, level, accepts);
   }
 
   async #runUntilLimit(work: () => Promise<void>): Promise<void> {

@@ -1,4 +1,5 @@
 /** The isolation anomalies that were found, with their explanations. */
+import type { HistoryCaveat } from "../../results/history-caveats.ts";
 import {
   ANOMALIES,
   type AnomalyName,
@@ -36,9 +37,9 @@ export const lostUpdate = (transactions: number[], read: string, wrote: string):
  * Collects isolation anomalies. Of each kind, it keeps the example with the shortest explanation.
  */
 export class TxnFindings {
-  /** Caveats for the report, such as that the history was too long for an exact check. */
+  /** Notes for the report, such as that the history was too long for an exact check. */
   readonly notes: string[] = [];
-  readonly #assumptions = new Map<string, readonly Level[]>();
+  readonly #caveats = new Map<string, readonly [HistoryCaveat, readonly Level[]]>();
   readonly #briefest = new Map<AnomalyName, { finding: TxnFinding; length: number }>();
 
   add(finding: TxnFinding): void {
@@ -51,17 +52,14 @@ export class TxnFindings {
     for (const finding of findings) this.add(finding);
   }
 
-  /**
-   * Adds an assumption to the passing verdicts of the given isolation levels.
-   * @param text is printed after "assuming that".
-   */
-  assume(text: string, levels: readonly Level[] = LEVELS): void {
-    this.#assumptions.set(text, levels);
+  /** Adds a caveat to the passing verdicts of the given isolation levels. */
+  assume(caveat: HistoryCaveat, levels: readonly Level[] = LEVELS): void {
+    this.#caveats.set(caveat.text, [caveat, levels]);
   }
 
-  assumptionsAt(level: Level): readonly string[] {
-    return [...this.#assumptions].flatMap(([text, levels]) =>
-      levels.includes(level) ? [text] : [],
+  caveatsAt(level: Level): readonly HistoryCaveat[] {
+    return [...this.#caveats.values()].flatMap(([caveat, levels]) =>
+      levels.includes(level) ? [caveat] : [],
     );
   }
 

@@ -3,6 +3,7 @@
  * within each list, and the dependencies between transactions that the list implies.
  */
 import { cached } from "../../base/collections.ts";
+import { historyCaveat } from "../../results/history-caveats.ts";
 import { LEVELS, strengthOf } from "../../results/levels.ts";
 import type { Dependencies, TxnEdge, KeyAnalysis, EdgeKind, Work } from "./dependencies.ts";
 import type { TxnFindings } from "./finding.ts";
@@ -34,8 +35,7 @@ export function* analyseLists(
     findings.addAll(internalFindings(list));
     findings.addAll(findingsInReads(list, history));
     const unseen = unseenOf(graph, list);
-    if (unseen.length > 1)
-      findings.assume("the appends that nobody read can be ordered", SNAPSHOT_LEVELS);
+    if (unseen.length > 1) findings.assume(historyCaveat("unread-appends"), SNAPSHOT_LEVELS);
     addEdges(graph, list, key, unseen);
     yield;
   }

@@ -3,6 +3,7 @@
  * anomalies that show on that register alone, and adds edges to the transactions' dependency graph.
  */
 import { cached } from "../../base/collections.ts";
+import { historyCaveat } from "../../results/history-caveats.ts";
 import { levelsAtLeast, type Order, ORDERS } from "../../results/levels.ts";
 import { type Dependencies, type TxnEdge, type KeyAnalysis, type Work } from "./dependencies.ts";
 import type { TxnFindings } from "./finding.ts";
@@ -36,7 +37,7 @@ export function* analyseRegisters(
           : "it is taken for the initial value; with --initial null, it is a garbage read"),
     );
   if (guessedInitial !== null && !history.isNative)
-    findings.assume(`the initial value is ${nameText(guessedInitial)}`);
+    findings.assume(historyCaveat("initial-value", nameText(guessedInitial)));
 
   for (const key of history.keys.keys()) {
     const register = registerAt(key);
@@ -48,7 +49,7 @@ export function* analyseRegisters(
 
   if (!tracesReads(history)) {
     findings.notes.push(ONLY_READS);
-    findings.assume("the values that were read are initial, or come from unrecorded writes");
+    findings.assume(historyCaveat("unrecorded-writes"));
     return { explain: (edge, txnName) => reasonOfReads(edge, history, txnName) };
   }
 
@@ -59,10 +60,7 @@ export function* analyseRegisters(
     conclude: () => {
       if (searchOrders(evidence, findings)) return;
       findings.notes.push(INEXACT);
-      findings.assume(
-        "the writes whose order is unknown can be ordered",
-        levelsAtLeast("snapshots", "none"),
-      );
+      findings.assume(historyCaveat("unordered-writes"), levelsAtLeast("snapshots", "none"));
     },
   };
 }

@@ -1,9 +1,13 @@
 /** Reports what the anomalies of a history mean for one isolation level. */
 import { counted } from "../../base/text.ts";
+import {
+  type HistoryCaveat,
+  historyCaveat,
+  historyCaveatFields,
+} from "../../results/history-caveats.ts";
 import { ANOMALIES, type Level, LEVELS, strengthOf, USUAL_LEVELS } from "../../results/levels.ts";
 import type { Anomaly, TransactionsReport } from "../../results/transactions-report.ts";
 import type { Consumed } from "../formats/event.ts";
-import { assumptionsOfReading } from "../linearizability/history.ts";
 import { type TxnFinding, type TxnFindings, forbiddenBy } from "./finding.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
 
@@ -14,7 +18,11 @@ export interface Analysis extends Omit<Consumed<unknown>, "result"> {
   readonly stopped: string | null;
 }
 
-export const transactionsReport = (analysis: Analysis, level: Level): TransactionsReport => {
+export const transactionsReport = (
+  analysis: Analysis,
+  level: Level,
+  accepts: readonly string[] | undefined,
+): TransactionsReport => {
   const { history, findings, ignored, stopped } = analysis;
   const levels = LEVELS.filter((candidate) => candidate === level || USUAL_LEVELS.has(candidate));
   const excluded = levels.filter((candidate) => findings.excludes(candidate));
@@ -26,7 +34,7 @@ export const transactionsReport = (analysis: Analysis, level: Level): Transactio
   const reason = stopped ?? vacuityOf(history);
   const undecided = stopped === null ? "vacuous" : "unknown";
   const notes = reason === null ? [...findings.notes, ...gapsOf(history, level)] : [];
-  const assumptions = reason === null && !isExcluded ? assumptionsOf(analysis, level) : [];
+  const caveats = reason === null && !isExcluded ? caveatsOf(analysis, level) : [];
   const rankOf = (finding: TxnFinding): number => (forbiddenBy(finding).includes(level) ? 0 : 1);
 
   return {
@@ -40,7 +48,7 @@ export const transactionsReport = (analysis: Analysis, level: Level): Transactio
     ...history.counts,
     ...(Object.keys(ignored).length > 0 && { ignored }),
     ...(notes.length > 0 && { notes }),
-    ...(assumptions.length > 0 && { assumptions }),
+    ...historyCaveatFields(caveats, accepts),
     anomalies: withoutRedundantCycles(findings.all(), levels)
       .toSorted((left, right) => rankOf(left) - rankOf(right))
       .map((finding) => anomalyOf(finding, history)),
@@ -93,23 +101,19 @@ const gapsOf = (history: TxnHistory, level: Level): readonly string[] => {
  * example, if even one committed transaction lacks its invocation (or its process), a level that
  * requires real-time (or per-process) order assumes that the transaction respects that order.
  */
-const assumptionsOf = (analysis: Analysis, level: Level): readonly string[] => {
-  const { history, findings } = analysis;
+const caveatsOf = (analysis: Analysis, level: Level): readonly HistoryCaveat[] => {
+  const { history, findings, warnings } = analysis;
   const [, order] = strengthOf(level);
   const lacks = (column: TxnHistory["starts"]): boolean =>
     history.outcomes.some((outcome, txn) => outcome === "committed" && column.get(txn) === MISSING);
   return [
-    ...findings.assumptionsAt(level),
-    !history.hasReads && "reads would have shown no anomaly (there are none)",
-    history.altered > 0 && "the steps that a completion lacks did not take effect",
-    order === "real-time" &&
-      lacks(history.starts) &&
-      "the transactions without an invocation respect real time",
-    order === "process" &&
-      lacks(history.processes) &&
-      "the transactions without a process keep the order of their clients",
-    ...assumptionsOfReading(analysis),
-  ].filter((assumption) => assumption !== false);
+    ...findings.caveatsAt(level),
+    !history.hasReads && historyCaveat("no-reads"),
+    history.altered > 0 && historyCaveat("altered-steps"),
+    order === "real-time" && lacks(history.starts) && historyCaveat("no-invocations"),
+    order === "process" && lacks(history.processes) && historyCaveat("no-processes"),
+    ...warnings.map((warning) => historyCaveat("file-guess", warning)),
+  ].filter((caveat) => caveat !== false);
 };
 
 const anomalyOf = (finding: TxnFinding, history: TxnHistory): Anomaly => {

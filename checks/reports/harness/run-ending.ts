@@ -13,6 +13,7 @@ import {
 } from "../histories/history-wording.ts";
 import { assumedPhrases } from "../render/assumption-list.ts";
 import type { Ending, NextStep } from "../render/ending.ts";
+import { withRefusals } from "../render/refusals.ts";
 import { REPORT_WIDTH, wrapToLines } from "../render/terminal.ts";
 import { anomalyCauses } from "../transactions/transactions-ending.ts";
 import { validateEnding } from "../validate/validate-ending.ts";
@@ -32,13 +33,16 @@ import {
  * @param earlierPasses how many runs with other seeds have passed before this one.
  */
 export const runEnding = (report: AnyRunReport, command?: string, earlierPasses = 0): Ending => {
-  const { workload, verdict, validation, warnings } = report;
+  const { workload, verdict, validation, refused = [] } = report;
+  const warnings = report.warnings.filter(
+    (warning) => !refused.some(({ text }) => text === warning),
+  );
   const logs = validation && validateEnding(validation);
   const ofLogs = (phrases: readonly string[] = []): readonly string[] =>
     phrases.length === 0 ? [] : [`for the logs: ${phrases.join("; ")}`];
   const logsFailed = validation !== undefined && conclusionOf(validation.verdict) === "failed";
 
-  return {
+  const ending: Ending = {
     subject: escapeAndTruncate(workload, 60),
     kind: "sample",
     result: fitted(resultOf(report, logsFailed ? logs!.result : null)),
@@ -52,6 +56,7 @@ export const runEnding = (report: AnyRunReport, command?: string, earlierPasses 
     warnings: [...warnings, ...(logs?.warnings ?? [])].map(fitted),
     next: nextOf(report, command),
   };
+  return withRefusals(ending, refused);
 };
 
 export const runAssumptions = (report: AnyRunReport): readonly string[] =>

@@ -4,14 +4,15 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { WorkloadRun } from "../../harness/run/library.ts";
 import { historyLines } from "../../harness/run/recorder.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import { printSubjectWarning } from "../check/caveats.ts";
 import { htmlOf } from "../html.ts";
 import { pageOfRun } from "./run-page.ts";
 import { runText } from "./run-text.ts";
 
 /**
- * Fails the calling test unless the result of `runWorkload` has the verdict `nothing-found`.
+ * Fails the calling test unless the result of `runWorkload` has the verdict `nothing-found`, and no
+ * caveat refuses it.
  *
  * @throws AssertionError whose message is the text of the report.
  * @example
@@ -25,8 +26,8 @@ import { runText } from "./run-text.ts";
  * @category Results
  */
 export const assertPassed = (run: WorkloadRun): void => {
-  if (conclusionOf(run.report.verdict) === "passed") {
-    // A passing test prints no report, so a fault that was never injected would go unnoticed.
+  if (conclusionOfReport(run.report) === "passed") {
+    // A passing test prints no report, so a node that never answered would go unnoticed.
     for (const warning of run.report.warnings)
       printSubjectWarning(run.report.workload, `warning: ${warning}`);
     return;
@@ -57,7 +58,7 @@ export const saveRun = (run: WorkloadRun, folder: string): void => {
 
   mkdirSync(folder, { recursive: true });
   write("history.jsonl", [...historyLines(run.calls)].join(""));
-  const conclusion = conclusionOf(run.report.verdict);
+  const conclusion = conclusionOfReport(run.report);
   write("test.json", `${JSON.stringify({ ...run.report, conclusion }, null, 2)}\n`);
   write("test.html", htmlOf(pageOfRun(run, command)));
 };

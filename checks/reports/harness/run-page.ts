@@ -1,6 +1,6 @@
 /** Builds the data of the HTML report on a test run against a real system. */
 import { counted, sanitize } from "../../base/text.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import type { StderrTail } from "../../results/test-report.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
 import { pageHeadline, withEnding } from "../render/ending.ts";
@@ -55,7 +55,7 @@ export const pageOfRun = (run: AnyRun, command: string): RunPage => {
 
 const validationText = (report: ValidateReport): string =>
   stripColours(
-    withEnding(validateBody(report, true), conclusionOf(report.verdict), validateEnding(report)),
+    withEnding(validateBody(report, true), conclusionOfReport(report), validateEnding(report)),
   );
 
 const logViewOf = ({ node, file, text, isCut }: StderrTail, maxLength: number): LogView => {

@@ -16,7 +16,7 @@ import type { ProgramRun } from "../../harness/maelstrom/report.ts";
 import { assumptionsOfCheck, assumptionsOfSystem } from "../../harness/run/assumptions.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { RunReport } from "../../harness/run/report.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import type { CallCounts, Latencies, ProgramFacts } from "../../results/test-report.ts";
 import {
   caveatText,
@@ -27,6 +27,7 @@ import {
   unwrittenValueHint,
   verdictText,
 } from "../histories/history-wording.ts";
+import { refusalText } from "../render/refusals.ts";
 import { filledRows, type Row, type Summary, type Wording } from "../render/summary.ts";
 import { firstFew } from "../render/terminal.ts";
 
@@ -53,7 +54,7 @@ export const runSummary = (report: AnyRunReport): Summary => {
   return {
     title: escapeAndTruncate(title, 200),
     bounds: boundsOf(report).map((clause) => escapeAndTruncate(clause, 200)),
-    conclusion: conclusionOf(report.verdict),
+    conclusion: conclusionOfReport(report),
     headline: escapeAndTruncate(headline, 600),
     sentences: [...sentences, ...reasonSentences(report)].map((text) =>
       escapeAndTruncate(text, 600),
@@ -92,7 +93,7 @@ const sentence = (text: string): string => `${capitalised(text)}.`;
 const boundsOf = (report: AnyRunReport): readonly string[] => {
   const { nodes, concurrency, seconds, rate, seed } = report.bounds;
   const { required } = report.availability;
-  const isPass = conclusionOf(report.verdict) === "passed";
+  const isPass = report.verdict === "nothing-found";
   const faults = report.bounds.faults.map((kind) =>
     isPass && !report.faults.some(({ name }) => name === kind) ? `${kind} (never injected)` : kind,
   );
@@ -107,14 +108,17 @@ const boundsOf = (report: AnyRunReport): readonly string[] => {
 };
 
 const wordingOf = (report: AnyRunReport): Wording => {
-  const { verdict, transactions, validation } = report;
+  const { verdict, transactions, validation, refused = [] } = report;
   const history = historyOf(report);
 
   switch (verdict) {
     case "nothing-found": {
       const assumptions = assumptionsOfCheck(report);
       return [
-        `no violation${caveatText({ assumptions })}`,
+        refused.length > 0
+          ? `no violation, but ${refused[0]!.text}`
+          : `no violation${caveatText({ assumptions })}`,
+        ...refused.map((refusal) => sentence(refusalText(refusal))),
         `The history of this run ${passedHistoryText(report)}.`,
         ...(validation ? [`The model ${validation.model} allows its logs.`] : []),
         "This is a test, not a proof: it is one sample, and another run may fail.",

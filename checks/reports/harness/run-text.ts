@@ -1,5 +1,5 @@
 /** Renders the report on a test run against a real system for a terminal. */
-import { conclusionOf } from "../../results/conclusion.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
 import { assumptionList } from "../render/assumption-list.ts";
@@ -39,7 +39,7 @@ const LAYOUT = { labelWidth: 10, breaksWords: true };
  * @category Results
  */
 export const runText = (run: AnyRun): string =>
-  withEnding(runBody(run), conclusionOf(run.report.verdict), runEnding(run.report));
+  withEnding(runBody(run), conclusionOfReport(run.report), runEnding(run.report));
 
 /** Renders all that precedes the ending: the bounds, the metrics, and the evidence of a failure. */
 export const runBody = (run: AnyRun): string => {

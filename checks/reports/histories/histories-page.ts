@@ -1,10 +1,11 @@
 /** Builds the pages of `linearize` and `transactions`: a verdict for each history, and why. */
 import { counted, sanitize } from "../../base/text.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import { LEVELS } from "../../results/levels.ts";
 import type { HistoryReport } from "../../results/linearize-report.ts";
 import { assumingText } from "../check/caveats.ts";
 import { pageHeadline } from "../render/ending.ts";
+import { refusalText } from "../render/refusals.ts";
 import { anomalyViewOf } from "../transactions/anomaly-view.ts";
 import { transactionsEnding } from "../transactions/transactions-ending.ts";
 import { type FileReport, transactionCounts } from "../transactions/transactions-wording.ts";
@@ -52,25 +53,30 @@ const pageOf = <Kind extends string, View extends FileVerdict>(
 });
 
 const viewOf = (report: HistoryReport): HistoryView => {
-  const { file, verdict, conflict, initial, reason, warnings = [] } = report;
+  const { file, conflict, initial, reason, warnings = [], refused = [] } = report;
+  const conclusion = conclusionOfReport(report);
   return {
     file: sanitize(file),
-    conclusion: conclusionOf(verdict),
-    headline: pageHeadline(conclusionOf(verdict), verdictText(report) + caveatText(report)),
+    conclusion,
+    headline: pageHeadline(conclusion, verdictText(report) + caveatText(report)),
     details: [
       subjectText(report),
       ...(initial === undefined ? [] : [`initially ${valueText(initial)}`]),
       ...(reason === null ? [] : [sentenceText(reason)]),
     ].join("; "),
-    remarks: [...warnings.map((text) => sentenceText(`line ${text}`)), ...remarksOf(report)],
+    remarks: [
+      ...refused.map(refusalText).map(sanitize),
+      ...warnings.map((text) => sentenceText(`line ${text}`)),
+      ...remarksOf(report),
+    ],
     conflict:
       conflict === null ? null : { sentence: timelineCaption(report), axis: timeAxisOf(conflict) },
   };
 };
 
 const transactionsView = (report: FileReport): TransactionsView => {
-  const { file, anomalies, reason, notes = [], alsoExcluded = [] } = report;
-  const conclusion = conclusionOf(report.verdict ?? "unknown");
+  const { file, anomalies, reason, notes = [], alsoExcluded = [], refused = [] } = report;
+  const conclusion = conclusionOfReport({ verdict: "unknown", ...report });
   const excluded = LEVELS.filter((level) => [...report.excluded, ...alsoExcluded].includes(level));
   return {
     file: sanitize(file),
@@ -81,7 +87,9 @@ const transactionsView = (report: FileReport): TransactionsView => {
     details: sanitize(transactionCounts(report).join(", ")),
     possible: reason === undefined ? LEVELS.filter((level) => !excluded.includes(level)) : [],
     excluded,
-    notes: (reason === undefined ? notes : [reason]).map(sanitize),
+    notes: [...refused.map(refusalText), ...(reason === undefined ? notes : [reason])].map(
+      sanitize,
+    ),
     anomalies: anomalies.map(anomalyViewOf),
   };
 };

@@ -2,6 +2,7 @@
 import { nonEmptyTexts } from "../../base/text.ts";
 import type { HistoryReport } from "../../results/linearize-report.ts";
 import type { Ending } from "../render/ending.ts";
+import { withRefusals } from "../render/refusals.ts";
 import { nonBreaking } from "../render/terminal.ts";
 import {
   conflictCauses,
@@ -26,8 +27,10 @@ export const historyEnding = (report: HistoryReport): Ending => {
   const { file, verdict, reason, assumptions = [], warnings = [] } = report;
   // A line break must not separate "linearizable" from the words that deny it.
   const result = nonBreaking(resultOf(report));
+  // The assumptions of a pass already name the guesses in reading the file.
+  const guesses = verdict === "yes" ? [] : warnings;
 
-  return {
+  const ending = {
     subject: file,
     result: `${result} (${subjectText(report)})`,
     details: nonEmptyTexts([
@@ -38,9 +41,10 @@ export const historyEnding = (report: HistoryReport): Ending => {
       ...historyNotes(report),
     ]),
     assumed: assumptions.map(sentenceText),
-    warnings: [...warnings.map((text) => sentenceText(`line ${text}`)), ...historyHints(report)],
+    warnings: [...guesses.map((text) => sentenceText(`line ${text}`)), ...historyHints(report)],
     next: NEXT_STEPS[verdict],
   };
+  return withRefusals(ending, report.refused);
 };
 
 const resultOf = (report: HistoryReport): string =>

@@ -110,7 +110,7 @@ const MAX_NOTES = 6;
 /** Suggests a command-line option that may change the verdict, if one is likely to. */
 export const historyHints = (report: HistoryReport): readonly string[] => {
   const { verdict, skipped } = report;
-  if ((verdict === "yes" || verdict === "vacuous") && skipped > 0)
+  if (verdict === "vacuous" && skipped > 0)
     return [
       "ambiguous responses can hide a lost write: " +
         "--reads-of-nil observed and --failed-cas observed check them",

@@ -2,6 +2,7 @@
 import { nonEmptyTexts } from "../../base/text.ts";
 import type { TransactionsReport } from "../../results/transactions-report.ts";
 import type { Ending } from "../render/ending.ts";
+import { withRefusals } from "../render/refusals.ts";
 import { anomalyViewOf } from "./anomaly-view.ts";
 import type { FileReport } from "./transactions-wording.ts";
 
@@ -16,7 +17,7 @@ const NEXT_STEPS = {
 
 export const transactionsEnding = (report: FileReport): Ending => {
   const { file, level, verdict = "unknown", reason, notes = [], assumptions = [] } = report;
-  return {
+  const ending = {
     subject: file,
     result: {
       possible: `the history has no anomaly that ${level} forbids`,
@@ -28,6 +29,7 @@ export const transactionsEnding = (report: FileReport): Ending => {
     assumed: assumptions,
     next: NEXT_STEPS[verdict],
   };
+  return withRefusals(ending, report.refused);
 };
 
 /** Names the gravest anomaly that the checked level forbids; empty if there is none. */

@@ -6,6 +6,7 @@ import type { ValidateReport } from "../../results/validate-report.ts";
 import { assumedPhrases } from "../render/assumption-list.ts";
 import { problemRemedy } from "../check/problem-ending.ts";
 import type { Ending } from "../render/ending.ts";
+import { withRefusals } from "../render/refusals.ts";
 import { checkedInLogs, logPlaceText, validateSummary } from "./validate-summary.ts";
 
 /** The ending repeats the first reason for a rejection, unless it is longer than this. */
@@ -20,13 +21,14 @@ export const validateEnding = (
   subject = "the logs",
 ): Ending => {
   const { notCovered = [], ...parts } = partsOf(report, limits);
-  return {
+  const ending = {
     subject,
     ...parts,
     notCovered: [...notCovered, ...logCaveatPhrases(report, "notCovered")],
     assumed: assumedPhrases(logCaveatPhrases(report, "assumed")),
-    warnings: [...report.warnings, ...logCaveatPhrases(report, "warnings")],
+    warnings: report.warnings,
   };
+  return withRefusals(ending, report.refused);
 };
 
 const partsOf = (report: ValidateReport, limits: LimitOptions): Parts => {

@@ -5,7 +5,7 @@
  */
 import { counted, grouped, listed } from "../../base/text.ts";
 import type { LimitOptions } from "../../results/check-options.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import { logCaveatPhrases } from "../../results/log-caveats.ts";
 import type { LogPlace, Reason, RuleUse, ValidateReport } from "../../results/validate-report.ts";
 import { parametersText } from "../check/bounds-text.ts";
@@ -13,6 +13,7 @@ import { problemLine, stopText } from "../check/stop-text.ts";
 import { bugText } from "../check/titles.ts";
 import { secondsText } from "../render/numbers.ts";
 import { sanitizeDeep } from "../render/sanitize-report.ts";
+import { refusalText } from "../render/refusals.ts";
 import { filledRows, type Row, type Summary } from "../render/summary.ts";
 import { NO_BREAK_SPACE } from "../render/terminal.ts";
 import { placesOf } from "../trace/phrases.ts";
@@ -48,7 +49,7 @@ export const validateSummary = (report: ValidateReport, limits: LimitOptions): V
       unlogged.length === 0 ? "no unlogged steps" : `${steps}: ${unlogged.join(", ")}`,
       `a window of ${counted(window, "line")}`,
     ],
-    conclusion: conclusionOf(report.verdict),
+    conclusion: conclusionOfReport(report),
     sentences: sentencesOf(report, limits),
     logged: rejection?.logged ?? null,
     reasons: (rejection?.reasons ?? []).map((reason, at, all) => ({
@@ -75,7 +76,10 @@ const sentencesOf = (report: ValidateReport, limits: LimitOptions): readonly str
   const problems = problem === null ? [] : [problemLine(problem)];
   switch (report.verdict) {
     case "explained":
-      return ["A run of the model does what the logs say. Other executions may differ."];
+      return [
+        "A run of the model does what the logs say. Other executions may differ.",
+        ...(report.refused ?? []).map((refusal) => `But ${refusalText(refusal)}.`),
+      ];
     case "not-explained":
       return [];
     case "violated":
@@ -203,7 +207,7 @@ const checkedRows = (report: ValidateReport): readonly Row[] => {
     ["allowed", logCaveatPhrases(report, "allowed").join("; ")],
     ["not covered", logCaveatPhrases(report, "notCovered").join("; ")],
     ["assumed", logCaveatPhrases(report, "assumed").join("; ")],
-    ["warning", [...report.warnings, ...logCaveatPhrases(report, "warnings")].join("; ")],
+    ["warning", report.warnings.join("; ")],
   ]);
 };
 

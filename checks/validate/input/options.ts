@@ -15,6 +15,8 @@ import {
   whole,
 } from "../../base/options.ts";
 import { isRecord } from "../../base/values.ts";
+import { validateAccepts } from "../../results/accepts-option.ts";
+import { LOG_ACCEPTS } from "../../results/log-caveats.ts";
 import type { LogMapping, LogOptions } from "../../results/log.ts";
 import type { ValidateOptions } from "../../results/validate-report.ts";
 
@@ -58,6 +60,7 @@ const OPTION_RULES: Rules<ValidateOptions> = {
   ...LOG_RULES,
   mapping: OBJECT,
   bug: NAME,
+  accepts: NAME_LIST,
   properties: NAME_LIST,
   window: whole(1),
   maxStates: whole(1),
@@ -82,5 +85,6 @@ export const validateMapping = (mapping: LogMapping): void =>
  */
 export const validateOptions = (options: ValidateOptions): void => {
   enforceOptionRules(options, "validate", OPTION_RULES);
+  validateAccepts(options.accepts, LOG_ACCEPTS);
   if (options.mapping !== undefined) validateMapping(options.mapping);
 };

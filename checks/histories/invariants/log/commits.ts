@@ -5,6 +5,7 @@
  * later commit of 3 may also overwrite the 5.
  */
 import { groupedBy, runningBest } from "../../../base/collections.ts";
+import { historyCaveat } from "../../../results/history-caveats.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import { isCommit, type KnownLog, type OffsetCall, offsetText } from "./partitions.ts";
 
@@ -63,9 +64,9 @@ export const checkCommits = ({ partition, committedBy, findings }: KnownLog): vo
           ", at the node that had acknowledged it and without a commit that explains it",
         [lost.operation, operation],
       ]);
-    else if (isStale) findings.assume("a list that lacks a committed offset only lags");
+    else if (isStale) findings.assume(historyCaveat("lagging-offsets"));
     if (offset > Math.max(0, committedBy(operation.end)))
-      findings.assume("a list may give the offset after the committed one");
+      findings.assume(historyCaveat("next-offset"));
   }
 };
 

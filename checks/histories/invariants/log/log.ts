@@ -1,5 +1,6 @@
 /** Checks Kafka-style logs: one append-only log of messages for each key. */
 import { firstIndex, runningBest } from "../../../base/collections.ts";
+import { historyCaveat } from "../../../results/history-caveats.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import {
   type InvariantChecker,
@@ -44,7 +45,7 @@ const lastFinalStart = (operations: readonly Operation[]): number =>
     -Infinity,
   );
 
-const RETENTION = "the committed messages that polls left out were discarded on purpose";
+const RETENTION = historyCaveat("retention");
 
 /**
  * Checks that each poll returns consecutive messages, starting at the requested offset. A poll may
@@ -104,7 +105,7 @@ const checkDelivery = (log: KnownLog, finalStart: number | null): void => {
   const latestEmpty = runningBest(drained, fromOf, ({ operation }) => operation.start);
   const end = entries.findLast(({ isInFinalPoll }) => isInFinalPoll)?.offset ?? -Infinity;
   if (isMarked && drained.some((poll) => fromOf(poll) <= end))
-    findings.assume("a node whose final poll lacks a message only lags");
+    findings.assume(historyCaveat("replicas-differ", "final polls"));
 
   for (const { offset, value, witness, poll, isInFinalPoll } of entries) {
     if (isMarked ? isInFinalPoll : poll !== null) continue;
@@ -122,7 +123,7 @@ const checkDelivery = (log: KnownLog, finalStart: number | null): void => {
         findings.undecided ??= `${message()} was never polled, and no final poll reached it`;
       else {
         findings.count("message", "not checked: no poll reached that far");
-        findings.assume("the messages that no poll reached are not lost");
+        findings.assume(historyCaveat("no-final-read", "messages"));
       }
     } else if (!isMarked)
       findings.undecided ??=

@@ -1,0 +1,126 @@
+/** The caveats of a pass of `linearize` or `transactions`, each with its class and its words. */
+import { acceptableKindsOf, refusalsUnlessAccepted } from "./accepts-option.ts";
+import { bound, type Caveat, type CaveatKind, open, vacuous } from "./caveats.ts";
+
+/**
+ * `assumed` follows "assuming that". A caveat that refuses a pass also has a `text`, which follows
+ * "but", and a remedy.
+ */
+type Wording = readonly [assumed: string, text?: string, remedy?: string];
+
+const FINAL_READS = "end the history with a final read on every node";
+
+/** The caveats that arise in reading a file, whatever its calls are. */
+const OF_READING = {
+  "initial-value": bound((value: string) => [`the initial value is ${value}`]),
+  "file-guess": open((warning: string) => [
+    `the warning hides no violation (line ${warning})`,
+    `that rests on a guess in reading the file (line ${warning})`,
+    "correct the file",
+  ]),
+} satisfies Table;
+
+const OF_CALLS = {
+  "skipped-responses": bound((responses: string) => [`skipping ${responses} hides no violation`]),
+  "reads-of-nil": open((otherwise: string) => [
+    "a read of nil says nothing about the value",
+    `only if reads of nil are skipped: ${otherwise}`,
+    "if nil means that there was no value, add --reads-of-nil observed, and otherwise " +
+      "--reads-of-nil skipped (in code, readsOfNil of readHistory)",
+  ]),
+
+  "last-read-as-final": bound(() => ["all replicas agree with the last read"]),
+  "no-final-read": open((writes: string) => [
+    `the ${writes} that no final read followed are not lost`,
+    `no final read shows whether some ${writes} were lost`,
+    FINAL_READS,
+  ]),
+  "replicas-differ": open((reads: string) => [
+    `the replicas whose ${reads} differ will still converge`,
+    `the replicas' ${reads} differ`,
+    "give the replicas more time to converge before the final reads",
+  ]),
+  "unchecked-increments": bound(() => ["increments returned the right values"]),
+
+  "initial-total": bound((total: string) => [`the initial total is ${total}`]),
+  "only-total": bound(() => ["the balances match the transfers (only their total was checked)"]),
+  "single-read": vacuous((total: string) => [
+    `the initial total is ${total}`,
+    "the total of its only read was compared with nothing",
+    "give the total with --initial",
+  ]),
+  "uncompared-balances": open((reason: string) => [
+    "the balances match the transfers (only their total was checked)",
+    `the balances were not compared with the transfers, since ${reason}`,
+    "to check only the total, give that with --initial",
+  ]),
+  "unknown-transfers": bound(() => [
+    "one choice of the transfers of unknown outcome explains all accounts",
+  ]),
+
+  retention: open(() => [
+    "the committed messages that polls left out were discarded on purpose",
+    "polls left out committed messages, which were lost or discarded",
+    "turn the log's retention off",
+  ]),
+  "lagging-offsets": bound(() => ["a list that lacks a committed offset only lags"]),
+  "next-offset": bound(() => ["a list may give the offset after the committed one"]),
+} satisfies Table;
+
+const OF_TRANSACTIONS = {
+  "unread-appends": bound(() => ["the appends that nobody read can be ordered"]),
+  "unordered-writes": bound(() => ["the writes whose order is unknown can be ordered"]),
+  "unrecorded-writes": bound(() => [
+    "the values that were read are initial, or come from unrecorded writes",
+  ]),
+  "no-reads": vacuous(() => [
+    "reads would have shown no anomaly (there are none)",
+    "it has no read that could show one",
+    "record transactions that read",
+  ]),
+  "altered-steps": open(() => [
+    "the steps that a completion lacks did not take effect",
+    "some completions do not have the steps of their invocations",
+    "record every step in both",
+  ]),
+  "no-invocations": open(() => [
+    "the transactions without an invocation respect real time",
+    "real-time order was not checked for the transactions without an invocation",
+    "record the invocations, or name a level without real time with --consistency",
+  ]),
+  "no-processes": open(() => [
+    "the transactions without a process keep the order of their clients",
+    "the order of sessions was not checked for the transactions without a process",
+    "record the processes, or name a level without sessions with --consistency",
+  ]),
+} satisfies Table;
+
+type Table = Record<string, CaveatKind<(...about: string[]) => Wording>>;
+
+const CAVEATS = { ...OF_READING, ...OF_CALLS, ...OF_TRANSACTIONS };
+
+/** The names that `accepts` takes for a history of calls, and for one of transactions. */
+export const HISTORY_ACCEPTS = acceptableKindsOf({ ...OF_READING, ...OF_CALLS });
+export const TRANSACTIONS_ACCEPTS = acceptableKindsOf({ ...OF_READING, ...OF_TRANSACTIONS });
+
+export interface HistoryCaveat extends Caveat {
+  readonly assumed: string;
+}
+
+export const historyCaveat = <Kind extends keyof typeof CAVEATS>(
+  kind: Kind,
+  ...about: Parameters<(typeof CAVEATS)[Kind]["word"]>
+): HistoryCaveat => {
+  const entry: Table[string] = CAVEATS[kind];
+  const [assumed, text = assumed, remedy] = entry.word(...about);
+  return { kind, class: entry.class, assumed, text, remedy };
+};
+
+/** The fields `assumptions` and `refused` of a pass that has these caveats. */
+export const historyCaveatFields = (
+  caveats: readonly HistoryCaveat[],
+  accepts: readonly string[] | undefined,
+) => ({
+  ...(caveats.length > 0 && { assumptions: [...new Set(caveats.map(({ assumed }) => assumed))] }),
+  ...refusalsUnlessAccepted(caveats, accepts),
+});
