@@ -44,11 +44,6 @@ const OF_CALLS = {
 
   "initial-total": bound((total: string) => [`the initial total is ${total}`]),
   "only-total": bound(() => ["the balances match the transfers (only their total was checked)"]),
-  "single-read": vacuous((total: string) => [
-    `the initial total is ${total}`,
-    "the total of its only read was compared with nothing",
-    "give the total with --initial",
-  ]),
   "uncompared-balances": open((reason: string) => [
     "the balances match the transfers (only their total was checked)",
     `the balances were not compared with the transfers, since ${reason}`,

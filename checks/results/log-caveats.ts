@@ -78,7 +78,7 @@ const CAVEATS = {
     "notCovered",
     `${listed(properties)} ${properties.length > 1 ? "hold" : "holds"}, which the logs cannot decide without a common clock`,
     `${listed(properties)} could not be checked, because the nodes share no clock`,
-    "if the lines are in their true order, set ordered in a mapping; or else name the other invariants with --property",
+    "if the lines are in their true order, say so with ordered: true in a mapping",
   ]),
 
   liveness: bound((properties: string) => [

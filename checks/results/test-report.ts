@@ -91,7 +91,7 @@ export const testReportFields = {
    */
   verdict: described(
     S.Literal("nothing-found", "violated", "vacuous", "budget-exceeded", "invalid-model"),
-    "Only nothing-found is a pass. vacuous: some kind of call never succeeded. " +
+    "Only nothing-found without `refused` is a pass. vacuous: some kind of call never succeeded. " +
       "budget-exceeded: the run or its check is incomplete. invalid-model: see `problem`.",
   ),
   /**

@@ -76,7 +76,7 @@ export const transactionsReportFields = {
    */
   verdict: optional(
     S.Literal("possible", "excluded", "vacuous", "unknown"),
-    "Only possible is a pass. vacuous: no commit or no read succeeded. unknown: a limit was reached.",
+    "Only possible without `refused` is a pass. vacuous: no commit or no read succeeded. unknown: a limit was reached.",
   ),
   /** Why the history was not checked, or not in full. */
   reason: optional(S.String, "Why the history was not checked, or not in full."),

@@ -81,13 +81,11 @@ describe("linearize", () => {
     write(folder, "failed.jsonl", ...failed);
     const skipped = "linearizable (register, 1 call of 1 client, 1 ambiguous response skipped)";
     expect((await run("failed.jsonl")).out.replaceAll(/\s+/g, " ")).toBe(
-      `PASS, 1 warning failed.jsonl: the history is ${skipped} ` +
-        "assumed skipping 1 ambiguous response hides no violation " +
-        "warning ambiguous responses can hide a lost write: " +
-        "--reads-of-nil observed and --failed-cas observed check them ",
+      `PASS failed.jsonl: the history is ${skipped} ` +
+        "assumed skipping 1 ambiguous response hides no violation ",
     );
     expect((await run("failed.jsonl", "good.jsonl")).out).toMatch(
-      /PASS, 1 warning +2 histories: 2 passed\n +assumed +see above for failed.jsonl\n/,
+      /PASS +2 histories: 2 passed\n +assumed +see above for failed.jsonl\n/,
     );
     expect(await run("failed.jsonl", "--failed-cas", "observed")).toMatchObject({
       status: 1,

@@ -71,10 +71,11 @@ describe("transactions", () => {
 
   it("keeps integers above 2^53 distinct, and reads multi-line objects", async () => {
     const append = (element: string) => `{"type": "ok",\n "value": [["append", "x", ${element}]]}`;
-    const appends = [append("9007199254740992"), append("9007199254740993")];
+    const read = '{"type": "ok", "value": [["r", "x", [9007199254740992, 9007199254740993]]]}';
+    const records = [append("9007199254740992"), append("9007199254740993"), read];
     const { status, err } = await strategos([
       "transactions",
-      write(folder, "big.json", ...appends),
+      write(folder, "big.json", ...records),
     ]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
   });

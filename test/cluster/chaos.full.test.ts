@@ -2,6 +2,7 @@
 import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { conclusionOfReport } from "../../checks/results/conclusion.ts";
 import { faultNames } from "../../checks/results/faults.ts";
 import type { ProgramReport } from "../../checks/harness/maelstrom/report.ts";
 import type { ValidateReport } from "../../checks/results/validate-report.ts";
@@ -26,7 +27,7 @@ const PATIENT = "--recovery 120";
 const conclusive = async (protocol: string, seconds: number, flags: string) => {
   for (let limit = seconds; ; limit *= 3) {
     const run = await chaos(protocol, `--time-limit ${limit} ${flags} ${PATIENT}`);
-    if (run.report.verdict !== "vacuous" || limit > 60) return run;
+    if (conclusionOfReport(run.report) !== "vacuous" || limit > 60) return run;
   }
 };
 

@@ -61,12 +61,13 @@ for (const example of CASES) {
   describe.concurrent(`${file} in ${workload}, with ${faults[0] ?? "no fault"}`, () => {
     it("passes", async ({ expect }) => {
       // Only gossip needs time to converge. Any other violation counts, however short the run.
-      const report = await reportOf(example, [], ({ verdict, history, faults: periods }) =>
+      const report = await reportOf(example, [], ({ verdict, history, refused }) =>
         verdict === "violated"
           ? history?.object !== "set"
-          : verdict === "nothing-found" && periods.length >= faults.length,
+          : verdict === "nothing-found" && refused === undefined,
       );
       expect(report).toMatchObject({ problem: null, reasons: [], verdict: "nothing-found" });
+      expect(report.refused).toBeUndefined();
     });
 
     it.for(defects)("fails with the defect %s", async (defect, { expect }) => {

@@ -46,7 +46,8 @@ describe("a linearizable history", () => {
       ["append", '[1 "a"]'],
     ],
     ["a transaction", {}, ["initial value is 0"], ["txn", "[[:r 1 nil]]", "[[:r 1 0]]"]],
-    ["a read of nil", {}, ["1 ambiguous response"], ["write", "1"], ["read", "nil"]],
+    ["a lost write", {}, ["a read of nil says nothing"], ["write", "1"], ["read", "nil"]],
+    ["a read of nil that passes either way", {}, [], ["read", "nil"], ["write", "1"]],
     ["a guess of the reader", {}, ["line 2: a completion has"], ["write", "1", "2"]],
   ])("with %s and %j assumes %j", async (_, options, parts, ...ops) => {
     const history = readHistory(edn(...ops), options);

@@ -151,8 +151,8 @@ describe("a verdict", () => {
   };
 
   it("searches for the time, judges the invariants of one node, and names the rest", async () => {
-    const { verdict, properties, assumptions } = await validateNodes(lease, logs);
-    expect(verdict).toBe("explained");
+    const { verdict, properties, assumptions, refused } = await validateNodes(lease, logs);
+    expect([verdict, refused]).toMatchObject(["explained", [{ kind: "no-common-clock" }]]);
     expect(properties.map(({ status }) => status)).toEqual(["not-judged", "not-judged", "holds"]);
     expect(assumptions).toEqual(
       expect.arrayContaining([

@@ -177,7 +177,7 @@ const loadHistory = async (
       ...readOptions,
       ...choices,
     });
-    const { operations, object, failed, skipped, nilReads, warnings } = history;
+    const { operations, object, failed, skipped, nilReads, warnings, byTime } = history;
     validateOperations(operations, object);
 
     const name = typeof object === "string" ? object : "an object of your own";
@@ -194,6 +194,7 @@ const loadHistory = async (
       skipped,
       nilReads,
       warnings,
+      byTime,
       ...withoutUndefined({ seconds: timeout, memory: maxMemory }),
     };
     return { ...history, argument, options };

@@ -89,6 +89,15 @@ const dayNumber = (year: number, month: number, day: number): number => {
   return 365 * years + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day;
 };
 
+const BACKWARDS = "time runs backwards";
+const LINES_OVER_TIME = "but the order of the lines is used";
+
+/** Whether a warning of the reader concerns only the real-time order of different clients. */
+export const isAboutTime = (warning: string): boolean => warning.includes(BACKWARDS);
+
+/** Whether a warning says that the timestamps give another order than the one that was read. */
+export const isAboutRivalOrder = (warning: string): boolean => warning.endsWith(LINES_OVER_TIME);
+
 /**
  * Detects timestamps that decrease from one event to the next. If no client has events on both
  * sides of such a jump, the file is a concatenation of per-client logs, and must be sorted by time.
@@ -130,8 +139,8 @@ export class TimeWatch {
     if (this.#isSortable && layout.order !== "time") rereadBy(layout, "time");
     const consequence = this.#isSortable
       ? "so the events are ordered by time, which is right only if all clients share a clock"
-      : "but the order of the lines is used";
-    warn(this.#firstLine, `time runs backwards, ${consequence}`);
+      : LINES_OVER_TIME;
+    warn(this.#firstLine, `${BACKWARDS}, ${consequence}`);
   }
 }
 

@@ -37,13 +37,15 @@ import { entriesOfTimeline } from "./timeline.ts";
 /**
  * Reads the events of a text in any format.
  * @param chunks yields the text from its start, each time that it is called.
+ * @param order `time` sorts the events by their timestamps, whatever the order of the lines.
  * @throws UsageError prefixed with the line number
  */
 export const readEvents = <T>(
   chunks: () => Iterable<string>,
   purpose: Purpose,
   consume: Consumer<T>,
-): Consumed<T> => readPasses(purpose, consume, (pass) => recordsOf(chunks(), pass));
+  order?: "time",
+): Consumed<T> => readPasses(purpose, consume, (pass) => recordsOf(chunks(), pass), order);
 
 /**
  * Like `readEvents`, for records that are already parsed (Jepsen's or native). Only transactions
@@ -74,9 +76,10 @@ const readPasses = <T>(
   purpose: Purpose,
   consume: Consumer<T>,
   open: (pass: PassContext) => Records,
+  order: HistoryLayout["order"] = "unknown",
 ): Consumed<T> => {
   const spellings = new Spellings();
-  const layout: HistoryLayout = { order: "unknown", hasKeys: null, spellings };
+  const layout: HistoryLayout = { order, hasKeys: null, spellings };
   for (;;) {
     const ignored = new Map<string, number>();
     const warnings = new Map<string, string>();
@@ -167,8 +170,9 @@ function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> 
     if (event === null) continue;
     const time = isIndexed ? undefined : parseTime(entry.fields["time"]);
     times.see(event, time);
-    if (layout.order === "time") timed.push({ event, time: time! });
-    else yield event;
+    if (layout.order !== "time") yield event;
+    else if (time === undefined) throw formatError(entry.line, "a time", entry.written);
+    else timed.push({ event, time });
   }
 
   if (position === 0 && ifEmpty !== undefined) throw ifEmpty;

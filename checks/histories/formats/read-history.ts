@@ -18,6 +18,7 @@ import { callsOf } from "../linearizability/validate.ts";
 import { isRead } from "../linearizability/values.ts";
 import { excerptForError, toArithmeticValue, isJsonList } from "./entry.ts";
 import type { Event, Ignored, Interpretation, InvocationEvent } from "./event.ts";
+import { isAboutRivalOrder } from "./order.ts";
 import { forEachPair, type Indexed, type EventPair } from "./pairing.ts";
 import { readEvents } from "./read-events.ts";
 
@@ -66,6 +67,11 @@ export interface History {
   readonly ignored: Ignored;
   /** Guesses that the reader made and that the verdict depends on, such as sorting by timestamp. */
   readonly warnings: readonly string[];
+  /**
+   * The same history in the order of its timestamps, if they contradict the order of its lines.
+   * `checkHistory` checks both.
+   */
+  readonly byTime?: History | undefined;
 }
 
 /**
@@ -90,8 +96,25 @@ export const readHistory = (
   options: ReadHistoryOptions = {},
 ): History => {
   const chunks = typeof text === "string" ? () => [text.replace(/^\u{feff}/u, "")] : text;
+  const history = historyOf(chunks, options);
+  if (!history.warnings.some(isAboutRivalOrder)) return history;
+
+  try {
+    return { ...history, byTime: historyOf(chunks, options, "time") };
+  } catch (error) {
+    // Some times are missing, or they put a response before its invocation.
+    if (error instanceof UsageError) return history;
+    throw error;
+  }
+};
+
+const historyOf = (
+  chunks: () => Iterable<string>,
+  options: ReadHistoryOptions,
+  order?: "time",
+): History => {
   const purpose = typeof options.object === "object" ? "own" : "built-in";
-  const read = readEvents(chunks, purpose, (events) => operationsOf(events, options));
+  const read = readEvents(chunks, purpose, (events) => operationsOf(events, options), order);
 
   const { result } = read;
   const others = [...result.failed, ...result.absences];
@@ -176,7 +199,8 @@ const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Oper
       skipped++;
       nilReads.push(createOperation(invoked, answer, at, call));
     } else if (call.do === "txn" && isJsonList(answer) && isJsonList(call["value"])) {
-      const isKept = (_: Json, place: number): boolean => !isNilStep(answer[place]);
+      const isKept = (step: Json, place: number): boolean =>
+        !(isJsonList(step) && step[0] === "r" && isNilStep(answer[place]));
       const steps = answer.filter(isKept);
       skipped += answer.length - steps.length;
       if (steps.length < answer.length) nilReads.push(createOperation(invoked, answer, at, call));

@@ -55,8 +55,7 @@ export const bankChecker: InvariantChecker<Name> = {
             ? `no initial total is given, so the total of the only read, ${total.value}, was compared with nothing`
             : `no initial total is given: ${total.value} was inferred from the reads`,
         );
-        const kind = completeReads.length === 1 ? "single-read" : "initial-total";
-        findings.assume(historyCaveat(kind, String(total.value)));
+        findings.assume(historyCaveat("initial-total", String(total.value)));
       }
 
       const balancedReads = completeReads.filter((read) =>

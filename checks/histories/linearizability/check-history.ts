@@ -16,7 +16,9 @@ import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { counted } from "../../base/text.ts";
+import { picked } from "../../base/values.ts";
 import { validateAccepts } from "../../results/accepts-option.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import { OBJECTS, GUARANTEES } from "../../results/constants.ts";
 import {
   HISTORY_ACCEPTS,
@@ -25,6 +27,7 @@ import {
   historyCaveatFields,
 } from "../../results/history-caveats.ts";
 import type { Json } from "../../results/trace.ts";
+import { isAboutRivalOrder } from "../formats/order.ts";
 import { checkInvariants, defaultGuarantee } from "../invariants/check-invariants.ts";
 import { smallestConflict } from "./conflicts/smallest.ts";
 import { searchParts, type OrderLimits, takeTurn } from "./decide.ts";
@@ -96,7 +99,7 @@ export const checkValidHistory = async (
   operations: readonly Operation[],
   options: ValidOptions,
 ): Promise<CheckHistoryResult> => {
-  const { guarantee, accepts, warnings = [] } = options;
+  const { guarantee, accepts } = options;
   const { caveats = [], ...result } = await checkReading(operations, options);
   if (result.verdict !== "yes") return result;
   if (!operations.some(hasSucceeded)) {
@@ -108,7 +111,7 @@ export const checkValidHistory = async (
   const all = [
     ...caveats,
     ...(await caveatsOfSkipping(operations, options)),
-    ...warnings.map((warning) => historyCaveat("file-guess", warning)),
+    ...(await unsettledGuesses(options)).map((warning) => historyCaveat("file-guess", warning)),
   ];
   return { ...result, ...historyCaveatFields(all, accepts) };
 };
@@ -118,6 +121,21 @@ const checkReading = async (
   options: ValidOptions,
 ): Promise<QualifiedResult> =>
   checkInvariants(operations, options) ?? checkOrder(operations, options);
+
+/** The reader's guesses, except that of the order if the history passes in the other order too. */
+const unsettledGuesses = async ({
+  byTime,
+  warnings = [],
+  ...options
+}: ValidOptions): Promise<readonly string[]> => {
+  if (byTime === undefined) return warnings;
+  const other = await checkValidHistory(byTime.operations, {
+    ...options,
+    ...picked(byTime, "failed", "skipped", "nilReads"),
+  });
+  const isSettled = conclusionOfReport(other) === "passed";
+  return isSettled ? warnings.filter((warning) => !isAboutRivalOrder(warning)) : warnings;
+};
 
 /**
  * The caveats of a pass for which ambiguous responses were dropped. Reads of nil cause none if the

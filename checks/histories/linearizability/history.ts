@@ -91,9 +91,15 @@ export interface CheckHistoryOptions {
   readonly nilReads?: readonly Operation[];
   /** The guesses of `readHistory`. Each refuses a pass, unless `accepts` has `file-guess`. */
   readonly warnings?: readonly string[];
+  /** The history in the order of its timestamps, if `readHistory` found that order to differ. */
+  readonly byTime?:
+    | (Pick<CheckHistoryOptions, "failed" | "skipped" | "nilReads"> & {
+        readonly operations: readonly Operation[];
+      })
+    | undefined;
   /** The kinds of caveat that may be left open, such as `no-final-read`. */
   readonly accepts?: readonly string[] | undefined;
-  /** The time limit in seconds, for each reading of `nilReads`. Default: 60. */
+  /** The time limit in seconds, for each way to read the history. Default: 60. */
   readonly seconds?: number;
   /** The memory limit for the search, in MiB. Default: 512. */
   readonly memory?: number;

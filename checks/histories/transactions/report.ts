@@ -8,6 +8,7 @@ import {
 import { ANOMALIES, type Level, LEVELS, strengthOf, USUAL_LEVELS } from "../../results/levels.ts";
 import type { Anomaly, TransactionsReport } from "../../results/transactions-report.ts";
 import type { Consumed } from "../formats/event.ts";
+import { isAboutTime } from "../formats/order.ts";
 import { type TxnFinding, type TxnFindings, forbiddenBy } from "./finding.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
 
@@ -112,7 +113,9 @@ const caveatsOf = (analysis: Analysis, level: Level): readonly HistoryCaveat[] =
     history.altered > 0 && historyCaveat("altered-steps"),
     order === "real-time" && lacks(history.starts) && historyCaveat("no-invocations"),
     order === "process" && lacks(history.processes) && historyCaveat("no-processes"),
-    ...warnings.map((warning) => historyCaveat("file-guess", warning)),
+    ...warnings
+      .filter((warning) => order === "real-time" || !isAboutTime(warning))
+      .map((warning) => historyCaveat("file-guess", warning)),
   ].filter((caveat) => caveat !== false);
 };
 

@@ -27,7 +27,7 @@ export const historyEnding = (report: HistoryReport): Ending => {
   const { file, verdict, reason, assumptions = [], warnings = [] } = report;
   // A line break must not separate "linearizable" from the words that deny it.
   const result = nonBreaking(resultOf(report));
-  // The assumptions of a pass already name the guesses in reading the file.
+  // The assumptions of a pass name those guesses in reading the file that it depends on.
   const guesses = verdict === "yes" ? [] : warnings;
 
   const ending = {

@@ -47,6 +47,9 @@ it.for([false, true])("counts a partition as tried only if it hits a message: %s
   const { report } = await run(node, { ...options, faults: ["partition"] });
   expect(report.assumptions!.join().includes("but partition")).toBe(hits);
   expect(report.warnings.join().includes("had no effect")).toBe(!hits);
+  expect(report.refused?.map(({ conclusion }) => conclusion)).toEqual(
+    hits ? undefined : ["vacuous"],
+  );
 });
 
 it("tells ids beyond 2^53 apart", async () => {

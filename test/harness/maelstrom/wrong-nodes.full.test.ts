@@ -307,12 +307,14 @@ describe("a legal node passes", () => {
     );
   });
 
-  const [POLL, LIST] = [
-    "a node whose final poll lacks a message",
-    "a list that lacks a committed offset",
-  ];
+  it("but not if a node's final poll lacks a message", async () => {
+    const change = on("poll", (_, apply, node) => (node === "n1" ? { msgs: {} } : apply()));
+    const { verdict, refused } = await runOn("kafka", change(broker()));
+    expect([verdict, refused]).toMatchObject(["nothing-found", [{ kind: "replicas-differ" }]]);
+  });
+
+  const LIST = "a list that lacks a committed offset";
   it.each<readonly [string, Change]>([
-    [POLL, on("poll", (_, apply, node) => (node === "n1" ? { msgs: {} } : apply()))],
     [LIST, unreplicated("kafka", "commit_offsets", "list_committed_offsets")],
     // On two nodes, this looks like an earlier commit that was replicated late.
     [LIST, ignoring("commit_offsets", 2)],

@@ -43,14 +43,22 @@ describe("the nemesis", () => {
     expect(new Set(report.faults.map(({ description }) => description)).size).toBeGreaterThan(1);
   });
 
-  it("warns of a fault that the run was too short for", async () => {
+  it("is vacuous if the run was too short for a fault, unless that is accepted", async () => {
     const { report } = await run({ faults: { kill: victim }, interval: 5 });
     expect(report.warnings).toEqual(["the run ended before any fault of the kind kill"]);
     expect(runSummary(report).bounds).toContain("faults: kill (never injected)");
 
+    expect(() => assertPassed({ report, calls: [] })).toThrow(/before any\s+fault/);
+    expect(runSummary(report).conclusion).toBe("vacuous");
+
+    const accepted = await run({
+      faults: { kill: victim },
+      interval: 5,
+      accepts: ["uninjected-fault"],
+    });
     const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
     onTestFinished(() => write.mockRestore());
-    assertPassed({ report, calls: [] });
+    assertPassed(accepted);
     expect(write.mock.calls.join()).toContain("warning: the run ended before any fault");
   });
 

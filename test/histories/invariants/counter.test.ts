@@ -48,8 +48,8 @@ describe("an eventually consistent counter", () => {
 
   it("says that final reads differ, where pending adds allow both", async () => {
     const history = inTurn(add(1), pending(add(2)), final(read(1)), final(read(3), "n1"));
-    expect((await checkAll(history, EVENTUAL)).notes).toEqual([
-      "the final reads differ from each other",
+    expect((await checkAll(history, EVENTUAL)).refused).toMatchObject([
+      { kind: "replicas-differ" },
     ]);
   });
 

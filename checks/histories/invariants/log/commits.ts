@@ -64,7 +64,12 @@ export const checkCommits = ({ partition, committedBy, findings }: KnownLog): vo
           ", at the node that had acknowledged it and without a commit that explains it",
         [lost.operation, operation],
       ]);
-    else if (isStale) findings.assume(historyCaveat("lagging-offsets"));
+    else if (isStale)
+      findings.assume(
+        operation.isFinal
+          ? historyCaveat("replicas-differ", "committed offsets")
+          : historyCaveat("lagging-offsets"),
+      );
     if (offset > Math.max(0, committedBy(operation.end)))
       findings.assume(historyCaveat("next-offset"));
   }

@@ -1,0 +1,172 @@
+/** A caveat that could hide a violation refuses the pass of a history, until it is settled. */
+import { describe, expect, it } from "vitest";
+import {
+  readHistory,
+  type ReadHistoryOptions,
+} from "../../checks/histories/formats/read-history.ts";
+import { checkHistory } from "../../checks/histories/linearizability/check-history.ts";
+import type { CheckHistoryOptions } from "../../checks/histories/linearizability/history.ts";
+import {
+  transactions,
+  type TransactionsOptions,
+} from "../../checks/histories/transactions/check-transactions.ts";
+import type { RefusedCaveat } from "../../checks/results/caveats.ts";
+import { strategos, temporaryFolder, write } from "../cli/strategos.ts";
+import { edn, type Op } from "./formats/read.ts";
+import { checkAll, final, inTurn, pending, read, type Step } from "./invariants/histories.ts";
+import {
+  committed,
+  inTurn as invoked,
+  type Operation,
+  operation,
+} from "./transactions/notation.ts";
+
+const kindsOf = ({ refused = [] }: { readonly refused?: readonly RefusedCaveat[] }) =>
+  refused.map(({ kind }) => kind);
+
+const check = async (text: string, options: ReadHistoryOptions = {}) => {
+  const history = readHistory(text, options);
+  const result = await checkHistory(history.operations, history);
+  return [result.verdict, ...kindsOf(result)];
+};
+
+describe("reads of nil", () => {
+  const LOST: Op[] = [
+    ["write", "1"],
+    ["read", "nil", "1"],
+    ["read", "nil"],
+  ];
+
+  it.each<[string, string[], ...Op[]]>([
+    ["a register that loses its value", ["reads-of-nil"], ...LOST],
+    ["a register that has no value yet", [], ["read", "nil"], ["write", "1"]],
+    ["a key that loses its value", ["reads-of-nil"], ["write", "[7 1]"], ["read", "[7 nil]"]],
+    ["a key that is never written", [], ["write", "[7 1]"], ["read", "[8 nil]"]],
+    [
+      "a transaction that misses a write",
+      ["reads-of-nil"],
+      ["txn", "[[:w :x 1]]"],
+      ["txn", "[[:r :x nil] [:w :y 1]]"],
+    ],
+    ["a transaction that misses none", [], ["txn", "[[:r :x nil] [:w :x 1]]"]],
+    ["a counter", ["reads-of-nil"], ["add", "1"], ["read", "nil", "1"], ["read", "nil"]],
+  ])("of %s leave open %j", async (_, kinds, ...ops) => {
+    expect(await check(edn(...ops))).toEqual(["yes", ...kinds]);
+  });
+
+  it("end linearize with 3 and the option, which settles them either way", async () => {
+    const file = write(temporaryFolder(), "lost.edn", edn(...LOST));
+    const run = (...flags: string[]) => strategos(["linearize", file, ...flags]);
+    const { status, out } = await run();
+    expect([status, out]).toEqual([
+      3,
+      expect.stringMatching(/line\s+5[^]*--reads-of-nil\s+observed/),
+    ]);
+    expect((await run("--reads-of-nil", "observed")).status).toBe(1);
+    expect((await run("--reads-of-nil", "skipped")).status).toBe(0);
+    expect(await run("--accepts", "reads-of-nil")).toMatchObject({
+      status: 0,
+      out: expect.stringMatching(/assumed +a read of nil/),
+    });
+    expect(await run("--accepts", "reads-of-nill")).toMatchObject({
+      status: 2,
+      err: expect.stringContaining('did you mean "reads-of-nil"'),
+    });
+  });
+});
+
+describe("a guess in reading a file", () => {
+  it("is open", async () => {
+    expect(await check(edn(["write", "1", "2"]))).toEqual(["yes", "file-guess"]);
+  });
+
+  /** By the lines, the read of 1 overlaps the write of 2, which lasts from time 30 to 40. */
+  const overlapping = (readAt: number | undefined) =>
+    [
+      { client: "a", do: "write", value: 1, time: 10 },
+      { client: "a", answer: null, time: 20 },
+      { client: "b", do: "read", time: readAt },
+      { client: "a", do: "write", value: 2, time: 30 },
+      { client: "b", answer: 1, time: 60 },
+      { client: "a", answer: null, time: 40 },
+    ]
+      .map((event) => JSON.stringify(event))
+      .join("\n");
+
+  it.each([
+    [35, []],
+    [50, ["file-guess"]],
+    [undefined, ["file-guess"]],
+  ])("of the order is checked both ways: a read at %s leaves open %j", async (time, kinds) => {
+    expect(await check(overlapping(time))).toEqual(["yes", ...kinds]);
+  });
+});
+
+describe("a check without search", () => {
+  const call = (fields: Step["call"], answer: Step["answer"] = null): Step => ({
+    call: fields,
+    answer,
+  });
+  const add = (value: number) => call({ do: "add", value });
+  const plus = call({ do: "add", amount: 1 });
+  const at = (node: string, step: Step): Step => ({ ...step, node });
+  const transfer = call({ do: "transfer", from: "a", to: "b", amount: 1 });
+  const send = (value: number): Step => ({ ...call({ do: "send", value }, value), key: "k" });
+  const poll = (...offsets: number[]) =>
+    call({ do: "poll", offsets: { k: 0 } }, { k: offsets.map((offset) => [offset, offset]) });
+  const commit = call({ do: "commit-offsets", offsets: { k: 1 } });
+  const SET = { object: "set" } as const;
+  const COUNTER = { object: "counter", guarantee: "eventual" } as const;
+
+  it.each<[CheckHistoryOptions, string[], ...Step[]]>([
+    [SET, [], add(1), at("n0", read([])), at("n0", read([1])), at("n1", read([1]))],
+    [SET, ["replicas-differ"], add(1), at("n0", read([])), at("n1", read([1]))],
+    [
+      SET,
+      ["replicas-differ"],
+      add(1),
+      pending(add(2)),
+      final(read([1])),
+      final(read([1, 2]), "n1"),
+    ],
+    [SET, ["no-final-read"], add(1), final(read([1])), add(2)],
+    [COUNTER, ["replicas-differ"], plus, at("n0", read(0)), at("n1", read(1))],
+    [COUNTER, ["no-final-read"], plus, final(read(1)), plus],
+    [{ object: "bank", initial: 2 }, [], transfer, read({ a: 0, b: 2 })],
+    [
+      { object: "bank", initial: { a: 1, b: 1 } },
+      ["uncompared-balances"],
+      transfer,
+      read({ a: 2, b: 0 }),
+    ],
+    [{ object: "log" }, ["no-final-read"], send(1), poll(1), send(2)],
+    [{ object: "log" }, ["retention"], send(1), send(2), poll(1, 2), commit, poll(2)],
+  ])("of %j leaves open %j, until that is accepted", async (options, kinds, ...steps) => {
+    const result = await checkAll(inTurn(...steps), options);
+    expect([result.verdict, ...kindsOf(result)]).toEqual(["yes", ...kinds]);
+    const accepted = await checkAll(inTurn(...steps), { ...options, accepts: kinds });
+    expect([accepted.refused, accepted.assumptions]).toEqual([undefined, result.assumptions]);
+  });
+});
+
+describe("transactions", () => {
+  it.each<[TransactionsOptions, string[], readonly Operation[]]>([
+    [{}, [], committed("x<1", "x>1")],
+    [{}, ["no-reads"], committed("x<1")],
+    [
+      { level: "strict-serializable" },
+      ["no-invocations"],
+      [...invoked("x+1"), operation("x=", "ok", 1)],
+    ],
+  ])("with %j leave open %j, until that is accepted", (options, kinds, history) => {
+    const report = transactions(history, options);
+    expect([report.verdict, ...kindsOf(report)]).toEqual(["possible", ...kinds]);
+    expect(transactions(history, { ...options, accepts: kinds }).refused).toBeUndefined();
+  });
+
+  it("reject an unknown name in accepts", () => {
+    expect(() => transactions(committed("x<1"), { accepts: ["no-read"] })).toThrow(
+      'did you mean "no-reads"',
+    );
+  });
+});
