@@ -49,7 +49,14 @@ describe("an option of several commands", () => {
     "test --model",
   ]);
   /** Their values depend on the command: a range of nodes, or the faults that it can inject. */
-  const OWN_VALUES = new Set(["--nodes", "--traitors", "--format", "--fault", "--consistency"]);
+  const OWN_VALUES = new Set([
+    "--nodes",
+    "--traitors",
+    "--format",
+    "--fault",
+    "--consistency",
+    "--accepts",
+  ]);
   const usual = shown.filter(({ command, long }) => !EXCEPTIONS.has(`${command} ${long}`));
 
   it("has one usage, help text and parser", () => {

@@ -123,7 +123,7 @@ describe("a check without search", () => {
     [SET, ["replicas-differ"], add(1), at("n0", read([])), at("n1", read([1]))],
     [
       SET,
-      ["replicas-differ"],
+      ["replicas-differ", "no-final-read"],
       add(1),
       pending(add(2)),
       final(read([1])),

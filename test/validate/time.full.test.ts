@@ -6,7 +6,8 @@ import "../../checks/vitest.ts";
 import { strategosHere, temporaryFolder, write } from "../cli/strategos.ts";
 import { lease } from "./lease.ts";
 
-const UNIT = { unit: 100 };
+/** These logs test the clock of each node, and say nothing of the order between nodes. */
+const UNIT = { unit: 100, accepts: ["no-common-clock"] };
 const NO_TIME = "any whole units of time pass around a line that has no time (at)";
 const line = (on: string | undefined, at?: number, more = {}) => ({
   node: "client1",
@@ -136,6 +137,7 @@ describe("a growing log", () => {
       model,
       write(folder, "a.log", ...lines),
       ...flags,
+      "--accepts=no-common-clock",
     ]);
     expect({ status, ...JSON.parse(out) }, err).toMatchObject(expected);
   });

@@ -36,7 +36,7 @@ const linearize = {
         "Knossos); default: both must pass in Jepsen's EDN, JSON and timeline, observed elsewhere",
       choice(INTERPRETATIONS),
     ),
-    accepts: shared.accepts(HISTORY_ACCEPTS),
+    accepts: shared.acceptedCaveats(HISTORY_ACCEPTS),
     encoding: shared.encoding,
     timeout: withHelpNote(shared.searchTimeout, "; for each history (default: 60s)"),
     maxMemory: {
@@ -74,7 +74,7 @@ const transactions = {
       shared.initial,
       "(default: null, or in Jepsen's formats the one value that is read but never written)",
     ),
-    accepts: shared.accepts(TRANSACTIONS_ACCEPTS),
+    accepts: shared.acceptedCaveats(TRANSACTIONS_ACCEPTS),
     encoding: shared.encoding,
     timeout: withHelpNote(shared.searchTimeout, "; for each history"),
     maxMemory: {

@@ -93,7 +93,7 @@ const validate = {
     ),
     bug: shared.bug,
     property: shared.property,
-    accepts: shared.accepts(LOG_ACCEPTS),
+    accepts: shared.acceptedCaveats(LOG_ACCEPTS),
     maxUnlogged: countOption(
       "--max-unlogged <N>",
       "maximum unlogged steps of a node between two of its lines (default: 3)",
@@ -200,7 +200,9 @@ const test = {
       rate: 50,
       concurrency: "2n",
     }),
-    ...underHeading("The run:", { accepts: shared.accepts([...RUN_ACCEPTS, ...LOG_ACCEPTS]) }),
+    ...underHeading("The run:", {
+      accepts: shared.acceptedCaveats([...RUN_ACCEPTS, ...LOG_ACCEPTS]),
+    }),
     ...underHeading("The logs:", {
       model: textOption(
         "--model <MODEL>",

@@ -60,7 +60,7 @@ const cluster = {
       shared.faults("cluster", processFaults("cluster"), " (default: all that apply)"),
       CHAOS_LOAD,
     ),
-    ...underHeading("The run:", { accepts: shared.accepts(RUN_ACCEPTS) }),
+    ...underHeading("The run:", { accepts: shared.acceptedCaveats(RUN_ACCEPTS) }),
     ...shared.runOutput,
   },
   note: `

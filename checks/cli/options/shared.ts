@@ -153,7 +153,7 @@ export const consistency = <Value>(parse: Parser<Value>) =>
 
 export const initial = textOption("--initial <VALUE>", "the value before the first write, as JSON");
 /** Declares `--accepts`, which takes the given kinds of caveat. */
-export const accepts = (kinds: readonly string[]) =>
+export const acceptedCaveats = (kinds: readonly string[]) =>
   repeatableOption(
     "--accepts <KINDS>",
     "pass although these caveats are open, separated by commas; a report names those it has",

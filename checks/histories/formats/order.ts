@@ -3,6 +3,7 @@
  * `index` or `time` fields contradict it; the file is then read again and sorted.
  */
 import type { Json } from "../../results/trace.ts";
+import { LINES_OVER_TIME, SORTED_BY_TIME } from "../time-warnings.ts";
 import type { HistoryEntry } from "./entry.ts";
 import { type Event, Reread } from "./event.ts";
 import type { HistoryLayout, Pass } from "./reading.ts";
@@ -89,15 +90,6 @@ const dayNumber = (year: number, month: number, day: number): number => {
   return 365 * years + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day;
 };
 
-const BACKWARDS = "time runs backwards";
-const LINES_OVER_TIME = "but the order of the lines is used";
-
-/** Whether a warning of the reader concerns only the real-time order of different clients. */
-export const isAboutTime = (warning: string): boolean => warning.includes(BACKWARDS);
-
-/** Whether a warning says that the timestamps give another order than the one that was read. */
-export const isAboutRivalOrder = (warning: string): boolean => warning.endsWith(LINES_OVER_TIME);
-
 /**
  * Detects timestamps that decrease from one event to the next. If no client has events on both
  * sides of such a jump, the file is a concatenation of per-client logs, and must be sorted by time.
@@ -137,10 +129,7 @@ export class TimeWatch {
   end({ layout, warn }: Pass): void {
     if (this.#jumps === 0) return;
     if (this.#isSortable && layout.order !== "time") rereadBy(layout, "time");
-    const consequence = this.#isSortable
-      ? "so the events are ordered by time, which is right only if all clients share a clock"
-      : LINES_OVER_TIME;
-    warn(this.#firstLine, `${BACKWARDS}, ${consequence}`);
+    warn(this.#firstLine, this.#isSortable ? SORTED_BY_TIME : LINES_OVER_TIME);
   }
 }
 

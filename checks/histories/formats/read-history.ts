@@ -16,9 +16,9 @@ import {
 import { isNilStep } from "../linearizability/nil-reads.ts";
 import { callsOf } from "../linearizability/validate.ts";
 import { isRead } from "../linearizability/values.ts";
+import { isAboutRivalOrder } from "../time-warnings.ts";
 import { excerptForError, toArithmeticValue, isJsonList } from "./entry.ts";
 import type { Event, Ignored, Interpretation, InvocationEvent } from "./event.ts";
-import { isAboutRivalOrder } from "./order.ts";
 import { forEachPair, type Indexed, type EventPair } from "./pairing.ts";
 import { readEvents } from "./read-events.ts";
 

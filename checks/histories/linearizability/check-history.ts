@@ -27,8 +27,8 @@ import {
   historyCaveatFields,
 } from "../../results/history-caveats.ts";
 import type { Json } from "../../results/trace.ts";
-import { isAboutRivalOrder } from "../formats/order.ts";
 import { checkInvariants, defaultGuarantee } from "../invariants/check-invariants.ts";
+import { isAboutRivalOrder } from "../time-warnings.ts";
 import { smallestConflict } from "./conflicts/smallest.ts";
 import { searchParts, type OrderLimits, takeTurn } from "./decide.ts";
 import { isSessionGuarantee, refuteWithoutSearch, searchFor } from "./dispatch.ts";

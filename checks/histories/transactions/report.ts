@@ -8,7 +8,7 @@ import {
 import { ANOMALIES, type Level, LEVELS, strengthOf, USUAL_LEVELS } from "../../results/levels.ts";
 import type { Anomaly, TransactionsReport } from "../../results/transactions-report.ts";
 import type { Consumed } from "../formats/event.ts";
-import { isAboutTime } from "../formats/order.ts";
+import { isAboutTime } from "../time-warnings.ts";
 import { type TxnFinding, type TxnFindings, forbiddenBy } from "./finding.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
 

@@ -307,22 +307,16 @@ describe("a legal node passes", () => {
     );
   });
 
-  it("but not if a node's final poll lacks a message", async () => {
-    const change = on("poll", (_, apply, node) => (node === "n1" ? { msgs: {} } : apply()));
-    const { verdict, refused } = await runOn("kafka", change(broker()));
-    expect([verdict, refused]).toMatchObject(["nothing-found", [{ kind: "replicas-differ" }]]);
-  });
-
-  const LIST = "a list that lacks a committed offset";
   it.each<readonly [string, Change]>([
-    [LIST, unreplicated("kafka", "commit_offsets", "list_committed_offsets")],
+    ["final polls", on("poll", (_, apply, node) => (node === "n1" ? { msgs: {} } : apply()))],
+    ["committed offsets", unreplicated("kafka", "commit_offsets", "list_committed_offsets")],
     // On two nodes, this looks like an earlier commit that was replicated late.
-    [LIST, ignoring("commit_offsets", 2)],
-  ])("assuming that %s only lags", async (what, change) => {
-    const report = await runOn("kafka", change(broker()));
-    expect([report.verdict, assumptionsOfCheck(report)]).toEqual([
+    ["committed offsets", ignoring("commit_offsets", 2)],
+  ])("but not if the replicas' %s differ at the end", async (what, change) => {
+    const { verdict, refused } = await runOn("kafka", change(broker()));
+    expect([verdict, refused]).toMatchObject([
       "nothing-found",
-      [`${what} only lags`],
+      [{ kind: "replicas-differ", text: expect.stringContaining(what) }],
     ]);
   });
 });

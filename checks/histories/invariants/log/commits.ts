@@ -26,7 +26,7 @@ export const committedOffsets = (offsets: readonly OffsetCall[]): KnownLog["comm
  * - `lost-commit`: it misses a commit that this node has acknowledged.
  *
  * A lower offset is allowed if another commit may have overwritten the higher offset. Two further
- * cases pass, but add an assumption to the verdict: a read that misses a commit made at another
+ * cases are no violation, but add a caveat to the verdict: a read that misses a commit made at another
  * node, and a read of 6 after a commit of 5, since a server may list the next offset to consume.
  */
 export const checkCommits = ({ partition, committedBy, findings }: KnownLog): void => {

@@ -1,0 +1,12 @@
+/** The reader's warnings about timestamps, which some checks of a history can settle. */
+
+const BACKWARDS = "time runs backwards";
+
+export const SORTED_BY_TIME = `${BACKWARDS}, so the events are ordered by time, which is right only if all clients share a clock`;
+export const LINES_OVER_TIME = `${BACKWARDS}, but the order of the lines is used`;
+
+/** Whether a warning concerns only the real-time order of different clients. */
+export const isAboutTime = (warning: string): boolean => warning.includes(BACKWARDS);
+
+/** Whether a warning says that the timestamps give another order than the one that was read. */
+export const isAboutRivalOrder = (warning: string): boolean => warning.endsWith(LINES_OVER_TIME);
