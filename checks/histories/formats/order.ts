@@ -3,6 +3,7 @@
  * `index` or `time` fields contradict it; the file is then read again and sorted.
  */
 import type { Json } from "../../results/trace.ts";
+import { LINES_OVER_TIME, SORTED_BY_TIME } from "../time-warnings.ts";
 import type { HistoryEntry } from "./entry.ts";
 import { type Event, Reread } from "./event.ts";
 import type { HistoryLayout, Pass } from "./reading.ts";
@@ -128,10 +129,7 @@ export class TimeWatch {
   end({ layout, warn }: Pass): void {
     if (this.#jumps === 0) return;
     if (this.#isSortable && layout.order !== "time") rereadBy(layout, "time");
-    const consequence = this.#isSortable
-      ? "so the events are ordered by time, which is right only if all clients share a clock"
-      : "but the order of the lines is used";
-    warn(this.#firstLine, `time runs backwards, ${consequence}`);
+    warn(this.#firstLine, this.#isSortable ? SORTED_BY_TIME : LINES_OVER_TIME);
   }
 }
 

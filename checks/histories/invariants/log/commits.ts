@@ -5,6 +5,7 @@
  * later commit of 3 may also overwrite the 5.
  */
 import { groupedBy, runningBest } from "../../../base/collections.ts";
+import { historyCaveat } from "../../../results/history-caveats.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import { isCommit, type KnownLog, type OffsetCall, offsetText } from "./partitions.ts";
 
@@ -25,7 +26,7 @@ export const committedOffsets = (offsets: readonly OffsetCall[]): KnownLog["comm
  * - `lost-commit`: it misses a commit that this node has acknowledged.
  *
  * A lower offset is allowed if another commit may have overwritten the higher offset. Two further
- * cases pass, but add an assumption to the verdict: a read that misses a commit made at another
+ * cases are no violation, but add a caveat to the verdict: a read that misses a commit made at another
  * node, and a read of 6 after a commit of 5, since a server may list the next offset to consume.
  */
 export const checkCommits = ({ partition, committedBy, findings }: KnownLog): void => {
@@ -63,9 +64,14 @@ export const checkCommits = ({ partition, committedBy, findings }: KnownLog): vo
           ", at the node that had acknowledged it and without a commit that explains it",
         [lost.operation, operation],
       ]);
-    else if (isStale) findings.assume("a list that lacks a committed offset only lags");
+    else if (isStale)
+      findings.assume(
+        operation.isFinal
+          ? historyCaveat("replicas-differ", "committed offsets")
+          : historyCaveat("lagging-offsets"),
+      );
     if (offset > Math.max(0, committedBy(operation.end)))
-      findings.assume("a list may give the offset after the committed one");
+      findings.assume(historyCaveat("next-offset"));
   }
 };
 
