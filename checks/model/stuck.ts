@@ -62,7 +62,3 @@ export const unlessStuck = async <T>(
     Error.stackTraceLimit ||= stackTraceLimit;
   }
 };
-
-/** Whether an error is a defect of the model, other than a call that has run out of time. */
-const isModelError = (error: unknown): error is InvalidModel =>
-  error instanceof InvalidModel && !(error instanceof Stuck);
