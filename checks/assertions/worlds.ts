@@ -16,7 +16,7 @@ import { foundViolationText, withSearchProgress } from "../reports/world/search-
 import { warnOfWorld } from "../reports/world/world-caveats.ts";
 import { worldEnding, worldProblemText, worldStopText } from "../reports/world/world-ending.ts";
 import { worldBody } from "../reports/world/world-text.ts";
-import { conclusionOf } from "../results/conclusion.ts";
+import { conclusionOfReport } from "../results/conclusion.ts";
 import { NO_UNCAUGHT_ERROR } from "../results/constants.ts";
 import type { WorldViolation, WorldOptions, WorldReport } from "../results/world-report.ts";
 import { searchWorld } from "../sim/library.ts";
@@ -25,7 +25,6 @@ import { failureEndingLines } from "./failure-ending.ts";
 import {
   assertSelectsOnly,
   assertThat,
-  isPass,
   type MatcherResult,
   matcherResult,
   type AssertionContext,
@@ -36,7 +35,7 @@ import {
 /**
  * Simulates a world, and asserts that none of the runs tried violates a property. Rejects with the
  * trace of a violation, and also if the search is inconclusive or vacuous, as when a `sometimes` is
- * never met.
+ * never met, or if it leaves a caveat open that the option `accepts` does not list.
  *
  * @example
  * ```ts
@@ -131,11 +130,11 @@ const NO_WITHIN =
  * null, since any mistake in the test's own code can throw.
  */
 const hasExpectedViolation = (
-  { verdict, property, failures = [] }: WorldReport,
+  report: WorldReport,
   expected: string | undefined,
 ): boolean | null => {
-  const passed = isPass(verdict);
-  if (passed !== false) return passed ? false : null;
+  const { verdict, property, failures = [] } = report;
+  if (verdict !== "violated") return conclusionOfReport(report) === "passed" ? false : null;
 
   const violated = [{ property }, ...failures.filter(({ after }) => after === undefined)];
   // Selecting a property of a consensus test may also select `agreement`, so compare the names.
@@ -177,7 +176,7 @@ const detailsOf = (invocation: Invocation, report: WorldReport): readonly (reado
   const caller = { isCommand: false, replayOf: (token: string) => replayCall(invocation, token) };
   return [
     [worldBody(report, caller).trimEnd()],
-    failureEndingLines(conclusionOf(report.verdict), worldEnding(report, caller)),
+    failureEndingLines(conclusionOfReport(report), worldEnding(report, caller)),
   ];
 };
 
@@ -195,14 +194,15 @@ const foundText = (report: WorldReport): string => {
   const run = failures?.[0]?.firstRun ?? search.runs;
   const where = search.replayed === null ? ` in run ${grouped(run)}` : "";
   const why = report.coverage.consensus && report.reason ? `: ${report.reason}` : "";
+  const but = report.refused ? `, but ${report.refused[0]!.text}` : "";
   return match(verdict)
     .with("violated", () =>
       property === NO_UNCAUGHT_ERROR
         ? `it has an uncaught error${where}: ${report.reason}`
         : (raceSentence(report) ?? `it violates "${property}"${where}${why}`),
     )
-    .with("holds-within-bounds", () => "it holds within these bounds")
-    .with("nothing-found", () => `nothing was found in ${counted(search.runs, "run")}`)
+    .with("holds-within-bounds", () => `it holds within these bounds${but}`)
+    .with("nothing-found", () => `nothing was found in ${counted(search.runs, "run")}${but}`)
     .with("vacuous", () => `the search is vacuous: ${vacuity.join("; ")}`)
     .with("budget-exceeded", () => `unknown, since ${worldStopText(report)}`)
     .with("invalid-model", () => `it cannot be simulated: ${worldProblemText(report)}`)

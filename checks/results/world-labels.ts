@@ -10,3 +10,6 @@ export const FRAMING_LABELS = { lastChunk: "end of body", tlsHello: "TLS hello" 
 export const ignoreAdvice = (names: readonly string[]): string =>
   "if this is harmless, like a read or a cache, give w.races the option " +
   `ignore: [${names.map((name) => JSON.stringify(name)).join(", ")}]`;
+
+/** The words before an assumption that keeps a world from passing. */
+export const ASSUMES = "this assumes that";

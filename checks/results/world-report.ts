@@ -24,7 +24,7 @@ import {
   Texts,
 } from "./fields.ts";
 import type { Operation } from "./linearize-report.ts";
-import { type PropertyReport, VerdictSchema } from "./report.ts";
+import { type PropertyReport, RefusedSchema, VerdictSchema } from "./report.ts";
 import { type Counterexample, counterexampleFields, type Step, stepFields } from "./trace.ts";
 
 /**
@@ -116,6 +116,11 @@ export interface WorldBounds {
   readonly drift?: number;
   /** The number of steps at which a run counts as an infinite loop. Default: 1,000,000. */
   readonly steps?: number;
+  /**
+   * The kinds of open caveat with which the world may still pass, such as `shared-module`. A report
+   * that is incomplete names them. A search accepts its own kinds and those of the world.
+   */
+  readonly accepts?: readonly string[];
 }
 
 /**
@@ -549,6 +554,10 @@ export const worldReportFields = {
   warnings: Texts,
   /** Behaviour that the search did not explore. Each text completes the phrase "assuming that". */
   assumptions: described(Texts, 'What was not explored; each completes "assuming that".'),
+  /** Those of the `assumptions` that cannot hide a failure. Only `--verbose` prints them. */
+  details: optional(Texts, "Those of the assumptions that only --verbose prints."),
+  /** The caveats that keep a verdict without a violation from passing; absent if there are none. */
+  refused: RefusedSchema,
   /** The shrunk schedule of the violation; null if there is none. */
   schedule: described(
     S.NullOr(

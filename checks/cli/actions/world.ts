@@ -25,7 +25,7 @@ import {
 import { worldFiles } from "../../reports/world/world-files.ts";
 import { pageOfWorld } from "../../reports/world/world-page.ts";
 import { worldBody } from "../../reports/world/world-text.ts";
-import { type Conclusion, conclusionOf } from "../../results/conclusion.ts";
+import { type Conclusion, conclusionOfReport } from "../../results/conclusion.ts";
 import type { WorldViolation, WorldOptions, WorldReport } from "../../results/world-report.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandOutcome, type CommandSession } from "../execute.ts";
@@ -161,7 +161,7 @@ const outcomeOf = (
     module: relative(folder, module),
     exported,
   });
-  const conclusion = conclusionOf(report.verdict);
+  const conclusion = conclusionOfReport(report);
   return {
     conclusion,
     document: documentIn(""),

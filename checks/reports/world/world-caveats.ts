@@ -1,13 +1,33 @@
 /** Words the assumptions and warnings of a world's report for a terminal. */
 import { counted, listed, sanitize } from "../../base/text.ts";
 import { faultCountText } from "../../results/faults.ts";
+import { ASSUMES } from "../../results/world-labels.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { unspentBudgetAssumptions, worldCaveatText } from "../../sim/kernel/caveats.ts";
 import { assumingText, printSubjectWarning } from "../check/caveats.ts";
 import { assumptionList } from "../render/assumption-list.ts";
 
-/** Lists the report's assumptions, with those about unspent fault budgets joined into one. */
-export const worldAssumptions = ({ assumptions, search }: WorldReport): readonly string[] => {
+/** Leaves out the assumptions or warnings that the ending gives as reasons for refusing a pass. */
+export const withoutRefused = (
+  texts: readonly string[],
+  { refused = [] }: WorldReport,
+): readonly string[] =>
+  texts.filter(
+    (text) =>
+      !refused.some((one) =>
+        [text, `${ASSUMES} ${text}`].some((it) => `${it}:`.startsWith(`${one.text}:`)),
+      ),
+  );
+
+/**
+ * Lists the assumptions that a report always prints, with those about unspent fault budgets joined
+ * into one.
+ */
+export const worldAssumptions = (report: WorldReport): readonly string[] => {
+  const { search, details = [] } = report;
+  const assumptions = withoutRefused(report.assumptions, report).filter(
+    (text) => !details.includes(text),
+  );
   const unspent = unspentBudgetAssumptions(search.budgets ?? []).filter((assumption) =>
     assumptions.includes(worldCaveatText(assumption)),
   );

@@ -8,9 +8,10 @@ import { ignoreAdvice, OBSERVER } from "../../results/world-labels.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { assumedPhrases } from "../render/assumption-list.ts";
 import type { Ending, NextStep } from "../render/ending.ts";
+import { withRefusals } from "../render/refusals.ts";
 import { nonBreaking } from "../render/terminal.ts";
 import { consequenceNotes } from "./failures-text.ts";
-import { worldAssumptions } from "./world-caveats.ts";
+import { withoutRefused, worldAssumptions } from "./world-caveats.ts";
 
 /** How the user has started the search, so that advice can take the same form. */
 export interface WorldCaller {
@@ -32,13 +33,21 @@ type Parts = Omit<Ending, "subject" | "assumed">;
 export const worldEnding = (report: WorldReport, caller: WorldCaller): Ending => {
   const { details = [], warnings = [], ...parts } = partsOf(report, caller);
   const assumptions = report.problem === null ? worldAssumptions(report) : [];
-  return {
+  const ending = {
     subject: report.world,
     ...parts,
     details: details.map(keepCodeWhole),
     assumed: assumedPhrases(assumptions).map(keepCodeWhole),
-    warnings: [...report.warnings, ...warnings].map(keepCodeWhole),
+    warnings: [...withoutRefused(report.warnings, report), ...warnings].map(keepCodeWhole),
   };
+  return withRefusals(
+    ending,
+    report.refused?.map((refusal) => ({
+      ...refusal,
+      text: keepCodeWhole(refusal.text),
+      remedy: keepCodeWhole(refusal.remedy),
+    })),
+  );
 };
 
 /** The ending of `replay`, which asks whether a saved run still violates the property `recorded`. */
@@ -63,8 +72,8 @@ export const worldReplayEnding = (
 export const reportedToken = ({ schedule, problem, run }: WorldReport): string | null =>
   schedule?.token ?? problem?.token ?? run?.token ?? null;
 
-/** Matches a quoted replay token, such as `"v2; 1; net a>b #2=5"`, or code between backticks. */
-const CODE = /"v?\d+;[^"]*"|`[^`]*`/g;
+/** Matches a quoted replay token, such as `"v2; 1; net a>b #2=5"`, code between backticks, or `accepts`. */
+const CODE = /"v?\d+;[^"]*"|`[^`]*`|accepts: \[.*\]/g;
 
 const keepCodeWhole = (text: string): string => text.replaceAll(CODE, nonBreaking);
 

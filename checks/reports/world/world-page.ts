@@ -4,7 +4,7 @@ import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldReport, WorldTrace } from "../../results/world-report.ts";
 import { type Flight, ORDINARY_FLIGHT } from "../../semantics/explanation/in-flight.ts";
 import { assumingText } from "../check/caveats.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import { plainStatusOf } from "../render/ending.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { withPlainSpaces } from "../render/terminal.ts";
@@ -76,7 +76,7 @@ export const pageOfWorld = (
 
   return {
     kind: "world",
-    status: plainStatusOf(conclusionOf(report.verdict), "sample")[0],
+    status: plainStatusOf(conclusionOfReport(report), "sample")[0],
     title: sanitize(world),
     bounds: worldBoundsText(report).map(sanitize),
     excerpts: excerptsAround(placesIn([view])),

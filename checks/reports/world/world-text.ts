@@ -139,6 +139,7 @@ const statisticsRows = (report: WorldReport): readonly Row[] => {
   const times = `${secondsText(simulatedSeconds)} of virtual time in ${secondsText(report.seconds)}`;
   return filledRows([
     ["choices", isPass(report) && choicesText(report)],
+    ["details", report.details?.join("; ")],
     ["ran", [...counts, times].join(", ")],
     ["faults", faults.map(({ fault, times }) => `${fault} ${counted(times, "time")}`).join(", ")],
     ["logs", logs && `${counted(logs.lines, "line")} explained`],

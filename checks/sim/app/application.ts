@@ -29,6 +29,7 @@ const OPTION_RULES: Readonly<Record<keyof AppOptions, Rule>> = {
   env: TABLE,
   replace: TABLE,
   addons: ["a list of packages", (value) => isListOf(value, isText)],
+  supervised: BOOLEAN,
   envFile: TEXT,
   cwd: TEXT,
   migrate: ["a command or a path, or a list of them", (value) => isListOf([value].flat(), isText)],
@@ -49,7 +50,7 @@ export interface AppStage {
   /** Adds a host, but does not start it. */
   readonly addHost: (
     name: string,
-    options: Pick<AppOptions, "cwd" | "env" | "replace" | "addons">,
+    options: Pick<AppOptions, "cwd" | "env" | "replace" | "addons" | "supervised">,
     main: (incarnation: Incarnation) => unknown,
   ) => Machine;
 }
@@ -76,6 +77,7 @@ export class Application {
       name = "app",
       replace = {},
       addons = [],
+      supervised = false,
       replicas = 1,
       port,
       prepare,
@@ -87,7 +89,7 @@ export class Application {
     this.replicas = Array.from({ length: replicas }, (_, index) =>
       stage.addHost(
         replicas === 1 ? name : `${name}${index + 1}`,
-        { cwd, env, replace, addons },
+        { cwd, env, replace, addons, supervised },
         (incarnation) => {
           this.#setUp.watch(incarnation);
           this.#publish(incarnation);

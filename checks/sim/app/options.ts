@@ -23,6 +23,11 @@ export interface AppOptions<Prepared = undefined> {
   /** The packages whose native add-ons may run, because they only compute. The verdict names them. */
   readonly addons?: readonly string[];
   /**
+   * Whether a supervisor restarts the process 100 ms after it exits. Without one, a failing exit
+   * status is an uncaught error. Default: false.
+   */
+  readonly supervised?: boolean;
+  /**
    * Makes the requests that every run begins with, such as a login, once the application listens.
    * Each client gets the result.
    */

@@ -5,6 +5,7 @@
  */
 import { describeInput } from "../../base/options.ts";
 import { truncated } from "../../base/text.ts";
+import { faultsOf } from "../kernel/faults.ts";
 import { mark } from "../kernel/marks.ts";
 import type { AgreedEntry, ObservedNode } from "../world/consensus-state.ts";
 import {
@@ -38,11 +39,14 @@ export class AgreedLog {
   /** The acknowledged commands that no node has applied yet. */
   readonly #owed = new Set<ClientCommand>();
   readonly #violations: Violations;
+  readonly #clientsRepeat: boolean;
   #clock = 0;
   /** Only a command that is proposed from this position on counts for `recoveryIndex`. */
   #recoveryStart = 0;
 
-  constructor(violations: Violations) {
+  /** @param clientsRepeat whether clients may propose a command more than once. */
+  constructor(violations: Violations, clientsRepeat: boolean) {
+    this.#clientsRepeat = clientsRepeat;
     this.#violations = violations;
   }
 
@@ -120,7 +124,9 @@ export class AgreedLog {
       AT_MOST_ONCE,
       `${deed} at index ${proposal.indices[0]}, and again at ${index}`,
     );
-    node.machine.run.assume({ kind: "repeated-commands" }, "pass");
+    const { run } = node.machine;
+    const wasSentTwice = this.#clientsRepeat || faultsOf(run).budgets.used.has("duplicate");
+    run.assume({ kind: wasSentTwice ? "duplicated-commands" : "repeated-commands" }, "pass");
   }
 
   /** A command must follow all commands that were acknowledged before it was proposed. */

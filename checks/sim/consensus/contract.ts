@@ -90,7 +90,10 @@ export class ContractRun implements ConsensusState {
     this.#settings = settings;
     this.#startReplica = settings.start ?? programStarter(stage, settings, file);
     this.#violations = new Violations(stage.properties);
-    this.#log = new AgreedLog(this.#violations);
+    this.#log = new AgreedLog(
+      this.#violations,
+      this.#settings.retries || this.#settings.clients === "all",
+    );
     this.#reads = new LogReads(this.#log, this.#violations);
     this.#leaders = new Leaders(this.#violations);
     const mayShrinkToOne = settings.nodes < 3 && this.#run.compatibility.hasFullContract;
@@ -247,7 +250,8 @@ export class ContractRun implements ConsensusState {
     w.host(name, this.#settings.host ?? {}, (host) => this.#start(node, host, stored));
 
     const machine = this.#stage.hosts.at(-1)!;
-    machine.isSupervised = this.#settings.supervised;
+    // A Byzantine node may stop in any way.
+    machine.mayExit ||= this.#settings.supervised || isByzantine;
     const node: ObservedNode = {
       name,
       id,

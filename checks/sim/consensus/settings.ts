@@ -53,6 +53,7 @@ const WORLD_RULES: Readonly<Record<keyof WorldDefaults, Rule>> = {
   outages: BOUND,
   drift: BOUND,
   steps: BOUND,
+  accepts: BOUND,
 };
 
 const RULES: Readonly<Record<keyof ConsensusOptions, Rule>> = {

@@ -95,7 +95,7 @@ export interface Run extends Extensible {
 
   problem: RunProblem | null;
   /** The first exception or rejection that its host did not handle. */
-  uncaught: { readonly host: string; readonly error: unknown } | null;
+  uncaught: { readonly host: string; readonly error: unknown; readonly isExit?: true } | null;
   /** Probable mistakes in the user's world, by text, each with the stack of its cause if known. */
   readonly warnings: Map<string, { readonly warning: WorldWarning; readonly stack: Error | null }>;
   /**
@@ -234,8 +234,8 @@ export interface Machine {
   hasStarted: boolean;
   /** Whether the host's main function has returned in any incarnation. */
   hasFinished: boolean;
-  /** Whether the host is restarted when its process exits. */
-  isSupervised: boolean;
+  /** Whether a failing exit status is no error, as under a supervisor. */
+  mayExit: boolean;
   /**
    * While the machine is paused, busy or without power, this collects the events that become due.
    * It is null at all other times.

@@ -23,7 +23,7 @@ export class KernelMachine implements Machine {
   incarnations = 0;
   hasStarted = false;
   hasFinished = false;
-  isSupervised = false;
+  mayExit = false;
   backlog: SimEvent[] | null = null;
   disk: Storage | null;
   clockOffset = 0;

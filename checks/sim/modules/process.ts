@@ -10,8 +10,8 @@ import { parseEnv } from "node:util";
 import { createOutputStream } from "../builtins/console.ts";
 import { replacementAdvice } from "../builtins/refusing.ts";
 import { fsModule } from "../disk/fs-module.ts";
+import { setExitStatus } from "../kernel/failed-exits.ts";
 import { kill, Killed } from "../kernel/lifecycle.ts";
-import { deepStack } from "../kernel/log.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { createLoadError, tryReportLoadError, Unloadable } from "./load-error.ts";
 import { refusingModule } from "./stand-ins.ts";
@@ -54,7 +54,7 @@ class HostProcess extends EventEmitter {
   env: Record<string, string | undefined>;
   execArgv = [];
   execPath = "/usr/bin/node";
-  exitCode: number | string | undefined = undefined;
+  declare exitCode: number | string | undefined;
   features = { inspector: false, ipv6: true, tls: true };
   pid: number;
   platform = PLATFORM.platform;
@@ -123,9 +123,8 @@ class HostProcess extends EventEmitter {
     if (isAlive) {
       const label = `exits with code ${code}`;
       if (Number(code) === 0) machine.hasFinished = true;
-      else if (!machine.isSupervised)
-        machine.run.warn({ kind: "failed-exit", host: machine.name, code: `${code}` }, deepStack);
       kill(machine, "exit", label);
+      setExitStatus(this.#incarnation, Number(code));
     }
     throw new Killed(`${machine.name} has exited`);
   };
@@ -162,6 +161,7 @@ class HostProcess extends EventEmitter {
 
   readonly #incarnation: Incarnation;
   #isExiting = false;
+  #exitCode: number | string | undefined;
   /** The standard streams that were created so far, indexed by file descriptor. */
   readonly #streams: object[] = [];
 
@@ -173,6 +173,7 @@ class HostProcess extends EventEmitter {
     this.pid = pidOf(incarnation);
     Object.assign(this, REFUSED);
     Object.defineProperties(this, HostProcess.#STREAMS);
+    Object.defineProperty(this, "exitCode", HostProcess.#EXIT_CODE);
     incarnation.handleUncaught = this.#handleUncaught.bind(this);
   }
 
@@ -194,6 +195,18 @@ class HostProcess extends EventEmitter {
       return [name, { get, enumerable: true, configurable: true }];
     }),
   );
+
+  /** A simulated process never exits for being idle, so a status counts as soon as it is set. */
+  static readonly #EXIT_CODE = {
+    get(this: HostProcess) {
+      return this.#exitCode;
+    },
+    set(this: HostProcess, code: number | string | undefined) {
+      this.#exitCode = code;
+      if (this.#incarnation.isAlive) setExitStatus(this.#incarnation, Number(code));
+    },
+    enumerable: true,
+  };
 
   /** Fails like a missing module, since packages often try native code and then fall back. */
   #failToLoad(loader: string, target: unknown): never {

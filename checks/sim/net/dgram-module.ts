@@ -11,7 +11,13 @@ import type { Incarnation } from "../kernel/interfaces.ts";
 import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { LOOPBACK, portOf, resolveHostName, warnOfUnknownHost } from "./addresses.ts";
 import { DatagramPort } from "./datagrams.ts";
-import { type Address, datagramError, hostNotFoundError, nodeError } from "./errors.ts";
+import {
+  type Address,
+  bufferSizeError,
+  datagramError,
+  hostNotFoundError,
+  nodeError,
+} from "./errors.ts";
 
 /** Linux's default size of a socket's buffers. The simulated ones never overflow. */
 const BUFFER_SIZE = 212_992;
@@ -34,8 +40,7 @@ class DatagramSocket extends EventEmitter {
   #isConnecting = false;
   /** The operations that wait until the socket is bound. */
   readonly #queue: (() => void)[] = [];
-  #receiveBufferSize = BUFFER_SIZE;
-  #sendBufferSize = BUFFER_SIZE;
+  readonly #bufferSizes = { recv: BUFFER_SIZE, send: BUFFER_SIZE };
 
   constructor(incarnation: Incarnation, type: unknown, listener: unknown) {
     super();
@@ -66,8 +71,6 @@ class DatagramSocket extends EventEmitter {
       onRefused: () => emit("error", datagramError("recvmsg", "ECONNREFUSED")),
     });
 
-    if (options.recvBufferSize) this.setRecvBufferSize(options.recvBufferSize);
-    if (options.sendBufferSize) this.setSendBufferSize(options.sendBufferSize);
     if (isCallback(listener)) this.on("message", listener);
     if (options.signal) addAbortListener(options.signal, () => void this[Symbol.asyncDispose]());
   }
@@ -94,6 +97,9 @@ class DatagramSocket extends EventEmitter {
         if (callback) this.off("listening", callback);
         return void this.emit("error", error);
       }
+      const { recvBufferSize, sendBufferSize } = this.#options;
+      if (recvBufferSize) this.setRecvBufferSize(recvBufferSize);
+      if (sendBufferSize) this.setSendBufferSize(sendBufferSize);
       this.emit("listening");
       for (const operation of queued) operation();
     });
@@ -227,21 +233,20 @@ class DatagramSocket extends EventEmitter {
     this.#changeSources("dropSourceSpecificMembership", "leave", { group, source, via });
   }
 
-  /** Linux doubles the size that is asked for. */
   setRecvBufferSize(size: number): void {
-    this.#receiveBufferSize = 2 * size;
+    this.#bufferSize("recv", size);
   }
 
   setSendBufferSize(size: number): void {
-    this.#sendBufferSize = 2 * size;
+    this.#bufferSize("send", size);
   }
 
   getRecvBufferSize(): number {
-    return this.#receiveBufferSize;
+    return this.#bufferSize("recv", 0);
   }
 
   getSendBufferSize(): number {
-    return this.#sendBufferSize;
+    return this.#bufferSize("send", 0);
   }
 
   getSendQueueSize(): number {
@@ -269,6 +274,22 @@ class DatagramSocket extends EventEmitter {
     this.#assertOpen();
     if (!this.#port.isCreated) throw datagramError(syscall, "EBADF");
     return this.#port;
+  }
+
+  /** Sets the size of a buffer, which Linux doubles, and returns it. The size 0 only reads it. */
+  #bufferSize(buffer: "recv" | "send", size: number): number {
+    if (size >>> 0 !== size) {
+      const message = "Buffer size must be a positive integer";
+      throw nodeError("ERR_SOCKET_BAD_BUFFER_SIZE", message, TypeError);
+    }
+    if (this.#state === "closed")
+      throw new TypeError("Cannot read properties of null (reading 'bufferSize')");
+    const syscall = `uv_${buffer}_buffer_size`;
+    if (size >= 2 ** 31) throw bufferSizeError(syscall, "EINVAL");
+    if (!this.#port.isCreated) throw bufferSizeError(syscall, "EBADF");
+
+    if (size > 0) this.#bufferSizes[buffer] = 2 * size;
+    return this.#bufferSizes[buffer];
   }
 
   #whenBound(operation: () => void): void {

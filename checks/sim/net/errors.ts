@@ -63,6 +63,14 @@ export const datagramError = (syscall: string, code: NetErrorCode, at?: Address)
   return systemError(`${syscall} ${code} ${formatAddress(at)}`, syscall, code, fields);
 };
 
+export const bufferSizeError = (syscall: string, code: NetErrorCode): Error => {
+  const [errno, message] = LINUX_ERRORS[code];
+  const text = `Could not get or set buffer size: ${syscall} returned ${code} (${message})`;
+  const info = { errno, code, message, syscall };
+  const error = Object.assign(nodeError("ERR_SOCKET_BUFFER_SIZE", text), { info, errno, syscall });
+  return Object.defineProperty(error, "name", { value: "SystemError", writable: true });
+};
+
 export const hostNotFoundError = (hostname: string): Error =>
   systemError(`getaddrinfo ENOTFOUND ${hostname}`, "getaddrinfo", "ENOTFOUND", { hostname });
 

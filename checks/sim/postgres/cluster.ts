@@ -58,7 +58,7 @@ export const postgresFolder = (): string | null => {
 const NOT_INSTALLED =
   "PostgreSQL is not installed: run `sudo apt-get install postgresql` or `brew install postgresql@17`, " +
   "or name a server with the option `url` or with STRATEGOS_POSTGRES_URL. " +
-  "Without overlapping transactions, `npm install -D @electric-sql/pglite` will do too";
+  "Or run `npm install -D @electric-sql/pglite` and set `embedded: true`, which misses races between transactions";
 
 /** The settings of a temporary server: no durability, no autovacuum, and only a Unix socket. */
 const SETTINGS = `fsync=off synchronous_commit=off full_page_writes=off wal_level=minimal

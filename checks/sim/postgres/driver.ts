@@ -41,10 +41,10 @@ import { mapNumbers } from "../../base/text.ts";
 import type { Run } from "../kernel/interfaces.ts";
 import type { BuiltInServerHost, RealServer } from "../servers/driver.ts";
 import type { AnyDriver } from "../servers/running.ts";
-import { Cluster, type DatabaseServer, postgresFolder } from "./cluster.ts";
+import { Cluster, type DatabaseServer } from "./cluster.ts";
 import { PostgresConnection } from "./connection.ts";
 import { type DatabaseSetup, ScratchDatabase } from "./database.ts";
-import { EmbeddedServer, hasPGlite } from "./embedded.ts";
+import { EmbeddedServer } from "./embedded.ts";
 import { requestDescriber } from "./labels.ts";
 import { isLocaleName } from "./locale.ts";
 import { parsePostgresUrl, POSTGRES_PORT } from "./login.ts";
@@ -111,10 +111,9 @@ const openServer = (
   { url: given, embedded }: PostgresOptions,
   file: string,
 ): Promise<DatabaseServer> => {
-  const url = given || process.env["STRATEGOS_POSTGRES_URL"];
-  if (embedded ?? (!url && postgresFolder() === null && hasPGlite(file)))
-    return EmbeddedServer.open(file);
+  if (embedded === true) return EmbeddedServer.open(file);
 
+  const url = given || process.env["STRATEGOS_POSTGRES_URL"];
   const address = url ? parsePostgresUrl(url) : null;
   // The message leaves out the URL, which may hold a password.
   if (url && address === null)

@@ -30,7 +30,7 @@ interface PGlite {
 }
 
 /** Whether PGlite is installed where the given file of the user's project could import it. */
-export const hasPGlite = (file: string): boolean => {
+const hasPGlite = (file: string): boolean => {
   try {
     createRequire(file).resolve(PGLITE);
     return true;

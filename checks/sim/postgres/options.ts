@@ -23,10 +23,7 @@ export interface PostgresOptions {
    * variable `STRATEGOS_POSTGRES_URL`, or else a temporary server that is started on this machine.
    */
   readonly url?: string | undefined;
-  /**
-   * Whether to use PGlite, on which transactions cannot overlap. Default: true if the project has
-   * PGlite, no URL is given, and PostgreSQL is not installed.
-   */
+  /** Whether to use PGlite, on which transactions cannot overlap. Default: false. */
   readonly embedded?: boolean;
 }
 

@@ -46,6 +46,12 @@ export interface CountedFailure {
   readonly runs: number;
 }
 
+/** A warning with its source line, if that is known. */
+export interface PlacedWarning {
+  readonly warning: WorldWarning;
+  readonly place: string | null;
+}
+
 /** The initial values of the counters that are merged by addition. */
 const NO_SUMS = {
   runs: 0,
@@ -94,10 +100,14 @@ export const emptyCounts = () => ({
   started: new Set<string>(),
   /** The hosts whose main function returned in some run. */
   finished: new Set<string>(),
+  /** The hosts that had more than one process in some run. */
+  restarted: new Set<string>(),
+  /** The hosts whose main function waits for ever in some run, each with the first such token. */
+  hung: new Map<string, string>(),
   /** For a consensus test: the `activeNodes` of all runs. */
   activeNodes: new Set<string>(),
-  /** The warnings by their texts, each with its source line if that is known. */
-  warnings: new Map<string, { readonly warning: WorldWarning; readonly place: string | null }>(),
+  /** The warnings by their texts. */
+  warnings: new Map<string, PlacedWarning>(),
   /** The assumptions by their texts. */
   assumptions: new Map<string, WorldAssumption>(),
   /** For each pair or retry of `w.races`: its runs, serial statuses, and why it has no verdict. */
@@ -128,6 +138,18 @@ const isBusy = ({ run, stage }: RunResult): boolean => {
   return run.steps > starts;
 };
 
+/**
+ * The hosts that still wait when nothing more can happen. A world that has an `eventually`, as each
+ * consensus test does, has itself stated what must finish.
+ */
+const hungHostsIn = ({ run, stage }: RunResult): readonly string[] => {
+  const statesProgress = stage.properties.declared.some(({ kind }) => kind === "eventually");
+  if (statesProgress || stage.consensus || run.uncaught || run.queue.peek()) return [];
+  return stage.hosts
+    .filter(({ incarnation, hasStarted, hasFinished }) => incarnation && hasStarted && !hasFinished)
+    .map(({ name }) => name);
+};
+
 export const addRun = (totals: RunCounts, result: RunResult): void => {
   const { run, stage } = result;
   totals.runs++;
@@ -147,10 +169,13 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
   const { used, spent } = faultsOf(run).budgets;
   for (const [fault, times] of used) increase(totals.faults, fault, times);
   raiseMostSpent(totals, spent);
-  for (const { name, hasStarted, hasFinished } of stage.hosts) {
+  for (const { name, hasStarted, hasFinished, incarnations } of stage.hosts) {
     if (hasStarted) totals.started.add(name);
     if (hasFinished) totals.finished.add(name);
+    if (incarnations > 1) totals.restarted.add(name);
   }
+  for (const name of hungHostsIn(result))
+    if (!totals.hung.has(name)) totals.hung.set(name, tokenOf(result.schedule));
 
   for (const [text, { warning, stack }] of run.warnings)
     if (!totals.warnings.has(text)) addWarning(totals, warning, placeOf(stack));
@@ -225,11 +250,19 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
   for (const key of SUMS) totals[key] += counts[key];
   for (const key of ["met", "faults", "marks", "rules", "trials"] as const)
     for (const [name, count] of counts[key]) increase(totals[key], name, count);
-  for (const key of ["started", "finished", "activeNodes", "ignored", "renamed"] as const)
+  for (const key of [
+    "started",
+    "finished",
+    "restarted",
+    "activeNodes",
+    "ignored",
+    "renamed",
+  ] as const)
     for (const name of counts[key]) totals[key].add(name);
   raiseMostSpent(totals, counts.mostSpent);
   for (const entry of counts.assumptions) totals.assumptions.set(...entry);
   for (const { warning, place } of counts.warnings.values()) addWarning(totals, warning, place);
+  for (const [host, token] of counts.hung) if (!totals.hung.has(host)) totals.hung.set(host, token);
   for (const [trial, doubt] of counts.doubts) totals.doubts.set(trial, doubt);
   for (const [trial, statuses] of counts.serialStatuses) totals.serialStatuses.set(trial, statuses);
   totals.found ??= counts.found;

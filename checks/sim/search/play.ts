@@ -4,6 +4,7 @@
  * they pass for the choices.
  */
 import type { Cancellation } from "../../base/pacer.ts";
+import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import { contractOf } from "../consensus/consensus.ts";
 import { ContractRun } from "../consensus/contract.ts";
 import { LINEARIZABLE_READS } from "../consensus/violations.ts";
@@ -18,6 +19,7 @@ import {
 import { CONSENSUS_TOKEN_VERSION, WORLD_TOKEN_VERSION } from "../kernel/compatibility.ts";
 import { enter } from "../kernel/context.ts";
 import { drive } from "../kernel/driver.ts";
+import { tryRaiseFailedExit } from "../kernel/failed-exits.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { Run } from "../kernel/interfaces.ts";
 import { RunLog } from "../kernel/log.ts";
@@ -213,6 +215,8 @@ const playUnjudged = async (
     if (stage.history.result?.verdict === "unknown") cancellation = stopped();
   }
   if (isComplete && cancellation === null) violated ??= await stage.logs.check();
+  if (isComplete && cancellation === null && violated === null && tryRaiseFailedExit(run))
+    violated = NO_UNCAUGHT_ERROR;
   if (endsInUnwantedTimeout(run)) run.assume({ kind: "no-connect-timeout" }, "pass");
 
   // A failure may leave a state in which a property throws, or the hosts never come to rest.

@@ -1,10 +1,14 @@
 /** Assembles the simulator's report on a world from the results of a search or a replay. */
 import { stripVTControlCharacters, types } from "node:util";
+import { distinctBy } from "../../base/collections.ts";
+import { acceptsLine, type Caveat, refusalsOf } from "../../results/caveats.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import { LASTING_FAULTS, NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
+import { ASSUMES } from "../../results/world-labels.ts";
 import type { WorldFailure, WorldReport } from "../../results/world-report.ts";
 import { outageTalliesOf } from "../consensus/outage.ts";
 import {
+  classifyWorldCaveat,
   joinAtomicStatements,
   unspentBudgetAssumptions,
   type WorldAssumption,
@@ -18,10 +22,11 @@ import { deviationText } from "../trace/deviation-text.ts";
 import { throwPlaceOf } from "../kernel/places.ts";
 import { reasonOf } from "../trace/reason.ts";
 import type { ConfirmedViolation } from "./confirm.ts";
-import type { RunCounts } from "./counts.ts";
+import type { PlacedWarning, RunCounts } from "./counts.ts";
 import type { ListedFailure } from "./failure-list.ts";
 import type { RunResult, Subject } from "./play.ts";
 import { raceAssumptions, racesOf } from "./race-report.ts";
+import { type SharedCode, sharedCodeAssumptions } from "./shared-code.ts";
 import { budgetedFaults, warningsOf } from "./vacuity.ts";
 
 export interface SearchResult {
@@ -32,12 +37,8 @@ export interface SearchResult {
   readonly search: Omit<WorldReport["search"], "runs" | "random">;
   /** Why a pass would be vacuous. Ignored if a violation, an error or a limit ended the search. */
   readonly vacuity: readonly string[];
-  /**
-   * A module that is not loaded through `host.import` is shared by all simulated hosts, including
-   * its variables. These say what the verdict assumes about such modules. They apply to every
-   * run.
-   */
-  readonly sharedCode?: readonly WorldAssumption[];
+  /** The code that hosts run although they have not loaded it. It concerns every run. */
+  readonly sharedCode?: SharedCode | undefined;
   readonly violation?: ConfirmedViolation;
   /** With the option `failures`: all confirmed violations, of which `violation` is the first. */
   readonly failures?: readonly ListedFailure[];
@@ -45,14 +46,23 @@ export interface SearchResult {
   readonly shown?: RunResult;
 }
 
-export const reportOf = (result: SearchResult, seconds: number): WorldReport => {
+/** @param accepts the kinds of caveat that do not keep the world from passing. */
+export const reportOf = (
+  result: SearchResult,
+  seconds: number,
+  accepts: readonly string[],
+): WorldReport => {
   const { baseline, violation, shown, failures = [] } = result;
   const traced = [violation, ...failures].map((confirmed) => confirmed?.traced);
   const runs = [baseline, ...traced, shown].flatMap((played) => played?.run ?? []);
-  return maskReport(assembleReport(result, seconds), runs);
+  return maskReport(assembleReport(result, seconds, accepts), runs);
 };
 
-const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
+const assembleReport = (
+  result: SearchResult,
+  seconds: number,
+  accepts: readonly string[],
+): WorldReport => {
   const { subject, baseline, totals, search, violation = null, failures, shown } = result;
   const { settings, menus, world } = subject;
   const { found } = totals;
@@ -78,10 +88,20 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
     return kind === "sometimes" ? "not-met" : "holds";
   };
 
+  const verdict = verdictOf(result);
+  const warnings = warningsOf(totals, baseline, settings, hasNoFinding && search.replayed === null);
+  const assumptions = [
+    ...(result.sharedCode ? sharedCodeAssumptions(result.sharedCode, totals.restarted) : []),
+    ...(violation === null
+      ? assumptionsOfSearch(result, races)
+      : assumptionsOfFailures(result, failures ?? [violation])),
+  ];
+  const details = assumptions.filter((one) => classifyWorldCaveat(one).class === "detail");
+
   return {
     version: 1,
     world: world.name,
-    verdict: verdictOf(result),
+    verdict,
     property: traced?.property ?? null,
     properties: properties.map(({ name, kind }) => ({ name, kind, status: statusOf(name, kind) })),
     hosts: baseline.stage.hosts.map(({ name }) => name),
@@ -124,11 +144,14 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
     seconds,
     stopped: found?.kind === "stop" ? found.stopped : null,
     vacuity,
-    warnings: warningsOf(totals, baseline, settings, hasNoFinding && search.replayed === null),
-    assumptions:
-      violation === null
-        ? assumptionsOfSearch(result, races)
-        : assumptionsOfFailures(result, failures ?? [violation]),
+    warnings: warnings.map(({ warning, place }) => withPlace(place, worldCaveatText(warning))),
+    assumptions: assumptions.map(worldCaveatText),
+    ...(details.length > 0 && { details: details.map(worldCaveatText) }),
+    ...(conclusionOf(verdict) === "passed" &&
+      refusalsOf(caveatsOf(warnings, assumptions), {
+        accepts,
+        edit: (kinds) => `give the world the option ${acceptsLine(kinds)}`,
+      })),
     schedule: violation && {
       token: tokenOf(violation.traced.schedule),
       deviations: violation.traced.schedule.deviations.map(deviationText),
@@ -151,6 +174,22 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
     problem: found?.kind === "problem" && violation === null ? found.problem : null,
   };
 };
+
+const withPlace = (place: string | null, text: string): string =>
+  place === null ? text : `${place}: ${text}`;
+
+const caveatsOf = (
+  warnings: readonly PlacedWarning[],
+  assumptions: readonly WorldAssumption[],
+): readonly Caveat[] => [
+  ...warnings.map(({ warning, place }) => {
+    const caveat = classifyWorldCaveat(warning);
+    return { ...caveat, text: withPlace(place, caveat.text) };
+  }),
+  ...assumptions
+    .map(classifyWorldCaveat)
+    .map((caveat) => ({ ...caveat, text: `${ASSUMES} ${caveat.text}` })),
+];
 
 const consensusCountsOf = ({ marks, faults }: RunCounts) => ({
   elections: marks.get("election") ?? 0,
@@ -194,49 +233,48 @@ const skippedIn = ({ stage }: RunResult): readonly string[] => [
 const assumptionsOfSearch = (
   result: SearchResult,
   races: WorldReport["races"],
-): readonly string[] => {
+): readonly WorldAssumption[] => {
   const { baseline, totals, search } = result;
   const isPass = conclusionOf(verdictOf(result)) === "passed";
   const untested = (isPass && baseline.stage.consensus?.untested(totals.marks)) || [];
+  const hung = [...totals.hung].filter(([host]) => isPass && totals.finished.has(host));
   return [
+    ...hung.map(([host, token]) => ({ kind: "hung-host", host, token }) as const),
     ...joinAtomicStatements([
       ...totals.assumptions.values(),
       ...raceAssumptions(totals, baseline, races),
     ]),
-    ...baseline.stage.servers.map(({ assumption }) => assumption),
+    ...baseline.stage.servers.flatMap(({ assumptions }) => assumptions),
     ...untested,
     ...(isPass ? unspentBudgetAssumptions(search.budgets ?? []) : []),
-  ].map(worldCaveatText);
+  ];
 };
 
 /** Lists the assumptions of each violation, and a time budget that may have hidden further ones. */
 const assumptionsOfFailures = (
   result: SearchResult,
   violations: readonly ConfirmedViolation[],
-): readonly string[] => {
+): readonly WorldAssumption[] => {
   const cuts = [...result.totals.assumptions.values()].filter(({ kind }) => kind === "spent-time");
-  return [
-    ...new Set(violations.flatMap(({ traced }) => assumptionsOfViolation(result, traced))),
-    ...(result.failures ? cuts.map(worldCaveatText) : []),
-  ];
+  const ofViolations = violations.flatMap(({ traced }) => assumptionsOfViolation(traced));
+  return [...distinctBy(ofViolations, worldCaveatText), ...(result.failures ? cuts : [])];
 };
 
 /**
  * The assumptions on which a violation depends: those of its run, and those made in checking the
  * violated property. Assumptions that can only hide a violation are left out.
  */
-const assumptionsOfViolation = (
-  { sharedCode = [] }: SearchResult,
-  { run, stage, property }: RunResult,
-): readonly string[] => {
+const assumptionsOfViolation = ({
+  run,
+  stage,
+  property,
+}: RunResult): readonly WorldAssumption[] => {
   const { history, logs, properties } = stage;
   const checker = [history, logs].find((candidate) => candidate.property?.name === property);
   const ofProperty = checker?.result
-    ? checker.result.assumptions
-    : properties.readings.get(property!)?.assumptions.map(worldCaveatText);
-
-  const ofRun = [...sharedCode, ...run.assumptions.values()].map(worldCaveatText);
-  return [...ofRun, ...(ofProperty ?? [])];
+    ? checker.result.assumptions?.map((text) => ({ kind: "external", text }) as const)
+    : properties.readings.get(property!)?.assumptions;
+  return [...run.assumptions.values(), ...(ofProperty ?? [])];
 };
 
 const verdictOf = ({

@@ -9,7 +9,6 @@
 import { Random } from "../../base/random.ts";
 import type { ChoiceGroup } from "../../results/constants.ts";
 import { withControlRun } from "../app/set-up.ts";
-import type { WorldAssumption } from "../kernel/caveats.ts";
 import { FAULT_FREE } from "../kernel/choices.ts";
 import type { TokenVersion } from "../kernel/compatibility.ts";
 import { betweenRuns } from "../kernel/driver.ts";
@@ -28,7 +27,7 @@ import {
   findingOf,
   type RunCounts,
 } from "./counts.ts";
-import { sharedCodeAssumptions } from "./shared-code.ts";
+import { type SharedCode, sharedCodeIn } from "./shared-code.ts";
 import { play, type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
 import {
   type ChoiceCounts,
@@ -142,11 +141,8 @@ export class WorldSearcher {
    * trying alone, followed by the delays that are tried only in combination (see `skipped`).
    */
   readonly branches: readonly Branch[];
-  /**
-   * Assumptions for the report about modules that simulated hosts share, because the hosts did not
-   * load their own copies with `host.import`. They apply to every run.
-   */
-  sharedCode: readonly WorldAssumption[] = [];
+  /** The code that hosts run in the fault-free run without having loaded it with `host.import`. */
+  sharedCode: SharedCode | undefined;
   /**
    * A variant of `subject` that runs faster: between runs it resets only those of JavaScript's
    * built-in objects that the simulated code is known to modify. `restoreAllBuiltIns` must follow
@@ -187,8 +183,7 @@ export class WorldSearcher {
     const { totals } = searcher;
 
     for (const [text, warning] of traced.run.warnings) baseline.run.warnings.set(text, warning);
-    searcher.sharedCode = sharedCodeAssumptions(world, traced);
-    for (const assumption of searcher.sharedCode) baseline.run.assume(assumption);
+    searcher.sharedCode = sharedCodeIn(world, traced);
 
     if (traced.run.problem !== null) totals.found = findingOf(traced);
     else if (!isSameRun(traced, baseline))

@@ -20,6 +20,7 @@ import { faultKeys } from "../../results/faults.ts";
 import type { WorldOptions } from "../../results/world-report.ts";
 import { STEP_TIMEOUT } from "../guards/watchdog.ts";
 import { isSides, roleOf } from "../kernel/budgets.ts";
+import { WORLD_CAVEAT_KINDS } from "../kernel/caveats.ts";
 import type { RunLimits } from "../kernel/scheduler.ts";
 import type { World } from "../world/world.ts";
 
@@ -63,6 +64,7 @@ const BOUNDS = {
   outages: notEmpty(LENGTHS),
   drift: ["a number between 0 and 1", (value) => isPositive(value) && Number(value) < 1],
   steps: whole(1),
+  accepts: ["a list of names", (value) => isListOf(value, isText)],
 } satisfies Record<string, Rule>;
 
 const RULES: Readonly<Record<keyof WorldOptions, Rule>> = {
@@ -115,6 +117,19 @@ export const settingsOf = (world: World, options: WorldOptions): Settings => {
     failures: given.failures ?? 1,
     stepTimeout: given.stepTimeout ?? STEP_TIMEOUT,
   };
+};
+
+/**
+ * The kinds of caveat that the world or the search accepts. They affect no run, so they are no part
+ * of the settings. Call `settingsOf` first, which validates the lists.
+ * @throws UsageError for an unknown kind.
+ */
+export const acceptedKindsOf = (world: World, options: WorldOptions): readonly string[] => {
+  const kinds = [...(world.bounds.accepts ?? []), ...(options.accepts ?? [])];
+  const unknown = kinds.find((kind) => !WORLD_CAVEAT_KINDS.includes(kind));
+  if (unknown !== undefined)
+    throw optionError("accepts", unknownName("caveat", unknown, WORLD_CAVEAT_KINDS));
+  return kinds;
 };
 
 const validateBudget = (fault: string, budget: unknown): void => {

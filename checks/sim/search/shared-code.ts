@@ -2,10 +2,13 @@
  * Finds code that hosts run although the simulator has not loaded it. All hosts and incarnations
  * share such a module, so a lock or a cache in it would hide a race, or survive a crash.
  */
+import { types } from "node:util";
+import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { closedOver } from "../../base/host/closures.ts";
 import { locateRules } from "../../base/host/host.ts";
 import { fileShownAs, shownPath } from "../../base/host/paths.ts";
 import { isOurs } from "../../base/host/stack.ts";
+import { orNull } from "../../base/values.ts";
 import { contractOf } from "../consensus/consensus.ts";
 import type { WorldAssumption } from "../kernel/caveats.ts";
 import { wasPatched } from "../kernel/patch.ts";
@@ -13,45 +16,81 @@ import type { Machine, Run } from "../kernel/interfaces.ts";
 import { hasLoaded } from "../modules/registry.ts";
 import { filesIn } from "../kernel/places.ts";
 import type { World } from "../world/world.ts";
+import { statefulModulesOf } from "./module-state.ts";
 import type { RunResult } from "./play.ts";
 
+export interface SharedCode {
+  readonly worldFile: string;
+  /** The hosts that use each file without having loaded it with `host.import`. */
+  readonly users: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The built-in functions that were taken before the simulator patched them, and so are real. */
+  readonly unpatched: ReadonlySet<string>;
+}
+
+/** Finds the code that the hosts of a traced run use outside the simulator's control. */
+export const sharedCodeIn = (world: World, { run, stage }: RunResult): SharedCode => {
+  const users = new Map<string, Set<string>>();
+  const unpatched = new Set<string>();
+  const use = (file: string, host: string) => getOrCreate(users, file, () => new Set()).add(host);
+
+  const servers = new Set(stage.servers.map(({ machine }) => machine));
+  for (const [file, host] of filesOnStacks(run, servers)) use(file, host);
+
+  const start = contractOf(world)?.start;
+  const nodes = start
+    ? (stage.consensus?.nodes ?? []).map(({ name }) => [name, start] as const)
+    : [];
+  for (const [host, main] of [...stage.mains, ...nodes]) {
+    // `callees` is a worklist. If a function is defined in the world's own file, the functions that
+    // it names are appended, and this loop visits them too.
+    const callees = new Map<Function, string>([[main, host]]);
+    for (const [callee, name] of callees) {
+      const shown = locateRules([callee])[0]?.replace(/:\d+$/, "");
+      const file = shown === undefined ? null : fileShownAs(shown);
+      if (wasPatched(callee)) unpatched.add(name);
+      else if (file !== null && isTest(file, world.file))
+        for (const entry of calleesOf(callee)) callees.set(...entry);
+      else if (file !== null) use(file, host);
+    }
+  }
+  return { worldFile: world.file, users, unpatched };
+};
+
 /**
- * Finds code that hosts run outside the simulator's control, and returns a caveat for the verdict
- * in each case:
- * - A module that was not loaded with `host.import` is shared by all hosts, so it is assumed to
- *   keep no state. The world's own file is exempt, since it is meant to be shared.
- * - A reference to a built-in function that was taken before the simulator patched it calls the
- *   real function. That function is assumed to need no simulation.
+ * The caveats about shared code. A module matters only if it may keep state, and if two processes
+ * use it. State that leaks from one run into the next is found by the check of determinism.
+ * @param restarted the hosts that had more than one process in some run.
  */
 export const sharedCodeAssumptions = (
-  world: World,
-  { run, stage }: RunResult,
+  { worldFile, users, unpatched }: SharedCode,
+  restarted: ReadonlySet<string>,
 ): readonly WorldAssumption[] => {
-  const files = filesOnStacks(run, new Set(stage.servers.map(({ machine }) => machine)));
-  const unpatched: string[] = [];
-  const callees = calleesIn([...stage.mains].join(), world.setup);
-  const start = contractOf(world)?.start;
-  if (start !== undefined)
-    for (const entry of calleesIn(String(start), start)) callees.set(...entry);
+  const isExempt = (file: string): boolean =>
+    isTest(file, worldFile) || isOurs(file) || ASSERTION_LIBRARY.test(file);
+  const isShared = (hosts: readonly string[]): boolean =>
+    new Set(hosts).size > 1 || hosts.some((host) => restarted.has(host));
 
-  // `callees` is a worklist. If a function is defined in the world's own file, the functions that
-  // it calls are appended, and this loop visits them too.
-  for (const [callee, name] of callees) {
-    const shown = locateRules([callee])[0]?.replace(/:\d+$/, "");
-    const file = shown === undefined ? null : fileShownAs(shown);
-    if (wasPatched(callee)) unpatched.push(name);
-    else if (file === world.file)
-      for (const entry of calleesIn(String(callee), callee)) callees.set(...entry);
-    else if (file !== null && !isOurs(file) && !ASSERTION_LIBRARY.test(file)) files.add(file);
-  }
-  files.delete(world.file);
+  // Hosts that use different files may still meet in a module that both files import.
+  const used = [...users].filter(([file]) => !isExempt(file));
+  const uses = isShared(used.flatMap(([, hosts]) => [...hosts]))
+    ? used.flatMap(([entry, hosts]) =>
+        statefulModulesOf(entry, isExempt).map((file) => ({ file, hosts: [...hosts] })),
+      )
+    : [];
+  const stateful = [...groupedBy(uses, ({ file }) => file)]
+    .filter(([, group]) => isShared(group.flatMap(({ hosts }) => hosts)))
+    .map(([file]) => file);
 
-  const modules = new Set([...files].map((file) => PACKAGE.exec(file)?.[1] ?? shownPath(file)));
+  const modules = new Set(stateful.map((file) => PACKAGE.exec(file)?.[1] ?? shownPath(file)));
   return [
     ...[...modules].map((name) => ({ kind: "shared-module", name }) as const),
-    ...unpatched.map((name) => ({ kind: "unpatched-function", name }) as const),
+    ...[...unpatched].map((name) => ({ kind: "unpatched-function", name }) as const),
   ];
 };
+
+/** Whether a file defines a world or a test, whose variables are meant to be shared. */
+const isTest = (file: string, worldFile: string): boolean =>
+  file === worldFile || /\.(?:test|spec|world)\.\w+$/.test(file);
 
 const ASSERTION_LIBRARY = /\/node_modules\/(?:@?vitest|@?jest|chai|expect)\b/;
 const PACKAGE = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
@@ -64,13 +103,16 @@ const MAX_ENTRIES = 300;
 
 /**
  * The files that appear in the stack traces of a host's events, although the host has not loaded
- * them with `host.import`.
+ * them with `host.import`, each with that host.
  * @param servers the machines of real servers, which are skipped: their drivers are shared by
  * design.
  */
-const filesOnStacks = ({ log, machines }: Run, servers: ReadonlySet<Machine>): Set<string> => {
+const filesOnStacks = (
+  { log, machines }: Run,
+  servers: ReadonlySet<Machine>,
+): [string, string][] => {
   const entries = log?.entries.slice(0, MAX_ENTRIES) ?? [];
-  const files = new Set<string>();
+  const files: [string, string][] = [];
   for (const { origin } of entries) {
     const host = entries[origin?.cause ?? -1]?.host;
     const machine = machines.get(host?.toLowerCase() ?? "");
@@ -79,43 +121,43 @@ const filesOnStacks = ({ log, machines }: Run, servers: ReadonlySet<Machine>): S
 
     for (const file of filesIn(origin.stack))
       if (file.startsWith("/") && !isOurs(file) && !hasLoaded(machine.incarnation, file))
-        files.add(file);
+        files.push([file, machine.name]);
   }
   return files;
 };
 
-/**
- * Matches a call in source text: `f(`, `module.f(`, or the compiled form `(0, module.f)(`. It skips
- * `f(host, ...)`: a function that takes the simulator's `host` is test setup, and not code under
- * test.
- */
-const CALL = /(?<![\w$.]|new )([\w$]+)(?:\.([\w$]+))?\)?\((?!host\b)/g;
+/** Matches a variable in source text, with its first member: `f`, or `module.f`. */
+const REFERENCE = /(?<![\w$.])([\w$]+)(?:\.([\w$]+))?/g;
 
 /**
- * Finds the functions that the source text `code` calls, by looking their names up in the closure
- * of `scope`. This reveals synchronous functions, which schedule no event and so appear in no stack
- * trace of the log.
+ * Finds the functions and classes that a function names, by looking the names up in its closure.
+ * This reveals synchronous functions, which schedule no event and so appear in no stack trace of
+ * the log.
  */
-const calleesIn = (code: string, scope: Function): Map<Function, string> => {
-  const calls = [...code.matchAll(CALL)];
-  const variables = closedOver(scope, new Set(calls.map(([, name]) => name!)));
+const calleesOf = (caller: Function): Map<Function, string> => {
+  const references = [...Function.prototype.toString.call(caller).matchAll(REFERENCE)];
+  const variables = closedOver(caller, new Set(references.map(([, name]) => name!)));
 
   const callees = new Map<Function, string>();
-  for (const [, name, member] of calls) {
+  for (const [, name, member] of references) {
     // esbuild wraps functions in a call of `__name`, which is none of the user's code.
     if (name === "__name") continue;
     const value = variables.get(name!);
-    const callee = member === undefined ? value : exportOf(Object(value), member);
+    const callee = member === undefined ? value : memberOf(Object(value), member);
     if (typeof callee === "function") callees.set(callee, member ?? name!);
   }
   return callees;
 };
 
 /**
- * Reads a property without running the user's getters. Getters of a module do run, since compilers
- * implement exports with them.
+ * Reads a property or a method without running the user's getters and proxies. Getters of a module
+ * do run, since compilers implement exports with them.
  */
-const exportOf = (owner: Record<PropertyKey, unknown>, name: string): unknown => {
+const memberOf = (owner: Record<PropertyKey, unknown> | null, name: string): unknown => {
+  if (owner === null) return undefined;
   const isModule = ["__esModule", Symbol.toStringTag].some((key) => Object.hasOwn(owner, key));
-  return isModule ? owner[name] : Object.getOwnPropertyDescriptor(owner, name)?.value;
+  if (isModule) return orNull(() => owner[name]);
+  if (types.isProxy(owner)) return undefined;
+  const own = Object.getOwnPropertyDescriptor(owner, name);
+  return own === undefined ? memberOf(Object.getPrototypeOf(owner), name) : own.value;
 };

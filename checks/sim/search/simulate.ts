@@ -32,7 +32,7 @@ import { raceDoubts, raceVacuity } from "./race-report.ts";
 import { checkForLeakedState, diagnoseNondeterminism, rerunAndCompare, rerun } from "./replay.ts";
 import { reportOf, type SearchResult } from "./report.ts";
 import { type AfterRun, calibrate, type Job, WorldSearcher } from "./searcher.ts";
-import { type Settings, settingsOf } from "./settings.ts";
+import { acceptedKindsOf, type Settings, settingsOf } from "./settings.ts";
 import { spentBudgetsOf } from "./spent-budgets.ts";
 import { type StopCheck, withGrace } from "./stopping.ts";
 import { TimeBudget } from "./time-budget.ts";
@@ -61,10 +61,12 @@ export const simulate = async (
 ): Promise<WorldReport> => {
   if (!isWorld(world)) throw new UsageError("expected a world, as returned by world((w) => ...)");
   const settings = settingsOf(world, options);
+  const accepts = acceptedKindsOf(world, options);
   const { replay: token, onRuns, onViolation = () => {}, timeBudget } = options;
 
   const deadline = new Deadline(options.timeout);
   const seconds = (): number => deadline.elapsedSeconds;
+  const report = (result: SearchResult): WorldReport => reportOf(result, seconds(), accepts);
   const stopped = cancellationAt(deadline, options.signal);
   const budget = timeBudget === undefined ? null : new TimeBudget(timeBudget, deadline);
   const onProgress = (runs: number): void => onRuns?.(runs, seconds());
@@ -82,14 +84,12 @@ export const simulate = async (
             ? search(runner, world, settings, stopped, { onProgress, onViolation }, budget)
             : replayToken(world, settings, token, stopped),
         );
-        if (result instanceof RunStopped)
-          return reportOf(await stoppedAtStart(result, token), seconds());
+        if (result instanceof RunStopped) return report(await stoppedAtStart(result, token));
         if (stepLimit < settings.stepTimeout) blameTimeoutForLoop(result.totals);
 
         const explained = await untilStopped(explain(result, onViolation));
-        if (explained instanceof RunStopped)
-          return reportOf(downgradeToWarning(result, explained), seconds());
-        return reportOf(explained, seconds());
+        if (explained instanceof RunStopped) return report(downgradeToWarning(result, explained));
+        return report(explained);
       } finally {
         await stopServers(settings);
       }

@@ -2,12 +2,13 @@
  * Finds signs that a search without a violation has tested too little. Strong signs, such as a
  * fault that never occurred, make the verdict `vacuous`; weaker signs become warnings.
  */
+import { distinctBy } from "../../base/collections.ts";
 import { WORLD_FAULTS, type WorldFault } from "../../results/constants.ts";
 import { Timer } from "../builtins/timers.ts";
 import { RunBudgets } from "../kernel/budgets.ts";
-import { worldCaveatText } from "../kernel/caveats.ts";
+import { worldCaveatText, type WorldWarning } from "../kernel/caveats.ts";
 import { unusedReplacementWarnings } from "../modules/replacements.ts";
-import type { RunCounts } from "./counts.ts";
+import type { PlacedWarning, RunCounts } from "./counts.ts";
 import type { RunResult } from "./play.ts";
 import type { Settings } from "./settings.ts";
 
@@ -59,15 +60,17 @@ export const vacuityOf = (totals: RunCounts, baseline: RunResult, settings: Sett
  * Warns of each pending timer that is longer than the whole run. Users who set no `duration` expect
  * every timer to fire.
  */
-const unreachedTimers = ({ run }: RunResult): readonly string[] => {
-  const texts = run.queue.pending.flatMap(({ task, isCancelled, incarnation }) => {
+const unreachedTimers = ({ run }: RunResult): readonly WorldWarning[] => {
+  const warnings = run.queue.pending.flatMap(({ task, isCancelled, incarnation }) => {
     if (isCancelled || incarnation === null || incarnation.machine.incarnation !== incarnation)
       return [];
     if (!(task instanceof Timer) || !task.hasRef() || task._idleTimeout <= run.now) return [];
     const host = incarnation.machine.name;
-    return worldCaveatText({ kind: "unreached-timer", host, ms: task._idleTimeout });
+    return { kind: "unreached-timer", host, ms: task._idleTimeout } as const;
   });
-  return [...new Set(texts)].toSorted();
+  return distinctBy(warnings, worldCaveatText).toSorted((a, b) =>
+    worldCaveatText(a) < worldCaveatText(b) ? -1 : 1,
+  );
 };
 
 /**
@@ -79,19 +82,17 @@ export const warningsOf = (
   baseline: RunResult,
   settings: Settings,
   isComplete: boolean,
-): readonly string[] => {
+): readonly PlacedWarning[] => {
   const unfinished = [...totals.started].filter((name) => !totals.finished.has(name));
   const isWaiting = baseline.run.choices.isOpen;
-  return [
-    ...[...totals.warnings].map(([text, { place }]) =>
-      place === null ? text : `${place}: ${text}`,
-    ),
-    ...unusedReplacementWarnings(baseline.run, totals.assumptions).map(worldCaveatText),
-    ...(isComplete ? unfinished : []).map((host) =>
-      worldCaveatText({ kind: "unfinished-host", host, isWaiting }),
+  const ofSearch: readonly WorldWarning[] = [
+    ...unusedReplacementWarnings(baseline.run, totals.assumptions),
+    ...(isComplete ? unfinished : []).map(
+      (host) => ({ kind: "unfinished-host", host, isWaiting }) as const,
     ),
     ...(isComplete && settings.duration === null && !baseline.stage.isOver
       ? unreachedTimers(baseline)
       : []),
   ];
+  return [...totals.warnings.values(), ...ofSearch.map((warning) => ({ warning, place: null }))];
 };

@@ -11,6 +11,7 @@ import { envVariablesOf } from "./variables.ts";
 const VERBATIM_FIELDS = new Set([
   "verdict",
   "stopped",
+  "conclusion",
   "properties",
   "bounds",
   "search",

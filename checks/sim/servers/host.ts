@@ -81,13 +81,17 @@ export class RealHost implements ServerHost, Suspender {
   }
 
   /**
-   * The assumption of a passing verdict that names the behaviours of the server which the search
+   * The assumptions of a passing verdict that name the behaviours of the server which the search
    * does not explore. Leaving them out can hide a violation, but not cause one.
    */
-  get assumption(): WorldAssumption {
+  get assumptions(): readonly WorldAssumption[] {
     const { server } = this.#running;
-    const kind = server?.namesStatements === true ? "uncut-replies" : "atomic-server";
-    return { kind, server: this.name, ofDriver: server?.assumption };
+    const ofDriver = server?.assumption;
+    if (server?.namesStatements !== true)
+      return [{ kind: "atomic-server", server: this.name, ofDriver }];
+
+    const uncut = { kind: "uncut-replies", server: this.name } as const;
+    return ofDriver === undefined ? [uncut] : [{ kind: "external", text: ofDriver }, uncut];
   }
 
   get isAudited(): boolean {

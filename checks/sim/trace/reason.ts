@@ -18,7 +18,10 @@ export const reasonOf = ({ stage, property, declared }: Recording): string | nul
   if (property === NO_UNCAUGHT_ERROR && run.uncaught !== null) {
     const place = placeOfUncaught(run);
     const where = place === null ? "" : ` (${place})`;
-    return `${run.uncaught.host} throws ${errorText(run.uncaught.error)}${where}`;
+    const { host, error, isExit } = run.uncaught;
+    return isExit
+      ? `${host} ${(error as Error).message}${where}; if a supervisor restarts it, set \`supervised\``
+      : `${host} throws ${errorText(error)}${where}`;
   }
 
   if (stage.consensus?.reason) return stage.consensus.reason;

@@ -13,6 +13,7 @@ import { createDisk } from "../disk/contents.ts";
 import { ProjectVolume } from "../disk/project-volume.ts";
 import { Volume } from "../disk/volume.ts";
 import { currentIncarnation } from "../kernel/context.ts";
+import { faultsOf } from "../kernel/faults.ts";
 import { KernelIncarnation } from "../kernel/incarnation.ts";
 import type { Incarnation, Machine, Run } from "../kernel/interfaces.ts";
 import { boot, startLatency } from "../kernel/lifecycle.ts";
@@ -40,7 +41,10 @@ import { projectFoldersOf } from "./project-folders.ts";
 import { Properties, type Property } from "./properties.ts";
 import type { HostMain, HostOptions, World, WorldBuilder } from "./world.ts";
 
-const HOST_OPTIONS = ["disk", "start", "env", "cwd", "replace", "addons"];
+const HOST_OPTIONS = ["disk", "start", "env", "cwd", "replace", "addons", "supervised"];
+
+/** The ms after which a supervisor restarts a process, as systemd does by default. */
+const RESTART_DELAY = 100;
 
 /** The hosts, real servers and properties that a world's setup function declares for one run. */
 export class Stage {
@@ -54,8 +58,8 @@ export class Stage {
    * machine, to serve calls of the object as if over a network; such machines are not listed.
    */
   readonly hosts: Machine[] = [];
-  /** The main functions that the world has passed to `w.host`. */
-  readonly mains = new Set<HostMain>();
+  /** The main functions that the world has passed to `w.host`, by the names of the hosts. */
+  readonly mains = new Map<string, HostMain>();
   readonly servers: RealHost[] = [];
   /** The PostgreSQL servers among `servers`. */
   readonly databases: RealHost[] = [];
@@ -293,7 +297,7 @@ export class Stage {
     const machine = this.#addMachine(name, options ?? {}, (incarnation) =>
       main(hostOf(incarnation, this.#world.file, notify)),
     );
-    this.mains.add(main);
+    this.mains.set(name, main);
     boot(machine, start + startLatency(machine));
   }
 
@@ -307,10 +311,19 @@ export class Stage {
     return folder;
   }
 
+  #supervise({ machine, onDeath }: Incarnation): void {
+    onDeath.add((death) => {
+      if (death !== "exit") return;
+      this.#run.assume({ kind: "supervisor" });
+      faultsOf(this.#run).requestedRestarts.push({ machine, downtime: RESTART_DELAY });
+    });
+  }
+
   /** Adds a host that runs the user's code, but does not start it. */
   #addMachine(name: string, options: HostOptions, run: (incarnation: Incarnation) => unknown) {
     const main = (incarnation: Incarnation): unknown => {
       this.logs.watch(incarnation);
+      if (options.supervised === true) this.#supervise(incarnation);
       return run(incarnation);
     };
     const { env, replace } = options;
@@ -328,6 +341,7 @@ export class Stage {
       env,
       main,
     });
+    machine.mayExit = options.supervised === true;
     this.hosts.push(machine);
     if (options.addons !== undefined)
       declareAddons(this.observer, machine, options.addons, this.#world.file);

@@ -373,6 +373,11 @@ export interface HostOptions {
   readonly replace?: Readonly<Record<string, object | string>>;
   /** The packages whose native add-ons may run, because they only compute. The verdict names them. */
   readonly addons?: readonly string[];
+  /**
+   * Whether a supervisor restarts the process 100 ms after it exits. Without one, a failing exit
+   * status is an uncaught error. Default: false.
+   */
+  readonly supervised?: boolean;
 }
 
 /**

@@ -2,8 +2,6 @@ import { describe, expect, it } from "vitest";
 import { simulate, world } from "../../../checks/sim.ts";
 import type { Host, WorldBuilder, WorldOptions } from "../../../checks/sim.ts";
 import { UsageError } from "../../../checks/base/errors.ts";
-import * as shared from "./nap.ts";
-import { tryLock } from "./lock.ts";
 
 /** Three clients, 10 ms apart, each of which reads the free seats and then writes them. */
 const seats = (free: number) =>
@@ -249,35 +247,6 @@ it.each<[string, object]>([
   const searched = simulate(seats(2), options);
   await expect(searched).rejects.toThrow(UsageError);
   await expect(searched).rejects.toThrow(message);
-});
-
-it("names a module that hosts share, and none that each has loaded", async () => {
-  const assumptionsWith = async (load: (host: Host) => Promise<typeof shared>) => {
-    const subject = world((w) => w.host("a", async (host) => (await load(host)).nap()));
-    return (await simulate(subject, { runs: 5 })).assumptions;
-  };
-  expect(await assumptionsWith(async () => shared)).toEqual([
-    expect.stringMatching(/^test.sim.search.nap\.ts keeps no state/),
-  ]);
-  expect(await assumptionsWith((host) => host.import("./nap.ts"))).toEqual([]);
-});
-
-it("names a shared module that hosts only call synchronously, and a clock that they took early", async () => {
-  const subject = world((w) => w.host("a", (host) => host.sleep(5).then(() => [claim(), now()])));
-  expect((await simulate(subject, { runs: 5 })).assumptions).toEqual([
-    expect.stringMatching(/^test.sim.search.lock\.ts keeps no state/),
-    expect.stringMatching(/^now needs no simulation/),
-  ]);
-});
-
-const { now } = Date;
-const claim = () => tryLock();
-
-it("warns of a host that exits with an error code", async () => {
-  const failing = world((w) => w.host("a", (host) => host.sleep(5).then(() => process.exit(3))));
-  expect((await simulate(failing, { runs: 5 })).warnings[0]).toMatch(
-    /simulate.test.ts:\d+: a exits with code 3, and stays down/,
-  );
 });
 
 it("is vacuous, not violated, if the host that would meet a goal starts too late", async () => {

@@ -9,16 +9,6 @@ export const EXPLAINED_WORLD_WARNINGS: {
     readonly remedy: string;
   };
 } = {
-  "failed-exit": {
-    title: "A host that exits with an error",
-    example: { kind: "failed-exit", host: "worker", code: "1" },
-    meaning:
-      "The host's process exits with a code other than 0. The properties may hold only because " +
-      "it does nothing more.",
-    remedy:
-      "Look at the line that exits. If it lacks a setting or a service, provide that in the " +
-      "world.",
-  },
   "unknown-host": {
     title: "An unknown host",
     example: {

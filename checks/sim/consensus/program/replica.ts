@@ -6,6 +6,7 @@
 import { dirname } from "node:path";
 import { withoutUndefined } from "../../../base/values.ts";
 import { currentIncarnation } from "../../kernel/context.ts";
+import { setExitStatus } from "../../kernel/failed-exits.ts";
 import type { Incarnation } from "../../kernel/interfaces.ts";
 import { kill, raise } from "../../kernel/lifecycle.ts";
 import type { Stage } from "../../world/stage.ts";
@@ -137,7 +138,8 @@ class ProgramNode {
       case "begin_call":
         return this.#await(output.msg_id, node.slow(() => {})());
       case "exit":
-        return kill(this.#incarnation.machine, "exit", `exits with code ${output.code ?? 0}`);
+        kill(this.#incarnation.machine, "exit", `exits with code ${output.code ?? 0}`);
+        return setExitStatus(this.#incarnation, output.code ?? 0);
       case "apply":
         return node.apply(output.command);
       case "snapshot":

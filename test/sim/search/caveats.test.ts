@@ -1,0 +1,217 @@
+/** A world passes only if it leaves nothing open, or accepts what it does. */
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { assertWorldHolds, assertWorldViolates } from "../../../checks/assertions/worlds.ts";
+import { worldEnding } from "../../../checks/reports/world/world-ending.ts";
+import { worldBody } from "../../../checks/reports/world/world-text.ts";
+import { conclusionOfReport } from "../../../checks/results/conclusion.ts";
+import { NO_UNCAUGHT_ERROR } from "../../../checks/results/constants.ts";
+import { type Host, simulate, type World, world, type WorldOptions } from "../../../checks/sim.ts";
+import { statefulModulesOf } from "../../../checks/sim/search/module-state.ts";
+import { tryLock } from "./lock.ts";
+
+const CALLER = { isCommand: true, replayOf: String };
+const FEW = { runs: 20 };
+
+const refusedIn = async (subject: World, options: WorldOptions = {}) => {
+  const report = await simulate(subject, { ...FEW, ...options });
+  expect(report).toMatchObject({ property: null, problem: null, vacuity: [] });
+  return report.refused?.map(({ kind }) => kind) ?? [];
+};
+
+describe("a module that was not loaded with host.import", () => {
+  const locking = (names: readonly string[], accepts: readonly string[] = []) =>
+    world(
+      (w) => names.forEach((name) => w.host(name, (host) => host.sleep(5).then(() => tryLock()))),
+      { accepts },
+    );
+
+  it("is open if two hosts share its state, and the ending says how to settle that", async () => {
+    const report = await simulate(locking(["a", "b"]), FEW);
+    expect(conclusionOfReport(report)).toBe("incomplete");
+
+    const { result, assumed, next } = worldEnding(report, CALLER);
+    expect(result).toMatch(/but this assumes that the state of test.sim.search.lock\.ts does not/);
+    expect(assumed).toEqual([]);
+    expect(next?.text).toMatch(/^load it with host\.import; .*accepts:\s\["shared-module"\]$/);
+  });
+
+  it("is open if its state survives a crash, but not in a single process", async () => {
+    expect(await refusedIn(locking(["a"]), { faults: { crash: 1 } })).toEqual(["shared-module"]);
+    expect(await refusedIn(locking(["a"]))).toEqual([]);
+  });
+
+  it("is still printed once the world or the search accepts it", async () => {
+    const report = await simulate(locking(["a", "b"], ["shared-module"]), FEW);
+    expect(conclusionOfReport(report)).toBe("passed");
+    expect(worldEnding(report, CALLER).assumed).toEqual([expect.stringContaining("lock.ts")]);
+    expect(await refusedIn(locking(["a", "b"]), { accepts: ["shared-module"] })).toEqual([]);
+  });
+
+  it("fails both assertions while it is open", async () => {
+    const message = /but this assumes that the state of [^]*INCOMPLETE/;
+    await expect(assertWorldHolds(locking(["a", "b"]), FEW)).rejects.toThrow(message);
+    await expect(assertWorldViolates(locking(["a", "b"]), FEW)).rejects.toThrow(message);
+  });
+
+  it("is not accepted by a misspelt name", async () => {
+    await expect(simulate(locking(["a"], ["shared-modul"]))).rejects.toThrow(
+      'accepts: unknown caveat "shared-modul"; did you mean "shared-module"?',
+    );
+  });
+
+  it("is no caveat if each host loads it", async () => {
+    const main = async (host: Host) => {
+      const own = await host.import("./lock.ts");
+      await host.sleep(5).then(own.tryLock);
+    };
+    expect(await refusedIn(world((w) => ["a", "b"].map((name) => w.host(name, main))))).toEqual([]);
+  });
+});
+
+describe("the source of a module", () => {
+  const isStateful = (main: string, other = ""): boolean => {
+    const folder = mkdtempSync(join(tmpdir(), "module-state-"));
+    writeFileSync(join(folder, "main.ts"), main);
+    writeFileSync(join(folder, "other.ts"), other);
+    return statefulModulesOf(join(folder, "main.ts"), () => false).length > 0;
+  };
+
+  it.for([
+    ["let busy = false; export const f = () => { busy = true; };"],
+    ["let pool; export const f = () => (pool ??= {});"],
+    ["let a, b; export const f = () => { [a, b] = [1, 2]; };"],
+    ["const held = new Set(); export const f = (key) => held.add(key);"],
+    ["const held = new Set([1]); export const f = (key) => held.add(key);"],
+    ["const state = { busy: false }; export const f = () => { state.busy = true; };"],
+    ["const state = { busy: false }; export const f = () => { const s = state; s.busy = true; };"],
+    ["const state = { busy: false }; export const f = () => Object.assign(state, { busy: true });"],
+    ["const t = { a: { n: 0 } }; export const f = () => { const { a } = t; a.n++; };"],
+    ["const t = Object.freeze({ queue: [] }); export const f = () => t.queue.push(1);"],
+    ["const t = [{ n: 0 }]; export const f = () => t.forEach((one) => one.n++);"],
+    ["export const f = (() => { let n = 0; return () => n++; })();"],
+    ["class Lock { take() { this.busy = true; } } export const lock = new Lock();"],
+    ["export class Lock { static busy = false; static take() { this.busy = true; } }"],
+    ["export class Lock { static take() { this.busy = true; } }"],
+    ["export default { take() { this.busy = true; } };"],
+    ["export function f() { f.calls = 1; }"],
+    ["export const f = () => { globalThis.busy = true; };"],
+    ['export { f } from "./other.ts";', "let n = 0; export const f = () => n++;"],
+    [
+      'import { ids } from "./other.ts"; export const f = () => ids.pop();',
+      "export const ids = [1];",
+    ],
+    [
+      'import { ids as a } from "./other.ts"; export const f = () => a.pop();',
+      "export const ids = [1];",
+    ],
+    ['import "./missing.ts";'],
+  ])("may keep state: %s", ([main, other]) => expect(isStateful(main!, other)).toBe(true));
+
+  it.for([
+    ["export const f = async (db, n) => { let sum = await db.get(); sum += n; db.set(sum); };"],
+    ["let n = 5; export const f = (list) => { let n = 0; for (const one of list) n += one; };"],
+    ["export const LIMITS = { max: 3 } as const; export const f = (n) => n < LIMITS.max;"],
+    [
+      "const WAITS = [1, 2]; export const f = (n) => WAITS[n] ?? Math.max(...WAITS) + WAITS.length;",
+    ],
+    ['const KINDS = new Set(["a"]); export const f = (kind) => KINDS.has(kind);'],
+    ["const T = { a: { n: 1 } }; export const f = (key) => T[key].n;"],
+    ["const T = Object.freeze({ n: 1 }); export const f = (use) => use(T);"],
+    ["export class Node { log = []; add(entry) { this.log.push(entry); this.size++; } }"],
+    ['const fs = require("node:fs"); const f = () => fs; module.exports = { f, g() {} };'],
+    ['import type { T } from "./other.ts"; export const f = (t: T) => t;', "let n = []"],
+  ])("keeps none: %s", ([main, other]) => expect(isStateful(main!, other)).toBe(false));
+});
+
+describe("a failing exit status", () => {
+  const exiting = (exit: () => unknown, supervised = false) =>
+    world((w) => {
+      let lives = 0;
+      w.host("a", { supervised }, (host) => host.sleep(5).then(() => lives++ === 0 && exit()));
+      w.host("b", (host) => host.sleep(500));
+      if (supervised) w.sometimes("restarts", () => lives === 2);
+    });
+
+  it.for([() => process.exit(3), () => (process.exitCode = 3)])(
+    "is an uncaught error, at which the trace ends: %s",
+    async (exit) => {
+      const { property, reason, counterexample, schedule } = await simulate(exiting(exit), FEW);
+      expect(property).toBe(NO_UNCAUGHT_ERROR);
+      expect(reason).toMatch(/^a exits with code 3 \(.*caveats.test.ts:\d+\).*`supervised`/);
+      expect(counterexample!.steps.at(-1)).toMatchObject({ node: "a", time: 5 });
+      expect((await simulate(exiting(exit), { replay: schedule!.token })).reason).toBe(reason);
+    },
+  );
+
+  it("is none under a supervisor, which restarts the host", async () => {
+    expect(await refusedIn(exiting(() => process.exit(3), true))).toEqual([]);
+  });
+
+  it("is none once it is reset", async () => {
+    expect(await refusedIn(exiting(() => [(process.exitCode = 3), process.exit(0)]))).toEqual([]);
+  });
+
+  it("does not change which property a stored token violates after it", async () => {
+    const late = world((w) => {
+      let isLate = false;
+      w.host("a", () => process.exit(1));
+      w.host("b", (host) => host.sleep(50).then(() => (isLate = true)));
+      w.always("in time", () => !isLate);
+    });
+    expect((await simulate(late, { replay: "1" })).property).toBe("in time");
+  });
+});
+
+describe("a host that waits for ever in some runs", () => {
+  // The waiter misses a notification that comes before it has begun to wait.
+  const missed = world((w) => {
+    let notify = (): void => {};
+    const bell = {
+      wait: () => new Promise<void>((resolve) => (notify = resolve)),
+      ring: () => notify(),
+    };
+    w.host("waiter", (host) => host.remote("bell", bell).wait());
+    w.host("ringer", { start: 3 }, (host) => host.remote("bell", bell).ring());
+  });
+
+  it("is open, with the token of such a run", async () => {
+    const { refused } = await simulate(missed, FEW);
+    expect(refused).toMatchObject([{ kind: "hung-host" }]);
+
+    const [, replay] = /the function of waiter may wait for ever.*"(.*)"/.exec(refused![0]!.text)!;
+    const { run } = await simulate(missed, { replay: replay! });
+    expect(run!.deviations).not.toEqual([]);
+  });
+});
+
+const { now } = Date;
+
+it.for<[string, (host: Host) => unknown]>([
+  ["unpatched-function", () => now()],
+  ["unknown-host", () => fetch("http://nowhere").catch(() => {})],
+  ["unfinished-host", () => new Promise(() => {})],
+])("%s is open", async ([kind, main]) => {
+  const subject = world((w) => {
+    w.host("a", (host) => host.sleep(5).then(() => main(host)));
+    w.host("b", (host) => host.sleep(5));
+  });
+  expect(await refusedIn(subject)).toEqual([kind]);
+});
+
+it("prints a detail only with --verbose", async () => {
+  const main = async (host: Host) => {
+    (await host.import("node:module")).register("./hooks.mjs");
+    await host.sleep(5);
+  };
+  const report = await simulate(
+    world((w) => w.host("a", main)),
+    FEW,
+  );
+  expect(report.details).toEqual([expect.stringContaining("without its hooks")]);
+  expect(worldEnding(report, CALLER).assumed).toEqual([]);
+  expect(worldBody(report, CALLER)).not.toContain("hooks");
+  expect(worldBody(report, CALLER, true)).toContain("hooks");
+});
