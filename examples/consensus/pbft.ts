@@ -81,6 +81,8 @@ const pbft = (name: string, size: { nodes: number; twins: number }, group: Parti
     // A command takes about 60 messages, so runs are shorter than by default.
     duration: 10 * TIMING.electionTimeout,
     clients: "any",
+    // The replicas share schemas and constants, which never change, but are slow to load.
+    accepts: ["shared-module"],
     start: (node) => startPbft(node, group),
   });
 

@@ -20,6 +20,11 @@ it.for(["postgres", "redis"] as const)(
   },
 );
 
+it("a world without a server of PostgreSQL is told of both remedies", async () => {
+  const { problem } = await simulate(world((w) => void w.postgres()));
+  expect(problem?.message).toMatch(/apt-get install postgresql.*`embedded: true`/);
+});
+
 it("a test that needs only Node cannot start a server from the system's folders", async () => {
   const program = { command: () => ["id"], probe: () => Promise.reject(new Error("down")) };
   await expect(startProgram(program)).rejects.toThrow(/id: .*(?:not found|Permission denied)/);

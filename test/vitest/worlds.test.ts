@@ -46,14 +46,14 @@ describe("toHold on a world", () => {
     await expect(expect(subject).not.toViolate(options)).rejects.toThrow(text);
   });
 
-  it("prints warnings when it passes", async () => {
+  it("prints accepted warnings when it passes", async () => {
     const waiting = world((w) => {
       w.host("a", (host) => host.sleep(1));
       w.host("b", () => new Promise(() => {}));
     });
     const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
     try {
-      await expect(waiting).toHold({ runs: 2 });
+      await expect(waiting).toHold({ runs: 2, accepts: ["unfinished-host"] });
       expect(write.mock.calls.join("")).toContain("worlds: warning: the function of b ");
     } finally {
       write.mockRestore();

@@ -119,7 +119,7 @@ test("process.exit calls its listeners and ends the life", async () => {
     setTimeout(() => seen.push("timer"), 1);
     process.exit(3);
   });
-  expect([problem, reason]).toEqual([null, null]);
+  expect([problem, reason]).toEqual([null, expect.stringMatching(/^a exits with code 3/)]);
   expect(seen.slice(0, 2)).toEqual([3, "ended"]);
   expect(seen).not.toContain("timer");
 });

@@ -35,7 +35,7 @@ describe("a module that was not loaded with host.import", () => {
     const { result, assumed, next } = worldEnding(report, CALLER);
     expect(result).toMatch(/but this assumes that the state of test.sim.search.lock\.ts does not/);
     expect(assumed).toEqual([]);
-    expect(next?.text).toMatch(/^load it with host\.import; .*accepts:\s\["shared-module"\]$/);
+    expect(next?.text).toMatch(/^load the code with host\.import; .*accepts:\s\["shared-module"\]$/);
   });
 
   it("is open if its state survives a crash, but not in a single process", async () => {
@@ -185,6 +185,17 @@ describe("a host that waits for ever in some runs", () => {
     const { run } = await simulate(missed, { replay: replay! });
     expect(run!.deviations).not.toEqual([]);
   });
+});
+
+it("keeps the refusal of a check of logs, with its conclusion", async () => {
+  const refusal = { kind: "x", text: "x was skipped", remedy: "", conclusion: "vacuous" } as const;
+  const checked = { lines: 1, rules: [], reason: null, at: null, refused: [refusal] };
+  const logging = world((w) => {
+    w.host("a", (host) => host.sleep(5));
+    w.logs("explained", { run: async () => ({ ...checked, verdict: "yes" }) });
+  });
+  const report = await simulate(logging, FEW);
+  expect([conclusionOfReport(report), report.refused]).toEqual(["vacuous", [refusal]]);
 });
 
 const { now } = Date;
