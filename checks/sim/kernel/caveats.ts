@@ -88,9 +88,9 @@ const ASSUMPTIONS = {
     ({ name }: Text<"name">) =>
       `no run depends on what another has done to ${name}, which cannot be undone`,
   ),
-  "shared-module": open(({ name }: Text<"name">) => [
-    `the state of ${name} does not matter, which all hosts share and a crash does not erase`,
-    "load it with host.import",
+  "shared-module": open(({ names }: Texts<"names">) => [
+    `the state of ${listed(names)} does not matter, which all hosts share and a crash does not erase`,
+    "load the code with host.import",
   ]),
   "unpatched-function": open(
     ({ name }: Text<"name">) => `${name} needs no simulation: it was taken before the search began`,

@@ -3,6 +3,7 @@
  * met. Both are plain data, so that worker processes can send them.
  */
 import { increase } from "../../base/collections.ts";
+import type { RefusedCaveat } from "../../results/caveats.ts";
 import type { WorldProblem, WorldReport } from "../../results/world-report.ts";
 import { type WorldAssumption, worldCaveatText, type WorldWarning } from "../kernel/caveats.ts";
 import type { RunSchedule } from "../kernel/choices.ts";
@@ -13,6 +14,7 @@ import { marksOf } from "../kernel/marks.ts";
 import { assumptionsOfJudgement } from "../serial/assumptions.ts";
 import { placeOf } from "../kernel/places.ts";
 import { currentFailure } from "../world/failures.ts";
+import type { CheckedLogs } from "../world/world.ts";
 import type { RunResult } from "./play.ts";
 
 /**
@@ -110,6 +112,8 @@ export const emptyCounts = () => ({
   warnings: new Map<string, PlacedWarning>(),
   /** The assumptions by their texts. */
   assumptions: new Map<string, WorldAssumption>(),
+  /** The first refusal of each kind by the check of a history or of logs. */
+  refused: new Map<string, RefusedCaveat>(),
   /** For each pair or retry of `w.races`: its runs, serial statuses, and why it has no verdict. */
   trials: new Map<string, number>(),
   serialStatuses: new Map<string, readonly string[]>(),
@@ -143,8 +147,8 @@ const isBusy = ({ run, stage }: RunResult): boolean => {
  * consensus test does, has itself stated what must finish.
  */
 const hungHostsIn = ({ run, stage }: RunResult): readonly string[] => {
-  const statesProgress = stage.properties.declared.some(({ kind }) => kind === "eventually");
-  if (statesProgress || stage.consensus || run.uncaught || run.queue.peek()) return [];
+  if (stage.properties.statesProgress || stage.consensus || run.uncaught || run.queue.peek())
+    return [];
   return stage.hosts
     .filter(({ incarnation, hasStarted, hasFinished }) => incarnation && hasStarted && !hasFinished)
     .map(({ name }) => name);
@@ -181,6 +185,7 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
     if (!totals.warnings.has(text)) addWarning(totals, warning, placeOf(stack));
   for (const entry of [...run.assumptions, ...run.passAssumptions])
     totals.assumptions.set(...entry);
+  addRefusals(totals, [stage.history.result, stage.logs.result].flatMap(refusalsIn));
   addRace(totals, result);
   if (totals.found !== null) return;
 
@@ -229,6 +234,14 @@ export const addWarning = (
   warnings.set(text, { warning, place: warnings.get(text)?.place ?? place });
 };
 
+const refusalsIn = (result: Pick<CheckedLogs, "verdict" | "refused"> | null) =>
+  result?.refused ?? [];
+
+const addRefusals = ({ refused }: RunCounts, refusals: Iterable<RefusedCaveat>): void => {
+  for (const refusal of refusals)
+    if (!refused.has(refusal.kind)) refused.set(refusal.kind, refusal);
+};
+
 const addRace = (totals: RunCounts, { schedule: { trial }, race, run }: RunResult): void => {
   if (trial === undefined) return;
   increase(totals.trials, trial.key);
@@ -260,6 +273,7 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
   ] as const)
     for (const name of counts[key]) totals[key].add(name);
   raiseMostSpent(totals, counts.mostSpent);
+  addRefusals(totals, counts.refused.values());
   for (const entry of counts.assumptions) totals.assumptions.set(...entry);
   for (const { warning, place } of counts.warnings.values()) addWarning(totals, warning, place);
   for (const [host, token] of counts.hung) if (!totals.hung.has(host)) totals.hung.set(host, token);

@@ -67,7 +67,7 @@ const treeOf = cached((file: string): ModuleTree | null => {
 
 /** The functions and classes whose results keep no state. */
 const STATELESS =
-  /^(?:require|Symbol(?:\.for)?|Number(?:\.\w+)?|String|BigInt|Boolean|parse(?:Int|Float)|Math\.\w+|Object\.(?:freeze|defineProperty)|(?:util\.)?promisify|(?:path\.)?(?:join|resolve|dirname)|fileURLToPath|RegExp|\w*Error|Text(?:En|De)coder|URL|__import(?:Default|Star))$/;
+  /^(?:require|Symbol(?:\.for)?|Number(?:\.\w+)?|String|BigInt|Boolean|parse(?:Int|Float)|Math\.\w+|Date\.(?:parse|UTC)|Object\.(?:freeze|defineProperty)|(?:util\.)?promisify|(?:path\.)?(?:join|resolve|dirname)|fileURLToPath|RegExp|\w*Error|Text(?:En|De)coder|URL|__import(?:Default|Star))$/;
 /** The methods of arrays, maps and sets that do not change them. */
 const READS =
   /^(?:at|concat|entries|every|filter|find\w*|flatMap|forEach|get|has|includes|indexOf|join|keys|map|reduce|slice|some|to[A-Z]\w*|values)$/;

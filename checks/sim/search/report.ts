@@ -97,6 +97,12 @@ const assembleReport = (
       : assumptionsOfFailures(result, failures ?? [violation])),
   ];
   const details = assumptions.filter((one) => classifyWorldCaveat(one).class === "detail");
+  const edit = (kinds: readonly string[]) => `give the world the option ${acceptsLine(kinds)}`;
+  // The check of a history or of logs has its own `accepts`, and has already applied it.
+  const refused = [
+    ...totals.refused.values(),
+    ...(refusalsOf(caveatsOf(warnings, assumptions), { accepts, edit }).refused ?? []),
+  ];
 
   return {
     version: 1,
@@ -147,11 +153,7 @@ const assembleReport = (
     warnings: warnings.map(({ warning, place }) => withPlace(place, worldCaveatText(warning))),
     assumptions: assumptions.map(worldCaveatText),
     ...(details.length > 0 && { details: details.map(worldCaveatText) }),
-    ...(conclusionOf(verdict) === "passed" &&
-      refusalsOf(caveatsOf(warnings, assumptions), {
-        accepts,
-        edit: (kinds) => `give the world the option ${acceptsLine(kinds)}`,
-      })),
+    ...(conclusionOf(verdict) === "passed" && refused.length > 0 && { refused }),
     schedule: violation && {
       token: tokenOf(violation.traced.schedule),
       deviations: violation.traced.schedule.deviations.map(deviationText),

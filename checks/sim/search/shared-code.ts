@@ -83,7 +83,7 @@ export const sharedCodeAssumptions = (
 
   const modules = new Set(stateful.map((file) => PACKAGE.exec(file)?.[1] ?? shownPath(file)));
   return [
-    ...[...modules].map((name) => ({ kind: "shared-module", name }) as const),
+    ...(modules.size > 0 ? [{ kind: "shared-module", names: [...modules] } as const] : []),
     ...[...unpatched].map((name) => ({ kind: "unpatched-function", name }) as const),
   ];
 };

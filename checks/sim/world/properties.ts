@@ -26,6 +26,8 @@ const afterCrash = (host: string, property: string): string =>
 export class Properties implements Monitor {
   /** The names of all declared properties, also of those that are not selected. */
   readonly declared: string[] = [];
+  /** Whether one of them is an `eventually`. */
+  statesProgress = false;
   /** The properties that are checked, in the order of declaration. */
   readonly selected: Property[] = [];
   /** The names of the `sometimes` properties (witnesses) that have been true in this run. */
@@ -88,6 +90,7 @@ export class Properties implements Monitor {
       this.#observer.refuse(`w.${kind}("${name}"): the second argument must be a function`);
 
     this.declared.push(name);
+    this.statesProgress ||= property.kind === "eventually";
     const isSelected =
       kind === "sometimes" ||
       (this.#only?.some((only) => only === name || neededBy.includes(only)) ?? true);

@@ -10,6 +10,7 @@ import type {
   CheckHistoryOptions,
   SearchedKind,
 } from "../../histories/linearizability/history.ts";
+import type { RefusedCaveat } from "../../results/caveats.ts";
 import type { LineStamp } from "../../results/log.ts";
 import type { LogCoverage, WorldBounds } from "../../results/world-report.ts";
 import type { App, AppOptions, ServiceHandler } from "../app/options.ts";
@@ -344,6 +345,8 @@ export interface CheckedLogs extends LogCoverage {
   readonly reason: string | null;
   /** What the verdict depends on. Reports print each text after the words "assuming that". */
   readonly assumptions?: readonly string[];
+  /** The caveats that keep the verdict `yes` from passing. They keep the world from passing too. */
+  readonly refused?: readonly RefusedCaveat[] | undefined;
   /** The line at which the check fails, counted from 1; null if no single line is at fault. */
   readonly at: { readonly host: string; readonly line: number } | null;
 }

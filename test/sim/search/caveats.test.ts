@@ -35,7 +35,9 @@ describe("a module that was not loaded with host.import", () => {
     const { result, assumed, next } = worldEnding(report, CALLER);
     expect(result).toMatch(/but this assumes that the state of test.sim.search.lock\.ts does not/);
     expect(assumed).toEqual([]);
-    expect(next?.text).toMatch(/^load the code with host\.import; .*accepts:\s\["shared-module"\]$/);
+    expect(next?.text).toMatch(
+      /^load the code with host\.import; .*accepts:\s\["shared-module"\]$/,
+    );
   });
 
   it("is open if its state survives a crash, but not in a single process", async () => {
@@ -184,6 +186,11 @@ describe("a host that waits for ever in some runs", () => {
     const [, replay] = /the function of waiter may wait for ever.*"(.*)"/.exec(refused![0]!.text)!;
     const { run } = await simulate(missed, { replay: replay! });
     expect(run!.deviations).not.toEqual([]);
+  });
+
+  it("is left to the world's own `eventually`", async () => {
+    const stating = world((w) => [missed.setup(w), w.eventually("time passes", () => w.now > 0)]);
+    expect(await refusedIn(stating)).toEqual([]);
   });
 });
 

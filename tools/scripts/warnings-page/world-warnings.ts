@@ -74,7 +74,8 @@ export const EXPLAINED_WORLD_WARNINGS: {
     meaning:
       "The host's function returned in no run, so its last statements were never tested. The " +
       'text may also say that it "had not returned at the end".',
-    remedy: "Find what the function waits for. If it only needs more time, raise `duration`. " +
+    remedy:
+      "Find what the function waits for. If it only needs more time, raise `duration`. " +
       "Start a loop that is meant to be endless without awaiting it.",
   },
   "unreached-timer": {
