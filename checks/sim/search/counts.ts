@@ -3,6 +3,7 @@
  * met. Both are plain data, so that worker processes can send them.
  */
 import { increase } from "../../base/collections.ts";
+import type { RefusedCaveat } from "../../results/caveats.ts";
 import type { WorldProblem, WorldReport } from "../../results/world-report.ts";
 import { type WorldAssumption, worldCaveatText, type WorldWarning } from "../kernel/caveats.ts";
 import type { RunSchedule } from "../kernel/choices.ts";
@@ -13,6 +14,7 @@ import { marksOf } from "../kernel/marks.ts";
 import { assumptionsOfJudgement } from "../serial/assumptions.ts";
 import { placeOf } from "../kernel/places.ts";
 import { currentFailure } from "../world/failures.ts";
+import type { CheckedLogs } from "../world/world.ts";
 import type { RunResult } from "./play.ts";
 
 /**
@@ -44,6 +46,12 @@ export interface CountedFailure {
   /** The number of that run, from 1. */
   readonly firstRun: number;
   readonly runs: number;
+}
+
+/** A warning with its source line, if that is known. */
+export interface PlacedWarning {
+  readonly warning: WorldWarning;
+  readonly place: string | null;
 }
 
 /** The initial values of the counters that are merged by addition. */
@@ -94,12 +102,18 @@ export const emptyCounts = () => ({
   started: new Set<string>(),
   /** The hosts whose main function returned in some run. */
   finished: new Set<string>(),
+  /** The hosts that had more than one process in some run. */
+  restarted: new Set<string>(),
+  /** The hosts whose main function waits for ever in some run, each with the first such token. */
+  hung: new Map<string, string>(),
   /** For a consensus test: the `activeNodes` of all runs. */
   activeNodes: new Set<string>(),
-  /** The warnings by their texts, each with its source line if that is known. */
-  warnings: new Map<string, { readonly warning: WorldWarning; readonly place: string | null }>(),
+  /** The warnings by their texts. */
+  warnings: new Map<string, PlacedWarning>(),
   /** The assumptions by their texts. */
   assumptions: new Map<string, WorldAssumption>(),
+  /** The first refusal of each kind by the check of a history or of logs. */
+  refused: new Map<string, RefusedCaveat>(),
   /** For each pair or retry of `w.races`: its runs, serial statuses, and why it has no verdict. */
   trials: new Map<string, number>(),
   serialStatuses: new Map<string, readonly string[]>(),
@@ -128,6 +142,18 @@ const isBusy = ({ run, stage }: RunResult): boolean => {
   return run.steps > starts;
 };
 
+/**
+ * The hosts that still wait when nothing more can happen. A world that has an `eventually`, as each
+ * consensus test does, has itself stated what must finish.
+ */
+const hungHostsIn = ({ run, stage }: RunResult): readonly string[] => {
+  if (stage.properties.statesProgress || stage.consensus || run.uncaught || run.queue.peek())
+    return [];
+  return stage.hosts
+    .filter(({ incarnation, hasStarted, hasFinished }) => incarnation && hasStarted && !hasFinished)
+    .map(({ name }) => name);
+};
+
 export const addRun = (totals: RunCounts, result: RunResult): void => {
   const { run, stage } = result;
   totals.runs++;
@@ -147,15 +173,19 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
   const { used, spent } = faultsOf(run).budgets;
   for (const [fault, times] of used) increase(totals.faults, fault, times);
   raiseMostSpent(totals, spent);
-  for (const { name, hasStarted, hasFinished } of stage.hosts) {
+  for (const { name, hasStarted, hasFinished, incarnations } of stage.hosts) {
     if (hasStarted) totals.started.add(name);
     if (hasFinished) totals.finished.add(name);
+    if (incarnations > 1) totals.restarted.add(name);
   }
+  for (const name of hungHostsIn(result))
+    if (!totals.hung.has(name)) totals.hung.set(name, tokenOf(result.schedule));
 
   for (const [text, { warning, stack }] of run.warnings)
     if (!totals.warnings.has(text)) addWarning(totals, warning, placeOf(stack));
   for (const entry of [...run.assumptions, ...run.passAssumptions])
     totals.assumptions.set(...entry);
+  addRefusals(totals, [stage.history.result, stage.logs.result].flatMap(refusalsIn));
   addRace(totals, result);
   if (totals.found !== null) return;
 
@@ -204,6 +234,14 @@ export const addWarning = (
   warnings.set(text, { warning, place: warnings.get(text)?.place ?? place });
 };
 
+const refusalsIn = (result: Pick<CheckedLogs, "verdict" | "refused"> | null) =>
+  result?.refused ?? [];
+
+const addRefusals = ({ refused }: RunCounts, refusals: Iterable<RefusedCaveat>): void => {
+  for (const refusal of refusals)
+    if (!refused.has(refusal.kind)) refused.set(refusal.kind, refusal);
+};
+
 const addRace = (totals: RunCounts, { schedule: { trial }, race, run }: RunResult): void => {
   if (trial === undefined) return;
   increase(totals.trials, trial.key);
@@ -225,11 +263,20 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
   for (const key of SUMS) totals[key] += counts[key];
   for (const key of ["met", "faults", "marks", "rules", "trials"] as const)
     for (const [name, count] of counts[key]) increase(totals[key], name, count);
-  for (const key of ["started", "finished", "activeNodes", "ignored", "renamed"] as const)
+  for (const key of [
+    "started",
+    "finished",
+    "restarted",
+    "activeNodes",
+    "ignored",
+    "renamed",
+  ] as const)
     for (const name of counts[key]) totals[key].add(name);
   raiseMostSpent(totals, counts.mostSpent);
+  addRefusals(totals, counts.refused.values());
   for (const entry of counts.assumptions) totals.assumptions.set(...entry);
   for (const { warning, place } of counts.warnings.values()) addWarning(totals, warning, place);
+  for (const [host, token] of counts.hung) if (!totals.hung.has(host)) totals.hung.set(host, token);
   for (const [trial, doubt] of counts.doubts) totals.doubts.set(trial, doubt);
   for (const [trial, statuses] of counts.serialStatuses) totals.serialStatuses.set(trial, statuses);
   totals.found ??= counts.found;

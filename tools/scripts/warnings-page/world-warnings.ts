@@ -9,16 +9,6 @@ export const EXPLAINED_WORLD_WARNINGS: {
     readonly remedy: string;
   };
 } = {
-  "failed-exit": {
-    title: "A host that exits with an error",
-    example: { kind: "failed-exit", host: "worker", code: "1" },
-    meaning:
-      "The host's process exits with a code other than 0. The properties may hold only because " +
-      "it does nothing more.",
-    remedy:
-      "Look at the line that exits. If it lacks a setting or a service, provide that in the " +
-      "world.",
-  },
   "unknown-host": {
     title: "An unknown host",
     example: {
@@ -84,7 +74,9 @@ export const EXPLAINED_WORLD_WARNINGS: {
     meaning:
       "The host's function returned in no run, so its last statements were never tested. The " +
       'text may also say that it "had not returned at the end".',
-    remedy: "Find what the function waits for. If it only needs more time, raise `duration`.",
+    remedy:
+      "Find what the function waits for. If it only needs more time, raise `duration`. " +
+      "Start a loop that is meant to be endless without awaiting it.",
   },
   "unreached-timer": {
     title: "A timer beyond the end of the run",
