@@ -97,6 +97,7 @@ const validateLogs = async (
     rules: rules.map(({ name, logged, unlogged }) => ({ rule: name, times: logged + unlogged })),
     reason: reasonOf(report, place?.text ?? "its start"),
     assumptions: caveats,
+    refused: report.refused,
     at: isLocal ? place.at : null,
   };
 };
