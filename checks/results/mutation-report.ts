@@ -45,6 +45,10 @@ const mutantFields = {
   reason: optional(S.String, "What an unnoticed mutant changes, or why another has its outcome."),
   /** The reason with which a comment accepts an unnoticed or undecided mutant. */
   accepted: optional(S.String, "The reason with which a comment in the source accepts the mutant."),
+  /** For such a mutant that no comment accepts, the code by which a comment can name it. */
+  quote: optional(S.String, "The code by which a comment can name the mutant, to accept it."),
+  /** If a comment names its letter in vain, the ids of all the mutants that the letter fits. */
+  ambiguous: optional(Texts, "The mutants that its letter fits in a comment, which accepts none."),
 };
 /**
  * One slip in the rules of a model, and what its checks have shown.

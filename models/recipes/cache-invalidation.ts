@@ -38,7 +38,7 @@ const { model, observe, rules, stores } = vocabulary({
 const { cache, db } = stores;
 
 const reader = rules.reader({
-  // accepted mutant b: a reader that does not take the lease over only leaves the cache empty
+  // accepted mutant `cache.write(key, "lease")`: without a takeover, the cache only stays empty
   CacheFound: cite("look-aside", (node, { key, value }) =>
     value === "lease" ? become(node, cache.write(key, "lease")) : become(node),
   ),

@@ -53,7 +53,7 @@ const writer = rules.writer({
   TableFound: cite("upload", ({ blob }, { version }) =>
     become({ blob: blob + 1, version }, bucket.write(blob + 1, "data")),
   ),
-  // accepted mutant a: each attempt reads a new version, so clearing this one only saves states
+  // accepted mutant `version: null`: each attempt reads a new version, so this only saves states
   BucketWritten: cite("upload", ({ blob, version }) =>
     become({ blob, version: null }, table.compareAndSwap("manifest", version!, new Set([blob]))),
   ),

@@ -55,7 +55,7 @@ const controller = rules.controller({
 const user = rules.user({
   PodsDeleted: cite("watch", (node) => become(node, pods.write("new", "wanted"))),
   PodsWritten: cite("watch", (node) => become(node)),
-  // accepted mutant c, d: the controller must follow the store even if the user gives up
+  // accepted mutant `pods.delete("old")`, `pods.write("new", "wanted")`: the user may give up
   PodsFailed: cite("watch", (node, { operation }) =>
     become(node, operation === "delete" ? pods.delete("old") : pods.write("new", "wanted")),
   ),

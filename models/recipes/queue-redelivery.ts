@@ -55,7 +55,7 @@ const { model, observe, rules, stores, to } = vocabulary({
 const queue = rules.queue({
   // The queue delivers any visible job. If there is none, the request waits, as in long polling.
   Receive: cite("receive", ({ stored, hidden }, { from }) => {
-    // accepted mutant a: hiding only saves work, since the timeout may expire at once
+    // accepted mutant `hidden: add(hidden, job)`: hiding only saves work, and may end at once
     const deliver = (job: number) =>
       become({ stored, hidden: add(hidden, job) }, to(from, "Work", { job }));
     const visible = [...stored].filter((job) => !hidden.has(job));
@@ -64,7 +64,7 @@ const queue = rules.queue({
   VisibilityTimeout: cite("timeout", ({ stored, hidden }, { job }) =>
     hidden.has(job) ? become({ stored, hidden: remove(hidden, job) }) : null,
   ),
-  // accepted mutant b: only stored jobs are delivered, so a deleted one may as well stay hidden
+  // accepted mutant `hidden: remove(hidden, job)`: a deleted job is never delivered anyway
   Ack: cite("delete", ({ stored, hidden }, { from, job }) =>
     become({ stored: remove(stored, job), hidden: remove(hidden, job) }, to(from, "Acked")),
   ),

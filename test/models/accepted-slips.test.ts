@@ -14,7 +14,9 @@ import type { Order } from "../../models/traitors/shared/replica.ts";
 /** Starts a run of the accepted mutant that makes a change. Its steps name nodes by their numbers. */
 const runOf = async (model: Model, change: string, parameters: Scenario["parameters"]) => {
   const source = await sourceOfModel(model);
-  const site = source.sites.find((one) => one.accepted && one.change.startsWith(change));
+  const site = source.sites.find(
+    (one) => one.acceptances.length > 0 && one.change.startsWith(change),
+  );
   if (site === undefined) throw new Error(`${model.name} accepts no mutant ${change}`);
   const mutant = await mutantOf(model, source, site);
   const run = startRun({ ...mutant, scenarios: { beyond: { parameters } } }, { goOn: true });

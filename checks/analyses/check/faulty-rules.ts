@@ -3,7 +3,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel, unlessThrows, UsageError } from "../../base/errors.ts";
 import { picked } from "../../base/values.ts";
 import { withoutDefaultEventCap } from "../../model/default-event-cap.ts";
-import { instanceOf } from "../../model/instance.ts";
+import { type Choice, instanceOf } from "../../model/instance.ts";
 import { originOf } from "../../model/mutant.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
@@ -17,7 +17,7 @@ export const faultyRulesFieldsOf = (
   subject: Subject,
   options: Pick<CheckOptions, "parameters">,
   trace: Counterexample | null,
-): Pick<CheckReport, "mutant" | "faultyStep"> => {
+): Pick<CheckReport, "mutant" | "slip" | "faultyStep"> => {
   const origin = originOf(model);
   // The replay must have the bounds of the run, and keep the messages that it has kept.
   const unchanged = origin && { ...origin.correct, ...picked(model, "scenarios", "obsolete") };
@@ -27,15 +27,22 @@ export const faultyRulesFieldsOf = (
       : withoutBug(unchanged ?? model, subject);
 
   const find = () => {
-    const parameters = { ...correct!.parameters, ...options.parameters };
-    const instance = instanceOf(correct!.model, { scenario: subject.scenario, parameters }, trace!);
-    return faultyStepOf(withoutDefaultEventCap(instance), trace!);
+    const { scenario, bug } = subject;
+    const instanceWith = (rules: Model, choice: Choice) =>
+      withoutDefaultEventCap(instanceOf(rules, { scenario, ...choice }, trace!));
+    return faultyStepOf(
+      instanceWith(model, { ...(bug !== null && { bug }), parameters: { ...options.parameters } }),
+      instanceWith(correct!.model, {
+        parameters: { ...correct!.parameters, ...options.parameters },
+      }),
+      trace!,
+    );
   };
   // A scenario may exist only for its bug, so the correct rules need not work in it.
   const faultyStep =
     correct && trace && unlessThrows(UsageError, () => unlessThrows(InvalidModel, find));
   return {
-    ...(origin?.id !== undefined && { mutant: origin.id }),
+    ...origin?.names,
     ...(faultyStep && { faultyStep }),
   };
 };

@@ -115,8 +115,12 @@ export const judgeMutant = async (
 
 const isUndecided = ({ outcome }: MutantFinding): boolean => outcome === "undecided";
 
+/** A search that the mutant has outgrown must not hide one that has stopped for another cause. */
+const rankOf = ({ outcome, reason }: MutantFinding): number =>
+  2 * PRECEDENCE.indexOf(outcome) + (reason === OUTGROWN ? 1 : 0);
+
 const worstOf = (findings: readonly MutantFinding[]): MutantFinding =>
-  findings.toSorted((a, b) => PRECEDENCE.indexOf(a.outcome) - PRECEDENCE.indexOf(b.outcome))[0]!;
+  findings.toSorted((a, b) => rankOf(a) - rankOf(b))[0]!;
 
 const violationOf = ({ scenario, property, counterexample }: CheckReport): MutantFinding => ({
   outcome: "violated",

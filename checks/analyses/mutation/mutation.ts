@@ -9,12 +9,16 @@ import { Deadline } from "../../base/deadline.ts";
 import { UsageError } from "../../base/errors.ts";
 import { isAborted } from "../../base/pacer.ts";
 import { listed } from "../../base/text.ts";
-import { picked } from "../../base/values.ts";
 import { withGivenFaults } from "../../model/faults/given-faults.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
-import { type MutableSource, type MutationSite, withRulesOf } from "../../model/mutant.ts";
+import {
+  type MutableSource,
+  type MutantAcceptance,
+  type MutationSite,
+  withRulesOf,
+} from "../../model/mutant.ts";
 import type { Shape } from "../../model/schema/shape.ts";
 import { chosenScenario } from "../../model/validation/named.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
@@ -44,7 +48,7 @@ export const assertMutable = (model: Model, options: CheckOptions): void => {
 };
 
 /**
- * Adds the field `mutation` to the report of a pass, and what `strict` refuses of it. Any other report
+ * Adds the field `mutation` to the report of a pass, and what that leaves open. Any other report
  * is returned unchanged.
  * @param report the result of `check(model, options)`.
  * @param onMutant called before each mutant, with the number of those that are done.
@@ -59,7 +63,9 @@ export const withMutation = async (
   const checked = withGivenFaults(model, options);
   const mutation = await new Mutation(checked, source, options, report).run(onMutant);
 
-  const refusals = options.strict === true ? refusalsOfMutation(mutation) : [];
+  const { scenario } = report;
+  const { accepts = [] } = model.scenarios[scenario]!;
+  const refusals = refusalsOfMutation(mutation, { scenario, accepts }, options.strict === true);
   const refused = [...(report.refused ?? []), ...refusals];
   return { ...report, mutation, ...(refused.length > 0 && { refused }) };
 };
@@ -97,7 +103,7 @@ class Mutation {
       findings.set(site, await this.#judge(site, baselines));
     }
     return {
-      mutants: [...findings].map(([site, finding]) => reportOf(site, finding)),
+      mutants: [...findings].map(([site, finding]) => reportOf(site, finding, sites)),
       scenarios: baselines.scenarios.map(({ scenario }) => scenario),
       leftOut: baselines.leftOut,
       unviolated: await this.#unviolatedProperties(findings, baselines),
@@ -185,10 +191,33 @@ const skipped = (reason: string): MutationReport => ({
   skipped: reason,
 });
 
-const reportOf = (site: MutationSite, finding: MutantFinding): MutantReport => {
+const reportOf = (
+  site: MutationSite,
+  finding: MutantFinding,
+  sites: readonly MutationSite[],
+): MutantReport => {
   const { id, source, rule, kind, change } = site;
   const isOpen = finding.outcome === "unnoticed" || finding.outcome === "undecided";
-  return { id, source, rule, kind, change, ...finding, ...(isOpen && picked(site, "accepted")) };
+  return { id, source, rule, kind, change, ...finding, ...(isOpen && acceptanceOf(site, sites)) };
+};
+
+/**
+ * Letters restart on each line, so a letter may fit several mutants of a statement. It then accepts
+ * none, or else a formatter that breaks the statement's line would widen the acceptance.
+ */
+const acceptanceOf = (
+  { acceptances, quote }: MutationSite,
+  sites: readonly MutationSite[],
+): Pick<MutantReport, "accepted" | "quote" | "ambiguous"> => {
+  const idsOf = (acceptance: MutantAcceptance): readonly string[] =>
+    sites.filter((site) => site.acceptances.includes(acceptance)).map(({ id }) => id);
+  const valid = acceptances.findLast(
+    (acceptance) => acceptance.letter === undefined || idsOf(acceptance).length === 1,
+  );
+  if (valid !== undefined) return { accepted: valid.reason };
+
+  const ambiguous = acceptances.at(-1);
+  return { quote, ...(ambiguous && { ambiguous: idsOf(ambiguous) }) };
 };
 
 const durableTextOf = ({ vocabulary }: Model): string =>

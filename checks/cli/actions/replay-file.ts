@@ -13,6 +13,7 @@ import { type Loaded, loadModel, recordedModule } from "../../io/loaders/load-mo
 import { loadModelOrMutant } from "../../io/loaders/load-mutant.ts";
 import { withGivenFaults } from "../../model/faults/given-faults.ts";
 import { parametersFromJson, withDefaults } from "../../model/instance/parameters.ts";
+import { originOf } from "../../model/mutant.ts";
 import { replay, type Replay } from "../../replay.ts";
 import { savedTraceEnding } from "../../reports/check/replay-ending.ts";
 import { savedTraceText } from "../../reports/check/replay-text.ts";
@@ -37,11 +38,13 @@ export const runReplayFile = async (file: string, flags: Flags<"replay">): Promi
   const failure = failureIn(json);
   if (failure !== null) {
     const failed = await loadRecordedModel(file, failure.report, flags.model);
-    return runReplayFailure(file, failure, failed, flags);
+    const report = withPresentNames(failure.report, failed);
+    return runReplayFailure(file, { ...failure, report }, failed, flags);
   }
 
-  const trace = traceIn(json);
-  const loaded = await loadRecordedModel(file, trace, flags.model);
+  const stored = traceIn(json);
+  const loaded = await loadRecordedModel(file, stored, flags.model);
+  const trace = withPresentNames(stored, loaded);
   const { model } = loaded;
   const sameModel = modelDigest(model) === trace.digest;
 
@@ -129,7 +132,7 @@ const replayedFiles = (
   const faultyStep =
     "faultyStep" in recorded ? faultyStepIn(loaded.model, trace, replayedTrace) : undefined;
   const document = {
-    ...recorded,
+    ...withPresentNames(recorded, loaded),
     $schema: undefined,
     digest,
     [traceField]: counterexample,
@@ -155,16 +158,22 @@ const faultyStepIn = (written: Model, trace: TraceFile, replayed: Counterexample
   return faultyRulesFieldsOf(model, trace, { parameters }, replayed).faultyStep;
 };
 
+/** Gives the report of a mutant the id that this mutant has now, since an edit may have moved it. */
+const withPresentNames = <Report extends object>(report: Report, { model }: Loaded): Report => ({
+  ...report,
+  ...originOf(model)?.names,
+});
+
 /** Loads the model that `--model` names, or else the model that the trace file refers to. */
 const loadRecordedModel = async (
   file: string,
-  trace: Pick<TraceFile, "model" | "module" | "mutant">,
+  trace: Pick<TraceFile, "model" | "module" | "mutant" | "slip">,
   name?: string,
 ): Promise<Loaded> => {
   if (name !== undefined) return loadModel(name);
   const recorded =
     trace.module === undefined ? trace.model : recordedModule(file, trace.module, "model");
-  return loadModelOrMutant(recorded, trace.mutant).catch((error: unknown) => {
+  return loadModelOrMutant(recorded, trace.mutant, trace.slip).catch((error: unknown) => {
     throw error instanceof UsageError ? new UsageError(`${file}: ${error.message}`) : error;
   });
 };

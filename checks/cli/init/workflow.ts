@@ -8,6 +8,7 @@ import { UsageError } from "../../base/errors.ts";
 import { folderWith, withSlashes } from "../../base/host/paths.ts";
 import { commandLine, listed } from "../../base/text.ts";
 import { findModels } from "../../io/loaders/find-models.ts";
+import { preparationOf } from "./own-package.ts";
 import { type PackageManager, withManager } from "./package-manager.ts";
 import { type ProjectAddition, isHereOrAbove, type Project } from "./project.ts";
 import { testCommandsOf } from "./test-commands.ts";
@@ -32,7 +33,7 @@ interface Job {
 
 /**
  * Generates `.github/workflows/NAME.yml` for a project, without writing it.
- * @throws UsageError if there is nothing to run.
+ * @throws UsageError if there is nothing to run, or if the workflow could not install Strategos.
  */
 export const workflowOf = (name: string, project: Project): ProjectAddition => {
   const { root, declares, manager } = project;
@@ -60,6 +61,7 @@ export const workflowOf = (name: string, project: Project): ProjectAddition => {
 
   // GitHub reads workflows only at the root of the repository.
   const repository = folderWith(".git", root) ?? root;
+  const preparation = preparationOf(project, repository);
   const file = pathFrom(resolve(""), join(repository, ".github/workflows", `${name}.yml`));
   const folder = pathFrom(repository, root);
   const text = workflowText({
@@ -80,11 +82,8 @@ export const workflowOf = (name: string, project: Project): ProjectAddition => {
   const lacksLockfile = !isHereOrAbove(manager.lockfile);
   return {
     files: [{ file, text }],
-    devDependencies: [
-      "strategos",
-      ...(tests.some(({ runner }) => runner === "vitest") ? ["vitest"] : []),
-    ],
-    next: [`git add ${file}`],
+    devDependencies: tests.some(({ runner }) => runner === "vitest") ? ["vitest"] : [],
+    next: [...preparation.commands, ["git add", file, ...preparation.files].join(" ")],
     advice: [
       `It ${installs}runs ${listed(subjects)}. Add a step for ${later} that you add later.`,
       ...(manager.name !== "npm" && existsSync(join(root, "package-lock.json"))

@@ -6,6 +6,7 @@ import {
   PathDocument,
   SimulateDocument,
 } from "../../reports/documents/documents.ts";
+import type { StoredSlip } from "../../results/faulty-step-report.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { ReportedViolation } from "../../semantics/traces/recorded.ts";
 import { decodeJsonFile, type JsonFile } from "./json-file.ts";
@@ -16,6 +17,7 @@ export interface TraceFile extends ReportedViolation {
   readonly property: string;
   readonly module?: string | undefined;
   readonly mutant?: string;
+  readonly slip?: StoredSlip;
   /** The trace file's original JSON document, and the name of its schema. */
   readonly published: { readonly document: object; readonly schema: string };
 }

@@ -12,19 +12,33 @@ import { parseModule } from "../../base/host/syntax.ts";
 import { commandLine } from "../../base/text.ts";
 import { type MutableSource, mutantOf } from "../../model/mutant.ts";
 import { isModel } from "../../model/validation/validate.ts";
+import type { StoredSlip } from "../../results/faulty-step-report.ts";
 import { exportOf, isPath, type Loaded } from "../loaders/load-model.ts";
 import { mutableSourceOf, valueImportsOf } from "./mutable-source.ts";
+import { siteOfSlip, storedSlipOf } from "./stored-slip.ts";
 
 export const sourceOfLoaded = ({ model, module }: Loaded): Promise<MutableSource> => {
   const { file, exported } = splitReference(module ?? catalogueFileOf(model.name));
   return mutableSourceOf(model, resolve(file), (exports) => exportOf(exports, exported) as Model);
 };
 
-/** Replaces a loaded model by its mutant with an id. @throws UsageError if it has no such mutant. */
-export const withMutant = async (loaded: Loaded, id: string): Promise<Loaded> => {
+/**
+ * Replaces a loaded model by its mutant with an id.
+ * @param slip what a trace has stored of the mutant. It overrides the id, which an edit may have moved.
+ * @throws UsageError if the model has no such mutant.
+ */
+export const withMutant = async (
+  loaded: Loaded,
+  id: string,
+  slip?: StoredSlip,
+): Promise<Loaded> => {
   const source = await sourceOfLoaded(loaded);
-  const site = source.sites.find((candidate) => candidate.id === id);
-  if (site !== undefined) return { ...loaded, model: await mutantOf(loaded.model, source, site) };
+  const { sites } = source;
+  const site = slip ? siteOfSlip(slip, sites) : sites.find((candidate) => candidate.id === id);
+  if (site !== undefined) {
+    const model = await mutantOf(loaded.model, source, site, storedSlipOf(site, sites));
+    return { ...loaded, model };
+  }
 
   const name = loaded.module ?? loaded.model.name;
   const list = commandLine("check", name, "--mutate", "--verbose");

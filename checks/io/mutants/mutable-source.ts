@@ -2,17 +2,19 @@
 import { readFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
-import { increase } from "../../base/collections.ts";
+import { cached, groupedBy, increase } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { packageRoot, shownPath, withSlashes } from "../../base/host/paths.ts";
 import { isOurs } from "../../base/host/stack.ts";
 import { importsIn, type ParsedModule, parseModule } from "../../base/host/syntax.ts";
-import { picked, withoutUndefined } from "../../base/values.ts";
+import { truncated } from "../../base/text.ts";
+import { picked } from "../../base/values.ts";
 import type { MutableSource, MutationSite } from "../../model/mutant.ts";
 import { isModule } from "../loaders/load-model.ts";
 import { resolverOf } from "../modules/resolve-imports.ts";
 import { acceptancesIn } from "./acceptances.ts";
 import { instrumented, type SiteSwitch, SWITCH_MODULE, textWithSlip } from "./instrument.ts";
+import { distinctQuoteOf } from "./quotes.ts";
 import { type Slip, slipsIn } from "./slips.ts";
 import { Ancestry } from "./tree.ts";
 
@@ -81,20 +83,27 @@ interface SourceFile {
   readonly ancestry: Ancestry;
 }
 
+const MAX_CODE_LENGTH = 60;
+
 const sitesOf = (
   slips: readonly Slip[],
   { path, prefix, module, ancestry }: SourceFile,
 ): readonly MutationSite[] => {
-  const acceptanceOf = acceptancesIn(module);
+  const acceptancesOf = acceptancesIn(module);
   const letters = lettersBySlip(slips);
+  const ruleOf = cached((slip: Slip) => ancestry.nameAround(slip.node));
+  const slipsByRule = groupedBy(slips, ruleOf);
   return slips.map((slip) => ({
     id: `${prefix}${slip.node.loc.start.line}${letters.get(slip)!}`,
     source: `${shownPath(path)}:${slip.node.loc.start.line}`,
-    rule: ancestry.nameAround(slip.node),
+    rule: ruleOf(slip),
     kind: slip.kind,
-    change: slip.change,
+    change: `${truncated(slip.code, MAX_CODE_LENGTH)} ${slip.effect}`,
+    wholeChange: `${slip.code} ${slip.effect}`,
+    within: prefix + ancestry.pathTo(slip.node),
+    quote: distinctQuoteOf(slip, slipsByRule.get(ruleOf(slip))!),
+    acceptances: acceptancesOf(slip, letters.get(slip)!),
     ...picked(slip, "field", "isReset"),
-    ...withoutUndefined({ accepted: acceptanceOf(slip.node, letters.get(slip)!) }),
     owner: `${path}:${ancestry.ownerOf(slip.node)?.start}`,
   }));
 };

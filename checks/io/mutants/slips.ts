@@ -8,15 +8,20 @@ import {
   memberKeyOf,
   type ParsedModule,
 } from "../../base/host/syntax.ts";
-import { truncated } from "../../base/text.ts";
 import type { MutationSite } from "../../model/mutant.ts";
 import { conditionsOf, isPredicate, weakeningsOf } from "./guards.ts";
 import { withoutConditionOf } from "./store-conditions.ts";
 import { type Ancestry, withoutTypes } from "./tree.ts";
 
 /** A change to the value of one expression. */
-export interface Slip extends Pick<MutationSite, "kind" | "change" | "field" | "isReset"> {
+export interface Slip extends Pick<MutationSite, "kind" | "field" | "isReset"> {
   readonly node: BabelNode;
+  /** The code that is changed, on one line. For a message, this is its tag. */
+  readonly code: string;
+  /** What the slip does to that code, such as `is left out`. */
+  readonly effect: string;
+  /** The call of `to` that a slip leaves out, which distinguishes messages with the same tag. */
+  readonly call?: string;
   /** The source of the function that gives the correct value. By default it returns its argument. */
   readonly correct?: string;
   /** The source of the function that gives the mutant's value, from the expression or its operands. */
@@ -31,11 +36,9 @@ export interface Slip extends Pick<MutationSite, "kind" | "change" | "field" | "
 
 export const STATE_ARGUMENT = "__state";
 
-const MAX_CODE_LENGTH = 60;
-
 /** Lists a module's slips, those of an expression before those of its parts. */
 export const slipsIn = (module: ParsedModule, ancestry: Ancestry): readonly Slip[] => {
-  const finder = new SlipFinder(module.text, ancestry);
+  const finder = new SlipFinder(module, ancestry);
   return module.nodes.flatMap((node) => finder.slipsAt(node));
 };
 
@@ -65,10 +68,12 @@ const isLimit = ({ type, value, name, object }: BabelNode): boolean =>
 
 class SlipFinder {
   readonly #text: string;
+  readonly #comments: readonly BabelNode[];
   readonly #ancestry: Ancestry;
 
-  constructor(text: string, ancestry: Ancestry) {
+  constructor({ text, comments }: ParsedModule, ancestry: Ancestry) {
     this.#text = text;
+    this.#comments = comments;
     this.#ancestry = ancestry;
   }
 
@@ -118,10 +123,9 @@ class SlipFinder {
   }
 
   #constant(node: BabelNode, value: boolean): Slip {
-    const change = `${this.#codeOf(node)} is always ${value}`;
     // An operand of `&&` or `||` may be used as a value, so it is kept if it is truthy or falsy as wanted.
     const mutated = `(value) => (Boolean(value) === ${value} ? value : ${value})`;
-    return { node, kind: "guard", change, mutated };
+    return { node, kind: "guard", code: this.#codeOf(node), effect: `is always ${value}`, mutated };
   }
 
   #comparisons(node: BabelNode): readonly Slip[] {
@@ -132,7 +136,8 @@ class SlipFinder {
       slips.push({
         node,
         kind: "comparison",
-        change: `${this.#codeOf(node)} has ${other} for ${operator}`,
+        code: this.#codeOf(node),
+        effect: `has ${other} for ${operator}`,
         correct: `(left, right) => left ${operator} right`,
         mutated: `(left, right) => left ${other} right`,
         takesOperands: true,
@@ -155,10 +160,9 @@ class SlipFinder {
     if (limit === undefined) return [];
 
     const sign = [">=", "<"].includes(operator) === (limit === right) ? "-" : "+";
-    const code = this.#codeOf(limit);
-    const change = `${this.#codeOf(comparison)} has ${code} ${sign} 1 for ${code}`;
+    const effect = `has ${this.#codeOf(limit)} ${sign} 1 for ${this.#codeOf(limit)}`;
     const mutated = `(limit) => (typeof limit === "number" ? limit ${sign} 1 : limit)`;
-    return [{ node: limit, kind: "comparison", change, mutated }];
+    return [{ node: limit, kind: "comparison", code: this.#codeOf(comparison), effect, mutated }];
   }
 
   #calls(call: BabelNode): readonly Slip[] {
@@ -186,18 +190,19 @@ class SlipFinder {
   #unconditionalRequest(call: BabelNode): readonly Slip[] {
     const mutated = withoutConditionOf(call);
     if (mutated === null) return [];
-    const change = `${this.#codeOf(call.callee)} has no condition`;
-    return [{ node: call.callee.object, kind: "guard", change, mutated }];
+    const code = this.#codeOf(call.callee);
+    return [{ node: call.callee.object, kind: "guard", code, effect: "has no condition", mutated }];
   }
 
   #shortQuorum(test: BabelNode, node: BabelNode, mutated: string): Slip {
-    return { node, kind: "quorum", change: `${this.#codeOf(test)} is one short`, mutated };
+    return { node, kind: "quorum", code: this.#codeOf(test), effect: "is one short", mutated };
   }
 
   #forgottenSend(node: BabelNode): Slip {
     const tag = node.callee?.name === "to" ? constantStringOf(node.arguments[1]) : null;
-    const change = `${tag ?? this.#codeOf(node)} is not sent`;
-    return { node, kind: "send", change, mutated: UNSENT };
+    const call = this.#codeOf(node);
+    const names = tag === null ? { code: call } : { code: tag, call };
+    return { node, kind: "send", ...names, effect: "is not sent", mutated: UNSENT };
   }
 
   #updates(object: BabelNode): readonly Slip[] {
@@ -216,7 +221,8 @@ class SlipFinder {
         {
           node: value,
           kind: "update",
-          change: `${this.#codeOf(member)} is left out`,
+          code: this.#codeOf(member),
+          effect: "is left out",
           field,
           isReset: /^(?:empty|\[\]|new (?:Set|Map)\b.*\(\))$/.test(this.#codeOf(value)),
           mutated: `() => (${previous.code})?.[${JSON.stringify(field)}]`,
@@ -251,13 +257,18 @@ class SlipFinder {
       .map((field) => ({
         node: member.value,
         kind: "durable",
-        change: `${field} is not durable`,
+        code: field,
+        effect: "is not durable",
         field,
         mutated: `(fields) => fields.filter((name) => name !== ${JSON.stringify(field)})`,
       }));
   }
 
+  /** Returns the source of a node on one line, without its comments. */
   #codeOf({ start, end }: BabelNode): string {
-    return truncated(this.#text.slice(start, end).replaceAll(/\s+/g, " "), MAX_CODE_LENGTH);
+    const inside = this.#comments.filter((comment) => comment.start > start && comment.end < end);
+    const starts = [start, ...inside.map((comment) => comment.end)];
+    const parts = starts.map((from, at) => this.#text.slice(from, inside[at]?.start ?? end));
+    return parts.join(" ").replaceAll(/\s+/g, " ");
   }
 }

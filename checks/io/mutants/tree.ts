@@ -113,6 +113,12 @@ export class Ancestry {
       : [];
   }
 
+  /** Names all declarations around a node, the outermost first, as in `server.Acquire`. */
+  pathTo(node: BabelNode): string {
+    const names = this.#ancestorsOf(node).flatMap((ancestor) => nameOf(ancestor) ?? []);
+    return names.toReversed().join(".");
+  }
+
   /** Names the rule around a node, or else the helper, or else the role of a durable field. */
   nameAround(node: BabelNode): string | null {
     const ancestors = this.#ancestorsOf(node);

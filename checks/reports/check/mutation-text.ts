@@ -1,7 +1,13 @@
 /** Words the results of `--mutate`: what needs each line of the rules, and the lines that nothing needs. */
 import { groupedBy } from "../../base/collections.ts";
 import { counted, listed, nonEmptyTexts } from "../../base/text.ts";
-import { ACCEPTANCE, placesText, unacceptedMutants } from "../../results/mutants.ts";
+import {
+  acceptingComment,
+  ambiguityText,
+  hasOutgrown,
+  placesText,
+  unacceptedMutants,
+} from "../../results/mutants.ts";
 import type { MutantReport, MutationReport } from "../../results/mutation-report.ts";
 import type { Ending } from "../render/ending.ts";
 import { lengthUnit } from "../render/numbers.ts";
@@ -39,6 +45,7 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
     reason === undefined ? `only with ${beyond}` : `with ${beyond}, and undecided without that`,
   );
   const undecided = unacceptedMutants(mutation, "undecided");
+  const unnoticed = unacceptedMutants(mutation, "unnoticed");
   const untried = withOutcome("unneeded").filter(({ reason }) => reason !== undefined);
   const accepted = [...withOutcome("unnoticed"), ...withOutcome("undecided")].filter(
     (mutant) => mutant.accepted !== undefined,
@@ -63,10 +70,21 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
     section(
       "Undecided, since a check has reached its limit",
       undecided,
-      undecided.some(({ reason }) => !reason),
+      !undecided.every(hasOutgrown) && undecided.every(({ ambiguous }) => ambiguous === undefined),
     ),
-    section("No property notices", unacceptedMutants(mutation, "unnoticed")),
+    section("No property notices", unnoticed),
+    acceptanceLines(unnoticed),
   ]);
+};
+
+/** The comments are never wrapped, so that they can be copied. */
+const acceptanceLines = (mutants: readonly MutantReport[]): readonly string[] => {
+  if (mutants.length === 0) return [];
+  const heads = alignLeadingColumns(mutants.map(({ source }) => [`  ${source}`]));
+  return [
+    "If such a slip is harmless, write its comment above its line:",
+    ...mutants.map((mutant, at) => heads[at]! + acceptingComment(mutant)),
+  ];
 };
 
 const rowsOf = (
@@ -85,18 +103,18 @@ const rowsOf = (
   });
 };
 
-const resultText = ({ property, length, reason, accepted }: MutantReport, inRounds: boolean) => {
-  if (property === undefined) return accepted ?? reason ?? "";
+const resultText = (mutant: MutantReport, inRounds: boolean): string => {
+  const { property, length, reason, accepted } = mutant;
+  if (property === undefined)
+    return accepted ?? nonEmptyTexts([reason, ambiguityText(mutant)]).join("; ");
   const after = length === undefined ? "" : ` after ${counted(length, lengthUnit(inRounds))}`;
   return `${property} is violated${after}`;
 };
 
 export const mutationWarnings = (mutation: MutationReport): readonly string[] => {
-  const { mutants, unviolated, skipped } = mutation;
+  const { unviolated } = mutation;
   const unnoticed = unacceptedMutants(mutation, "unnoticed");
   return nonEmptyTexts([
-    skipped !== undefined &&
-      `${mutants.length > 0 ? "not every" : "no"} mutant was checked: ${skipped}`,
     unnoticed.length > 0 && `no property notices a slip at ${placesText(unnoticed)}`,
     unviolated.length > 0 && `no mutant was found to violate ${listed(unviolated, "or")}`,
   ]);
@@ -131,12 +149,12 @@ export const mutationParts = (
     notCovered: nonEmptyTexts([
       undecided.length > 0 &&
         counted(undecided.length, "undecided mutant") +
-          (undecided.some(({ reason }) => !reason) ? " (--max-states raises the limit)" : ""),
+          (undecided.every(hasOutgrown) ? "" : " (--max-states raises the limit)"),
       leftOut.length > 0 && `mutants in ${listed(leftOut)}`,
     ]),
     warnings,
     next: first && {
-      text: `write "// ${ACCEPTANCE}: REASON" above a harmless line, or add a property until this check fails:`,
+      text: "accept a harmless slip with its comment, or add a property until this check fails:",
       lines: [commandOf(first)],
     },
   };

@@ -68,10 +68,11 @@ const failureCommand = (result: CheckResult, again: string, folder: string): str
 /** Annotates each line of a model whose mutant no property notices. They are errors under `--strict`. */
 export const mutantAnnotations = (report: CheckReport, folder: string): string => {
   const { mutation, refused } = sanitizeReport(report);
+  const isRefused = refused?.some(({ kind }) => kind === "unnoticed-mutant") === true;
   return (mutation ? unacceptedMutants(mutation, "unnoticed") : [])
     .map(({ id, source, change, reason }) =>
       annotation(
-        refused === undefined ? "warning" : "error",
+        isRefused ? "error" : "warning",
         `mutant ${id}`,
         `No property notices if ${change}: ${reason}`,
         parseRepositoryLocation(source, folder),

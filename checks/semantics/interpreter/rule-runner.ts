@@ -142,7 +142,7 @@ export class RuleRunner {
   ): readonly FileCrash[] {
     const node = this.#instance.nodes[index]!;
     if (!isInterruptible(node) || kind === "discard") return [];
-    const message = kind === "deliver" ? this.#envelopes.type(subject) : null;
+    const message = kind === "deliver" ? node.receives[this.#envelopes.tag(subject)]! : null;
     if (message !== null && message.votes !== null) return [];
 
     const state = world.states[index]!;

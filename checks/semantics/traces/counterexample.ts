@@ -86,7 +86,7 @@ export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexamp
     );
     const clients = clientEventsOf(interpreter, before, action, pendingCalls);
     return {
-      ...stepOf(interpreter, action, result),
+      ...traceStepOf(interpreter, action, result),
       ...timeIn(interpreter, action, before, result.world),
       ...(action.kind === "deliver" && implicitMessagesOf(interpreter, action, before)),
       ...(vanished.length > 0 && { vanished }),
@@ -242,7 +242,7 @@ interface Event {
  * Depending on the action's kind, its `subject` identifies a message, a connection, a joint step or
  * a partition, for example. `node` is negative for an action that belongs to no node.
  */
-const stepOf = (
+export const traceStepOf = (
   interpreter: Interpreter,
   action: Action,
   { world, sends, unsent, interrupted, added = [] }: ActionResult,

@@ -59,14 +59,15 @@ export const GOAL_SEARCH_LIMIT_TEXT: string =
  * reachable from the path's end, or the violation may be an artefact of the `lossy` reduction.
  * @param loop the length of a recorded lasso's prefix; by default, all lengths are tried. Pass null
  * for a path that ends outside the scenario's bounds, which can only be a bad prefix.
+ * @param worlds the states along the path, if other rules have taken some of its steps.
  */
 export const endingOf = (
   interpreter: Interpreter,
   property: CheckedProperty,
   path: PlainPath,
   loop?: number | null,
+  worlds: readonly GlobalState[] = followPath(interpreter, path).map(({ world }) => world),
 ): LivenessEnding | null | undefined => {
-  const worlds = followPath(interpreter, path).map(({ world }) => world);
   if (isBadPrefix(interpreter, property, worlds)) return {};
   if (loop === null) return null;
 

@@ -5,7 +5,8 @@ import { unacceptedMutants } from "../../../checks/results/mutants.ts";
 import { reported } from "../../cli/strategos.ts";
 import { IS_NIGHTLY } from "../../support/tiers.ts";
 
-const CHECKS = [
+/** The models that `init` copies. */
+const STARTING_POINTS = [
   "checks/templates/models/lock.ts",
   "idempotency-keys",
   "saga",
@@ -13,6 +14,9 @@ const CHECKS = [
   "cache-invalidation",
   "list-and-watch",
   "garbage-collection",
+];
+const CHECKS = [
+  ...STARTING_POINTS,
   "two-phase-commit",
   "oral-messages --scenario four-generals-one-traitor",
   "paxos",
@@ -21,16 +25,21 @@ const CHECKS = [
     : []),
 ];
 
-const mutationOf = cached(
+const reportOf = cached(
   async (model: string) =>
-    (await reported<CheckReport>(["check", ...model.split(" "), "--mutate"])).report.mutation!,
+    (await reported<CheckReport>(["check", ...model.split(" "), "--mutate"])).report,
 );
+const mutationOf = async (model: string) => (await reportOf(model)).mutation!;
 
 it.for(CHECKS)("%s has a reason for each unnoticed mutant", async (model) => {
   const mutation = await mutationOf(model);
   expect(mutation.skipped).toBeUndefined();
   expect(mutation.mutants.map(({ outcome }) => outcome)).toContain("violated");
   expect(unacceptedMutants(mutation, "unnoticed")).toEqual([]);
+});
+
+it.for(STARTING_POINTS)("the mutants of %s leave nothing open", async (model) => {
+  expect((await reportOf(model)).refused).toBeUndefined();
 });
 
 it.for([

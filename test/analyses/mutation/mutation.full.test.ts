@@ -193,7 +193,9 @@ describe("a mutant that no property notices", () => {
 
 it("leaves a mutant undecided if the correct rules outgrow the limit", async () => {
   const args = ["check", "paxos", "--scenario", "two-ballots", "--mutate", "--max-states", "400"];
-  const { mutants } = (await reported<CheckReport>(args)).report.mutation!;
+  const { status, report } = await reported<CheckReport>(args);
+  expect([status, report.refused?.map(({ kind }) => kind)]).toEqual([3, ["undecided-mutant"]]);
+  const { mutants } = report.mutation!;
   const outcomes = new Set(mutants.map(({ outcome }) => outcome));
   expect([...outcomes]).toContain("undecided");
   expect(
@@ -205,7 +207,7 @@ it("leaves a mutant undecided if the correct rules outgrow the limit", async () 
   });
 });
 
-it("refuses a strict pass whose mutants were interrupted", async () => {
+it("refuses a pass whose mutants were interrupted", async () => {
   const abort = new AbortController();
   const { states } = await check(lock);
   let searches = 0;
@@ -214,7 +216,6 @@ it("refuses a strict pass whose mutants were interrupted", async () => {
   };
   const report = await check(lock, {
     mutate: true,
-    strict: true,
     signal: abort.signal,
     onProgress,
   });

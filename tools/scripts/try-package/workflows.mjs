@@ -1,7 +1,7 @@
 // Runs the commands of the workflow that `init --ci` writes after `init --app`, for each package
 // manager and test runner. They must fail while the service has a race, and pass once it is fixed.
 // PostgreSQL must be installed.
-import { readFileSync, rmSync } from "node:fs";
+import { copyFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expectIn, runExpecting, work, writeFiles } from "./projects.mjs";
 
@@ -49,13 +49,15 @@ function tryWorkflow(tarball, project, { manager, provider, exec, runner }) {
     "package.json": {
       private: true,
       scripts: { test: script },
-      dependencies: { pg: "^8", strategos: `file:${tarball}`, [runner]: version },
+      dependencies: { pg: "^8", strategos: "file:./strategos.tgz", [runner]: version },
     },
     ".yarnrc.yml": "enableImmutableInstalls: false\nenableTelemetry: false\n",
     "src/main.js": SERVICE,
     "migrations/1.sql": "CREATE TABLE users (email text)",
     ...(runner !== "vitest" && { "spec/other.spec.js": 'it("passes", () => {});' }),
   });
+  // `init --ci` refuses a tarball that a checkout of the project would not have.
+  copyFileSync(tarball, join(project, "strategos.tgz"));
   // Global installations go to a folder of their own, and Yarn uses the registry that npm uses.
   const prefix = `${project}-global`;
   const registry = provider === "yarn@1" ? "YARN_REGISTRY" : "YARN_NPM_REGISTRY_SERVER";
