@@ -17,6 +17,7 @@ import {
 } from "./assumptions.ts";
 import type { RefusedCaveat } from "./caveats.ts";
 import { SAMPLED_DENSE_TIME } from "./constants.ts";
+import { UNDECIDED_MUTANT } from "./mutants.ts";
 import type { FamilyReport } from "./prove-report.ts";
 import type { CheckReport, PropertyReport } from "./report.ts";
 
@@ -53,6 +54,7 @@ export const ACCEPTABLE_NAMES: readonly string[] = [
   ...ASSUMPTION_KINDS.filter((kind) => !SAMPLE_KINDS.includes(kind)),
   ...SANITY_CHECKS.map(({ kind }) => kind),
   SKIPPED,
+  UNDECIDED_MUTANT,
 ];
 
 type Assuming = Pick<CheckReport, "scenario" | "assumptions" | "assumed">;
