@@ -19,11 +19,11 @@ import { recordTrace } from "./round-counterexample.ts";
 import { actionOfStep } from "./trace-actions.ts";
 import { atStep, nodeNamed } from "./trace-parts.ts";
 
-export type StepEffect = Pick<Step, "node" | "state" | "partners" | "sends">;
+export type StepResult = Pick<Step, "node" | "state" | "partners" | "sends">;
 
 interface Correction {
   /** What the correct rules do in the step; undefined if they do not allow it. */
-  readonly effect: StepEffect | undefined;
+  readonly effect: StepResult | undefined;
   /** Takes the remaining steps, and says whether the run still violates the property. */
   readonly stillViolates: () => boolean;
 }

@@ -11,7 +11,7 @@ import { propertiesOf } from "../../model/properties/checked-property.ts";
 import type { FaultyStep } from "../../results/faulty-step-report.ts";
 import type { Counterexample, Json, Sent, Step } from "../../results/report.ts";
 import { Interpreter } from "../interpreter/interpreter.ts";
-import { correctorOf, type Counterparts, type StepEffect } from "./corrected-run.ts";
+import { correctorOf, type Counterparts, type StepResult } from "./corrected-run.ts";
 import { traceOf } from "./counterexample.ts";
 import { endOf, type TraceEnd } from "./replay.ts";
 import { withRecordedRun } from "./replay-rounds.ts";
@@ -73,7 +73,7 @@ const firstDifferenceOf = (correct: Instance, trace: Counterexample): FaultyStep
 const differenceAt = (
   { steps }: Counterexample,
   at: number,
-  expected: StepEffect | undefined,
+  expected: StepResult | undefined,
 ): FaultyStep | null => {
   const actual = steps[at]!;
   const place = { step: at + 1, node: actual.node, rule: actual.rule, source: actual.source };
@@ -109,8 +109,8 @@ const correctTurnsOf = (instance: Instance, trace: Counterexample): readonly Ste
     }),
   );
 
-const fieldDifferencesOf = (actual: StepEffect, expected: StepEffect): FaultyStep["fields"] => {
-  const statesOf = ({ node, state, partners }: StepEffect) =>
+const fieldDifferencesOf = (actual: StepResult, expected: StepResult): FaultyStep["fields"] => {
+  const statesOf = ({ node, state, partners }: StepResult) =>
     node === null ? partners : [{ node, state }, ...partners];
   const fieldsOf = (state: Json | undefined) =>
     (isRecord(state) ? state : {}) as Record<string, Json>;
