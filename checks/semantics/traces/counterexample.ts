@@ -134,7 +134,7 @@ export const failingStepOf = (
   const event = firedBy(interpreter, action);
   const written = event?.written ?? null;
   return {
-    ...stepOf(interpreter, action, withoutSends(world)),
+    ...traceStepOf(interpreter, action, withoutSends(world)),
     ...timeIn(interpreter, action, world, world),
     rule: written && event!.name,
     section: written?.section ?? null,
