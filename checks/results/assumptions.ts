@@ -116,6 +116,10 @@ const ASSUMPTIONS = {
     text: `time passes in ${units}, on which ${reader} may depend`,
     remedy: FINER_TIMING,
   }),
+  "drift-steps": (step: string) => ({
+    text: `clocks drift in steps of ${step}`,
+    remedy: FINER_TIMING,
+  }),
   "time-thresholds": (unit: string) => ({
     text: `all thresholds are multiples of ${unit}`,
     remedy: VERIFY_FULLY,
