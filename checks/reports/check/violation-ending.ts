@@ -6,6 +6,7 @@ import type { Counterexample } from "../../results/report.ts";
 import type { Ending } from "../render/ending.ts";
 import { lengthUnit, liesText } from "../render/numbers.ts";
 import { faultyStepText } from "../trace/faulty-step-text.ts";
+import { relaxedTexts } from "../trace/relaxed-text.ts";
 import { violationDetails } from "../trace/violation-details.ts";
 
 export const violationEnding = (
@@ -24,6 +25,7 @@ export const violationEnding = (
           ...outOfReachTexts(trace),
           ...violationDetails(trace),
           ...(faultyStep ? [faultyStepText(faultyStep, trace)] : []),
+          ...relaxedTexts(trace),
         ],
 });
 
