@@ -1,6 +1,6 @@
 /** The JSON format of traces. Trace files and scripts rely on these fields. */
 import { Schema as S } from "@effect/schema";
-import { ACTION_KINDS, CLIENT_EVENTS, REDUCTIONS } from "./constants.ts";
+import { ACTION_KINDS, CLIENT_EVENTS, REDUCTIONS, RELAXABLE_DEFAULTS } from "./constants.ts";
 import {
   recordOf,
   count,
@@ -463,6 +463,18 @@ const traceTimingFields = {
 export interface TraceTiming extends Decoded<typeof traceTimingFields> {}
 const TraceTimingSchema = struct<TraceTiming>(traceTimingFields);
 
+const relaxationFields = {
+  /** The default, by the name of its assumption, such as `no-half-open`. */
+  kind: S.Literal(...RELAXABLE_DEFAULTS),
+  /** The roles that the default concerns; for `turn-order`, in the order of their turns. */
+  roles: optional(Texts, "The roles that the default concerns; for turn-order, in their order."),
+};
+/**
+ * A default of the scenario that is turned off, such as that both ends notice a broken connection.
+ * A check turns such defaults off to confirm a pass, and may find a violation only without them.
+ */
+export interface Relaxation extends Decoded<typeof relaxationFields> {}
+
 export const counterexampleFields = {
   /**
    * The number of steps. In synchronous rounds: the number of messages that correct nodes
@@ -504,6 +516,11 @@ export const counterexampleFields = {
   ),
   /** Set if the trace needs a finer unit of time, or looser timer limits, than its scenario has. */
   timing: optional(TraceTimingSchema, "Absent if time passes as the scenario says."),
+  /** The defaults of the scenario that are turned off for this trace; absent if none. */
+  relaxed: optional(
+    S.Array(struct<Relaxation>(relaxationFields)),
+    "Defaults of the scenario that are turned off for this trace; it contradicts the last.",
+  ),
   /**
    * For each node, which JSON arrays in its state are lists or maps rather than sets; absent in
    * older traces.

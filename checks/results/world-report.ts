@@ -364,6 +364,7 @@ const WorldTraceSchema = struct<WorldTrace>({
     "apart",
     "without",
     "timing",
+    "relaxed",
     "arrays",
     "loop",
     "trap",

@@ -68,10 +68,10 @@ const randomRule = (prng: Prng, tag: string): RuleSpec => {
 
 const FAULTS: readonly Partial<Scenario>[] = [
   { faults: { crash: 1, restart: 1 } },
-  { faults: { crash: 1, restart: 1 }, resetsLinks: true },
+  { faults: { crash: 1, restart: 1 }, resetsLinks: true, accepts: ["unnoticed-crash"] },
   { faults: { powerLoss: 1, restart: 1 } },
   { faults: { crashMidStep: 1 } },
-  { faults: { restart: 1 }, down: ["node1"], resetsLinks: true },
+  { faults: { restart: 1 }, down: ["node1"], resetsLinks: true, accepts: ["unnoticed-crash"] },
   { faults: { drop: 1 } },
   { faults: { drop: { N: 1 } } },
   { faults: { drop: { O: 1 } } },

@@ -156,7 +156,7 @@ const withoutRounds = law({
 const isReachedInAnyOrder = async (spec: TraitorSpec, layout: Layout, name: string) => {
   const inAnyOrder = { ...spec, inboxOrder: "any" } as const;
   for (const model of [traitorModelOf(inAnyOrder), traitorModelOf(inAnyOrder, layout)]) {
-    if (!["sometimes", "alwaysPossible"].includes(model.properties[name]!.kind)) return false;
+    if (model.properties[name]!.kind !== "alwaysPossible") return false;
     if (!isPassing(statusesOf(await checked(only(model, [name]), {}))[name])) return false;
   }
   return true;
@@ -187,7 +187,8 @@ const declarations = law({
         `${name} is ${one[name]} or ${other[name]}`,
       );
       const report = await checked(only(models[isPassing(one[name]) ? 0 : 1], [name]), {});
-      if (report.verdict === "vacuous") continue;
+      // A witness that one order meets is met, and the other order hides no failure.
+      if (report.verdict === "vacuous" || statusesOf(report)[name] === "met") continue;
       assert.equal(report.verdict, "holds-within-bounds");
       assert.ok(
         names(report, ...excuses) || (await isReachedInAnyOrder(spec, layout, name)),

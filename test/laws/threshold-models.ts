@@ -396,6 +396,8 @@ export const thresholdModelOf = (spec: ThresholdSpec): Model => {
     scenarios: {
       one: {
         parameters: { nodes: 3, ...(faults !== "none" && { faults: 1 }) },
+        // A proof reads each inbox in the fixed order, and takes turns in the declared order.
+        ...(inRounds && { accepts: ["inbox-order", "turn-order"] }),
         ...(faults.startsWith("crash") && { faults: { [faults]: "faults" } }),
       },
     },

@@ -80,6 +80,7 @@ export const randomVotes = (prng: Prng): VoteSpec => {
       parameters: { traitors },
       network: prng.pick(["bag", "bag", "bag", "set", "fifo", "latest"]),
       ...(prng.chance(0.25) && { faults, ...(prng.chance(0.2) && { resetsLinks: true }) }),
+      accepts: ["unnoticed-crash"],
     },
   };
 };

@@ -69,11 +69,11 @@ const TURNS: readonly Power[] = [
     assumes: { "turn-order": true },
   },
   {
-    claim: "a witness may depend on the order of turns",
+    claim: "a witness that only the declared order of turns meets hides no failure",
     ...turnTakers,
     properties: tested(sometimes, ({ early, late }) => early![0]!.turns > late![0]!.turns),
     status: "met",
-    assumes: { "turn-order": true },
+    assumes: { "turn-order": false },
   },
   {
     claim: "the end of a run does not depend on the order of turns",

@@ -106,7 +106,7 @@ describe.each([true, false])("synchronous: %s", (inRounds) => {
 });
 
 describe("a relay that forwards every message", () => {
-  it("has no unconditional pass if the violation needs more than 16 copies", async () => {
+  it("violates a property that needs 20 copies", async () => {
     const model = modelOfToy(MANY_COPIES, true);
     expect(exploreNaively(model, { copies: 20 }).statuses).toEqual({ tested: "violated" });
     expect(exploreNaively(model, { copies: 19 })).toEqual({
@@ -116,7 +116,7 @@ describe("a relay that forwards every message", () => {
 
     for (const method of ["search", "abstraction"] as const) {
       const report = await check(model, { method });
-      if (report.verdict !== "violated") expect(assumedBy(report)).toContain("few-copies");
+      expect(replayed(model, report)).toBe("violates");
     }
   });
 

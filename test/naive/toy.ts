@@ -130,7 +130,8 @@ export const modelOfToy = (toy: Toy, inRounds: boolean): Model => {
     ]),
     rules: mapValues(roles, rulesOf),
     properties: toy.properties(observe(mapValues(roles, () => (local: Local) => ({ ...local })))),
-    scenarios: { only: { parameters, ...toy.scenario } },
+    // The naive adversary has only the declared orders, so no other order may fail the check.
+    scenarios: { only: { parameters, accepts: ["inbox-order", "turn-order"], ...toy.scenario } },
     ...toy.more,
   });
 };

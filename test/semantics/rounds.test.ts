@@ -35,7 +35,7 @@ describe("a round", () => {
   it("delivers messages by sender, and then in canonical order", async () => {
     const log = ["speaker1:0", "speaker1:1", "speaker2:0"];
     const properties = { all: always1(...log), some: sometimes1(...log) };
-    const report = await check(calls({ notes: [[1, 0], [0]], properties }));
+    const report = await check(calls({ notes: [[1, 0], [0]], properties, inboxOrder: "fixed" }));
     expect(report.verdict).toBe("holds-within-bounds");
   });
 
@@ -49,7 +49,9 @@ describe("a round", () => {
   it("consumes messages that are not accepted", async () => {
     const takes = (before: readonly object[], note: number) => note === 1 || before.length > 0;
     const properties = { all: always1("speaker:1"), some: sometimes1("speaker:1") };
-    const report = await check(calls({ notes: [[0, 1]], takes, properties, until: 3 }));
+    const report = await check(
+      calls({ notes: [[0, 1]], takes, properties, until: 3, inboxOrder: "fixed" }),
+    );
     expect(report.verdict).toBe("holds-within-bounds");
   });
 

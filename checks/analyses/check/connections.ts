@@ -1,41 +1,41 @@
 /**
  * Verifies that a pass does not depend on the defaults of a scenario's `connections`. Each default
  * leaves out runs that only some real systems have, such as a half-open connection. A second search
- * includes those runs. If it finds a violation, the verdict stays a pass, since the user's system
- * may well lack such runs, but it names the default as an assumption.
+ * includes those runs. If it finds a violation, the check fails with that run, until the scenario
+ * states the default or accepts it.
  */
-import type { Connections, Scenario } from "../../../models/language/protocol.ts";
+import type { Connections } from "../../../models/language/protocol.ts";
 import { UsageError, unlessThrows } from "../../base/errors.ts";
 import { guessDialler, MAX_BROKEN, noticeTags } from "../../model/faults/connections.ts";
-import { withScenarioChange, type Instance, type Node } from "../../model/instance.ts";
+import { withRelaxation, type Instance, type Node } from "../../model/instance.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
+import { isDefaultStated } from "../../model/instance/relaxations.ts";
 import { KINDS } from "../../model/kinds.ts";
 import { type Assumption, assume, withVerification } from "../../results/assumptions.ts";
 import { CRASH_KEYS } from "../../results/faults.ts";
+import type { Relaxation } from "../../results/trace.ts";
 import { assuming, claimsAbsence, confirming } from "./caveats.ts";
 import type { CheckPlan } from "./plan.ts";
 import type { InstanceResult } from "./result.ts";
-import { verifyBySecondSearch } from "./second-search.ts";
+import { isAccepted, verifyBySecondSearch } from "./second-search.ts";
 import type { CheckContext } from "./task.ts";
 
 interface ConnectionDefault {
+  readonly kind: Relaxation["kind"];
   readonly field: keyof Connections;
   /**
-   * Describes what this default setting of `connections` assumes, such as "a crash breaks
-   * connections". A passing verdict that may depend on the setting lists it. Returns null if
-   * the setting cannot affect the result.
+   * Returns what a pass assumes unless the default is verified, and the roles that this names.
+   * Returns null if the default cannot affect the result.
    */
-  readonly assumption: (instance: Instance, result: InstanceResult) => Assumption | null;
-  /**
-   * Returns the scenario fields that turn off this default setting of `connections`. A second
-   * search uses them to cover the runs that the default leaves out, such as runs with half-open
-   * connections.
-   */
-  readonly otherwise: (roles: readonly string[], scenario: Scenario) => Partial<Scenario>;
+  readonly premise: (
+    instance: Instance,
+    result: InstanceResult,
+  ) => ({ readonly assumption: Assumption } & Pick<Relaxation, "roles">) | null;
 }
 
-const rolesOf = (nodes: readonly Node[]): string =>
-  [...new Set(nodes.map(({ role }) => role))].join(" or ");
+const rolesOf = (nodes: readonly Node[]): readonly string[] => [
+  ...new Set(nodes.map(({ role }) => role)),
+];
 
 /**
  * Returns the nodes that can crash without some peer noticing, because the scenario declares no
@@ -86,72 +86,64 @@ const hasHoldingProgressProperty = ({ properties }: InstanceResult): boolean =>
  */
 const DEFAULTS: readonly ConnectionDefault[] = [
   {
+    kind: "unnoticed-crash",
     field: "of",
-    assumption: (instance) => {
+    premise: (instance) => {
       const roles = rolesOf(nodesCrashingUnnoticed(instance));
       const connection = instance.connections.length === 0 ? "connection" : "further connection";
-      return roles === "" ? null : assume("unnoticed-crash", roles, connection);
+      const assumption = assume("unnoticed-crash", roles.join(" or "), connection);
+      return roles.length === 0 ? null : { assumption, roles };
     },
-    otherwise: (of) => ({ connections: { of } }),
   },
   {
+    kind: "closes-first",
     field: "closesFirst",
-    assumption: ({ nodes, ends }) => {
+    premise: ({ nodes, ends }) => {
       const roles = rolesOf(
         nodes.filter(({ index }) => ends[index]!.some((end) => end.closesFirst)),
       );
-      return roles === "" ? null : assume("closes-first", roles);
+      const assumption = assume("closes-first", roles.join(" or "));
+      return roles.length === 0 ? null : { assumption, roles };
     },
-    otherwise: () => ({ connections: { closesFirst: [] } }),
   },
   {
+    kind: "no-half-open",
     field: "halfOpen",
-    assumption: ({ connections }, result) =>
-      connections.length > 0 && hasHoldingProgressProperty(result) ? assume("no-half-open") : null,
-    otherwise: (halfOpen) => ({ connections: { halfOpen } }),
-  },
-  {
-    field: "readsAfterClose",
-    assumption: ({ connections }) =>
-      connections.length > 0 ? assume("no-read-after-close") : null,
-    otherwise: (readsAfterClose) => ({ connections: { readsAfterClose } }),
-  },
-  {
-    field: "reroutesReplies",
-    assumption: ({ connections }) => (connections.length > 0 ? assume("no-rerouted-reply") : null),
-    otherwise: () => ({ connections: { reroutesReplies: true } }),
-  },
-  {
-    // Once a scenario allows the fault `disconnect`, a crash also breaks connections and loses the
-    // messages to the crashed node. A second search without connections covers the runs in which
-    // those messages arrive after the restart.
-    field: "of",
-    assumption: ({ nodes, connections, scenario }) =>
-      connections.some(({ budget }) => budget >= 0) &&
-      scenario.resetsLinks !== true &&
-      nodes.some(({ faults }) => faults.restart >= 0)
-        ? assume("crash-resets-links")
+    premise: ({ connections }, result) =>
+      connections.length > 0 && hasHoldingProgressProperty(result)
+        ? { assumption: assume("no-half-open") }
         : null,
-    otherwise: (_, { faults }) => ({
-      faults: { ...faults, disconnect: 0 },
-      connections: { of: [] },
-    }),
+  },
+  {
+    kind: "no-read-after-close",
+    field: "readsAfterClose",
+    premise: ({ connections }) =>
+      connections.length > 0 ? { assumption: assume("no-read-after-close") } : null,
+  },
+  {
+    kind: "no-rerouted-reply",
+    field: "reroutesReplies",
+    premise: ({ connections }) =>
+      connections.length > 0 ? { assumption: assume("no-rerouted-reply") } : null,
+  },
+  {
+    kind: "crash-resets-links",
+    field: "of",
+    premise: ({ nodes, connections }) =>
+      connections.some(({ budget }) => budget >= 0) &&
+      nodes.some(({ faults }) => faults.restart >= 0)
+        ? { assumption: assume("crash-resets-links") }
+        : null,
   },
 ];
-
-/** Applies a change to an instance's scenario. Returns null if the changed scenario is invalid. */
-const instanceWith = (instance: Instance, change: Partial<Scenario>): Instance | null => {
-  const connections = { ...instance.scenario.connections, ...change.connections };
-  return unlessThrows(UsageError, () => withScenarioChange(instance, { ...change, connections }));
-};
 
 const BOUNDED = assume("few-broken-connections", String(MAX_BROKEN));
 
 /**
  * Tests whether a pass depends on the default settings of the scenario's `connections`, which leave
  * out behaviours such as half-open connections. Repeats the search with each default turned off.
- * Returns the original result, `first`, plus an assumption for each default that a passing property
- * may depend on.
+ * Returns a violation that such a search finds, unless the scenario accepts the default. Otherwise
+ * returns the original result, `first`, with an assumption for each default that is not verified.
  */
 export const verifyConnections = async (
   first: InstanceResult,
@@ -160,15 +152,14 @@ export const verifyConnections = async (
 ): Promise<InstanceResult> => {
   if (!claimsAbsence(first)) return confirming(first, "connections");
 
-  const roles = Object.keys(original.model.vocabulary.roles);
   let result = first;
   let instance = original;
-  for (const { field, assumption: assumptionOf, otherwise } of DEFAULTS) {
-    const isStated = original.scenario.connections?.[field] !== undefined;
-    const assumption = isStated ? null : assumptionOf(instance, first);
-    if (assumption === null) continue;
+  for (const { kind, field, premise: premiseOf } of DEFAULTS) {
+    const premise = isDefaultStated(original.scenario, kind) ? null : premiseOf(instance, first);
+    if (premise === null) continue;
 
-    const wider = instanceWith(instance, otherwise(roles, original.scenario));
+    const { assumption, ...concerned } = premise;
+    const wider = unlessThrows(UsageError, () => withRelaxation(instance, { kind, ...concerned }));
     if (wider === null) {
       result = assuming(result, assumption);
       continue;
@@ -180,6 +171,8 @@ export const verifyConnections = async (
       { ...context, options, observers },
     );
     if (second.kind === "refuted") {
+      if (!isAccepted(original, assumption)) return second.result;
+
       const { property, seconds } = second.result;
       const needed = withVerification(assumption, "violated", property!, `connections.${field}`);
       result = assuming({ ...result, seconds }, needed);

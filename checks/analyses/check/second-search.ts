@@ -27,6 +27,9 @@ interface SecondSearch {
   readonly fallback?: Fallback;
   /** What the pass assumes if the second search is incomplete. */
   readonly assumption: Assumption;
+  /** Replaces `MIN_STATES`. */
+  readonly minStates?: number;
+  readonly onSearched?: CheckTask["observers"]["onSearched"];
 }
 
 /**
@@ -48,18 +51,20 @@ export type SecondSearchOutcome =
 
 type Verifier = CheckContext & Pick<CheckTask, "options" | "observers">;
 
+export type Extras = Pick<SecondSearch, "minStates" | "onSearched">;
+
 /** A second search may store this many states, or twice as many as the first if that is more. */
 const MIN_STATES = 50_000;
 
 export const verifyBySecondSearch = async (
   first: InstanceResult,
-  { instance, fallback, assumption }: SecondSearch,
+  { instance, fallback, assumption, ...extras }: SecondSearch,
   verifier: Verifier,
 ): Promise<SecondSearchOutcome> => {
   if (!isCompleteWithoutViolation(first) || verifier.options.from !== undefined)
     return leaveAssumed(first, assumption);
 
-  const second = await runSecondSearch(first, instance, verifier);
+  const second = await runSecondSearch(first, instance, verifier, extras);
   const seconds = verifier.deadline.elapsedSeconds;
   const kept = { ...first, seconds };
   if (second instanceof Error)
@@ -81,6 +86,10 @@ export const verifyBySecondSearch = async (
   const result = added.reduce(assuming, kept);
   return { kind: "confirmed", result, states: second.states, assumesMore: added.length > 0 };
 };
+
+/** Whether the scenario lists an assumption in `accepts`, so that a run without it is no failure. */
+export const isAccepted = ({ scenario }: Instance, { kind }: Assumption): boolean =>
+  scenario.accepts?.includes(kind) === true;
 
 const leaveAssumed = (result: InstanceResult, assumption: Assumption): SecondSearchOutcome => ({
   kind: "assumed",
@@ -107,9 +116,10 @@ export const runSecondSearch = (
   first: InstanceResult,
   instance: Instance,
   verifier: Verifier,
+  extras: Extras = {},
 ): Promise<InstanceResult | Error> =>
   verifier
-    .checkVariant({ instance, ...secondSearchSetup(first, verifier) })
+    .checkVariant({ instance, ...secondSearchSetup(first, verifier, extras) })
     .catch((error: unknown) => {
       if (error instanceof InvalidModel || error instanceof OutsideSchema) return error;
       throw error;
@@ -122,13 +132,14 @@ export const runSecondSearch = (
 export const secondSearchSetup = (
   first: Pick<InstanceResult, "states">,
   verifier: Verifier,
+  { minStates = MIN_STATES, onSearched }: Extras = {},
 ): Pick<CheckTask, "options" | "observers" | "limits"> => {
   const { options, observers } = verifier;
   const allowance =
-    options.verifyReductions === true ? Infinity : Math.max(MIN_STATES, 2 * first.states);
+    options.verifyReductions === true ? Infinity : Math.max(minStates, 2 * first.states);
   return {
     options,
-    observers: picked(observers, "onProgress"),
+    observers: { ...picked(observers, "onProgress"), ...(onSearched && { onSearched }) },
     limits: limitedTo(verifier, allowance),
   };
 };

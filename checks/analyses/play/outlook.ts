@@ -143,9 +143,12 @@ const playRestOfTrace = async (
   } catch (error) {
     // A step of the trace may be impossible in the playground, which runs the scenario as written.
     // That is expected only if the checker changed the scenario: it turned reductions off
-    // (`without`), or used finer time steps or looser timer limits (`timing`). In any other case,
-    // rethrow the error.
-    if (!(error instanceof CannotHappen) || (trace.without ?? trace.timing) === undefined)
+    // (`without`), used finer time steps or looser timer limits (`timing`), or turned defaults off
+    // (`relaxed`). In any other case, rethrow the error.
+    if (
+      !(error instanceof CannotHappen) ||
+      (trace.without ?? trace.timing ?? trace.relaxed) === undefined
+    )
       throw error;
     return { verdict: "reachable", property, moves: null };
   }

@@ -112,7 +112,7 @@ const scriptOf = ({ model, trace, failsInStep = false }: ScriptTestInput) => {
     ...(Object.keys(overrides).length > 0 && { parameters: overrides }),
     // The run to an error may pass a violation that the check has not looked for.
     ...(property === null ? { goOn: true } : { properties: [property] }),
-    ...picked(counterexample, "without", "timing"),
+    ...picked(counterexample, "without", "timing", "relaxed"),
     ...startOptionsOf(interpreter, path),
   };
   const kind = property === null ? null : model.properties[declaredName(model, property)]?.kind;

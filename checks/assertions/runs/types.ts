@@ -3,7 +3,12 @@ import type { NodeId } from "../../../models/language/protocol.ts";
 import type { RunOrigin } from "../../results/check-options.ts";
 import type { Reduction } from "../../results/constants.ts";
 import type { StoreFault } from "../../results/store-faults.ts";
-import type { Counterexample, InterruptedRule, TraceTiming } from "../../results/trace.ts";
+import type {
+  Counterexample,
+  InterruptedRule,
+  Relaxation,
+  TraceTiming,
+} from "../../results/trace.ts";
 
 type AnyFields = Readonly<Record<string, unknown>>;
 type AnyTags = Readonly<Record<string, AnyFields>>;
@@ -161,6 +166,8 @@ export interface ScriptedRunOptions<T = unknown> {
   readonly without?: readonly Reduction[];
   /** A finer unit of time, or looser limits of timers, than the scenario has. */
   readonly timing?: TraceTiming;
+  /** Defaults of the scenario to turn off, such as `[{ kind: "no-half-open" }]`. */
+  readonly relaxed?: readonly Relaxation[];
 }
 
 /**

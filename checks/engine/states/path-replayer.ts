@@ -42,7 +42,7 @@ export const replayerOf = (
   const hasActionIndices =
     disabledReductionsIn(instance).without === undefined &&
     timingIn(instance).timing === undefined &&
-    instance.turnLimits === undefined &&
+    instance.turnLimits?.copies === undefined &&
     (turns.counting || (!instance.inRounds && instance.traitors === 0));
   const pathOf = (path: Path): string | null =>
     hasActionIndices ? pathArgument(instance, path) : null;

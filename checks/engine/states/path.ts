@@ -4,6 +4,7 @@
  */
 import { hasStoreFaults } from "../../model/faults/store.ts";
 import type { Instance } from "../../model/instance.ts";
+import type { Relaxation } from "../../results/trace.ts";
 import type { Action } from "../../semantics/actions.ts";
 import type { Start } from "./starts.ts";
 import { mayDifferFromRevision1 } from "../../model/faults/store-revision.ts";
@@ -58,8 +59,25 @@ const pathPrefixOf = (instance: Instance): string => {
   return hasStoreFaults(instance.budgets) ? "v2." : "";
 };
 
+/** Formats each relaxed default as a prefix, such as `no-half-open:` or `turn-order+b+a:`. */
+const relaxationsText = ({ relaxed }: Instance): string =>
+  relaxed.map(({ kind, roles = [] }) => `${[kind, ...roles].join("+")}:`).join("");
+
+/** Splits the relaxed defaults off a `replay --path` argument. `instanceOf` validates them. */
+export const splitRelaxations = (
+  argument: string,
+): { readonly relaxed: readonly Relaxation[]; readonly path: string } => {
+  const parts = argument.split(":");
+  const relaxed = parts.slice(0, -1).map((part) => {
+    const [kind, ...roles] = part.split("+");
+    return { kind: kind as Relaxation["kind"], ...(roles.length > 0 && { roles }) };
+  });
+  return { relaxed, path: parts.at(-1)! };
+};
+
 /** Formats a path for `replay --path`, such as `0.2.1`; null if its actions have no indices. */
 export const pathArgument = (
   instance: Instance,
   { initial, numbers }: Pick<Path, "initial" | "numbers">,
-): string | null => numbers && pathPrefixOf(instance) + [initial, ...numbers].join(".");
+): string | null =>
+  numbers && relaxationsText(instance) + pathPrefixOf(instance) + [initial, ...numbers].join(".");

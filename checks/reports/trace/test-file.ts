@@ -100,7 +100,15 @@ const foundBy = (command: string): string =>
  * diff.
  */
 const traceText = ({ counterexample, ...choice }: Trace): string => {
-  const recorded = picked(counterexample, "traitors", "timing", "initial", "steps", "loop");
+  const recorded = picked(
+    counterexample,
+    "traitors",
+    "timing",
+    "relaxed",
+    "initial",
+    "steps",
+    "loop",
+  );
   const fields = (indent: number, values: object): readonly string[] =>
     Object.entries(values).map(([name, value]) => {
       const start = `${" ".repeat(indent)}${name}: `;

@@ -115,6 +115,7 @@ export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexamp
     ...(instance.apart.side.length > 0 && { apart: instance.apart.side.map(idOf) }),
     ...disabledReductionsIn(instance),
     ...timingIn(instance),
+    ...relaxationsIn(instance),
     arrays: arraysOf(instance),
     sent: sentIn(interpreter, first),
     steps,
@@ -148,6 +149,10 @@ export const timingIn = (instance: Instance): Pick<Counterexample, "timing"> => 
   const { isLast: _, ...timing } = instance.timing;
   return Object.keys(timing).length === 0 ? {} : { timing };
 };
+
+/** Returns the defaults of the scenario that are turned off, which a trace records for its replay. */
+export const relaxationsIn = ({ relaxed }: Instance): Pick<Counterexample, "relaxed"> =>
+  relaxed.length === 0 ? {} : { relaxed };
 
 /**
  * Returns the disabled reductions to record in a trace. Symmetry is omitted, since it changes no

@@ -39,6 +39,7 @@ export interface Recorded {
   /** The scenario's reductions to disable during replay; none by default. */
   readonly without?: NonNullable<Counterexample["without"]>;
   readonly timing?: NonNullable<Counterexample["timing"]>;
+  readonly relaxed?: NonNullable<Counterexample["relaxed"]>;
   readonly initial: Counterexample["initial"];
   /** Messages in flight before the first step; none by default. */
   readonly sent?: readonly (RecordedMessage & { readonly from: string; readonly to: string })[];
@@ -160,7 +161,7 @@ const recordedRunOf = (counterexample: Counterexample): Recorded => {
   const { traitors, initial, sent, steps, loop } = counterexample;
   return {
     ...(traitors.length > 0 && { traitors }),
-    ...picked(counterexample, "without", "timing"),
+    ...picked(counterexample, "without", "timing", "relaxed"),
     initial,
     ...(sent.length > 0 && { sent }),
     steps: steps.map((step) => recordedStep(step, traitors)),

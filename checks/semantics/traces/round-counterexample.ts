@@ -6,7 +6,7 @@ import type { Counterexample, Read, Step } from "../../results/report.ts";
 import type { StrategyPrefix } from "../adversary/strategy.ts";
 import { readsIn, type Received, RoundRun, type Turn } from "../rounds/run.ts";
 import { initialChoicesIn } from "./initial-choices.ts";
-import { messageOf, sentAs, sentContents } from "./counterexample.ts";
+import { messageOf, relaxationsIn, sentAs, sentContents } from "./counterexample.ts";
 import type { Replayer } from "./replayer.ts";
 
 /**
@@ -54,6 +54,7 @@ export const recordTrace = (run: RoundRun): (() => Counterexample) => {
     minimal: false,
     initial,
     ...initialChoicesIn(instance, initial, strategy.traitors),
+    ...relaxationsIn(instance),
     arrays: arraysOf(instance),
     sent,
     steps: stepsOf(run),

@@ -221,9 +221,9 @@ const leases = (look: (left: number) => number): Model => {
 
 describe("drift is a duration", () => {
   it.each([
-    [10, 10, [HOLDS, expect.stringContaining("multiples of 10, on which the budget of drift")]],
-    [20, 10, [HOLDS, expect.stringContaining("multiples of 10, on which the budget of drift")]],
-    [20, 5, [HOLDS, expect.stringContaining("multiples of 5, on which the budget of drift")]],
+    [10, 10, [HOLDS, "clocks drift in steps of 5"]],
+    [20, 10, [HOLDS, "clocks drift in steps of 5"]],
+    [20, 5, [HOLDS, "clocks drift in steps of 2.5"]],
     [30, 10, ["violated"]],
     [25, 10, ["violated", { resolution: 5 }]],
   ])("of %i at a resolution of %i, against a margin of 20: %j", async (drift, resolution, is) => {
@@ -251,6 +251,80 @@ describe("drift is a duration", () => {
     expect(await outcomeOf(redlock, bounds)).toEqual(["violated", { resolution: 5 }]);
   });
 
+  it.each([
+    [3, 0.25],
+    [5, 0.125],
+  ])("that %i clocks can share, in steps of %d", async (followers, resolution) => {
+    const state = S.Struct({ left: countdown(2) });
+    const { model, observe } = vocabulary({
+      parameters: NONE,
+      roles: { leader: { state }, follower: { state } },
+    });
+    const valid = observe({ leader: ({ left }) => left > 0, follower: ({ left }) => left > 0 });
+    const start = () => [become({ left: 1 })];
+    const lease = model({
+      ...head,
+      population: () => ({ leader: 1, follower: followers }),
+      initial: { leader: start, follower: start },
+      rules: { leader: {}, follower: {} },
+      properties: { backed: always(valid, (it) => !it.leader[0] || it.follower.includes(true)) },
+    });
+    const bounds = { symmetric: true, faults: { drift: { follower: 1 } } } as const;
+    expect(await outcomeOf(lease, bounds)).toEqual(["violated", { resolution }]);
+  });
+
+  /** A runner that may win each race against a pacer with an equal countdown, if its clock gains. */
+  const races = (allowed: number): Model => {
+    const { model, observe } = vocabulary({
+      parameters: NONE,
+      roles: {
+        pacer: { state: S.Struct({ left: countdown(1) }) },
+        runner: { state: S.Struct({ left: countdown(1), wins: int(0, allowed + 1) }) },
+      },
+    });
+    const wins = observe({ runner: (node) => node.wins });
+    return model({
+      ...head,
+      population: () => ({ pacer: 1, runner: 1 }),
+      initial: { pacer: () => [become({ left: 1 })], runner: () => [become({ left: 1, wins: 0 })] },
+      rules: { pacer: {}, runner: {} },
+      joint: {
+        Win: {
+          role: "runner",
+          with: "pacer",
+          partners: 1,
+          rule: (runner, [pacer]) =>
+            runner.left === 0 && pacer!.left > 0
+              ? {
+                  node: become({ left: 1, wins: runner.wins + 1 }),
+                  partners: [become({ left: 1 })],
+                }
+              : null,
+        },
+      },
+      properties: { rare: always(wins, ({ runner }) => runner[0]! <= allowed) },
+    });
+  };
+  const RUNNER = { faults: { drift: { runner: 1 } } };
+
+  it("that one clock can spend in several shares", async () => {
+    expect(await outcomeOf(races(4), RUNNER)).toEqual(["violated", { resolution: 0.125 }]);
+  });
+
+  it("whose steps stay an assumption while each finer step allows something new", async () => {
+    const { verdict, assumed } = await checked(races(20), RUNNER);
+    expect([verdict, assumed]).toMatchObject([HOLDS, [{ kind: "time-unit-matters" }]]);
+  });
+
+  it("whose steps stay an assumption if a property observes the time left itself", async () => {
+    const bounds = { resolution: 10, faults: { drift: 10 } };
+    const { assumed } = await checked(
+      leases((left) => left),
+      bounds,
+    );
+    expect(assumed).toMatchObject([{ kind: "time-unit-matters" }]);
+  });
+
   it("that must fit the resolution in discrete time", async () => {
     const bounds = { resolution: 10, discrete: true, faults: { drift: 25 } } as const;
     await expect(checked(leases(Math.sign), bounds)).rejects.toThrow(
@@ -259,11 +333,9 @@ describe("drift is a duration", () => {
   });
 });
 
-it("says that a pass was verified by samples, unless time is discrete", async () => {
-  const { sampled } = await checked(leases(Math.sign), { resolution: 10 });
-  expect(sampled).toEqual([expect.stringMatching(/^dense time: /)]);
-  const discrete = await checked(leases(Math.sign), { resolution: 10, discrete: true });
-  expect(discrete.sampled).toBeUndefined();
+it("leaves no caveat if whole units are exact", async () => {
+  const { verdict, sampled, assumed } = await checked(leases(Math.sign), { resolution: 10 });
+  expect([verdict, sampled, assumed]).toEqual([HOLDS, undefined, undefined]);
 });
 
 it("names whole units as an assumption if a property observes the time left itself", async () => {

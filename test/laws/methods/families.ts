@@ -1,4 +1,5 @@
 /** The models on which methods and reductions are compared. Their own properties are not used. */
+import { RELAXABLE_DEFAULTS } from "../../../checks/results/constants.ts";
 import { catalogue } from "../../../models/index.ts";
 import { become, type Model } from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
@@ -314,7 +315,8 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
     questions: 5,
   },
   "broken-votes": {
-    draw: () => firstVoteWins({ faults: { disconnect: { learner: 1 } } }),
+    draw: () =>
+      firstVoteWins({ faults: { disconnect: { learner: 1 } }, accepts: RELAXABLE_DEFAULTS }),
     variants: ["connections"],
     partners: ["symmetric", "fastest", "obsolete"],
     isSystematic: true,
@@ -324,7 +326,13 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
   "clocks-and-stores": {
     draw: () =>
       withClock(
-        renewal({ scenario: { limits: { Renew: 1 }, faults: { disconnect: { client: 1 } } } }),
+        renewal({
+          scenario: {
+            limits: { Renew: 1 },
+            faults: { disconnect: { client: 1 } },
+            accepts: RELAXABLE_DEFAULTS,
+          },
+        }),
       ),
     variants: ["versions", "connections"],
     partners: ["timeUnit", "timerLimits"],

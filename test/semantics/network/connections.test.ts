@@ -100,7 +100,7 @@ describe("a connection that breaks", () => {
         rules: { sender, receiver: { ...receiver, Data } },
       } as unknown as Model;
       const closing = under(
-        { network, connections: { closesFirst: ["sender", "receiver"] } },
+        { network, connections: { closesFirst: ["sender", "receiver"], readsAfterClose: [] } },
         latest,
       );
       expect((await checked(closing, "same-connection")).verdict).toBe(HOLDS);
@@ -125,7 +125,7 @@ describe("a connection that breaks", () => {
       (before, after) => before.sender[0] !== "second" || after.sender[0] !== "broken",
     );
     const ordered = { ...streaming, properties: { inOrder } } as Model;
-    expect(await check(under({}, ordered))).toMatchObject({
+    expect(await check(under({ accepts: ["closes-first"] }, ordered))).toMatchObject({
       verdict: HOLDS,
       assumptions: [
         expect.stringContaining(
@@ -156,7 +156,9 @@ describe("a connection that breaks", () => {
       properties: { stays },
     } as unknown as Model;
     const stated = { closesFirst: ["sender"], readsAfterClose: [] };
-    expect(await check(under({ connections: stated }, echoing))).toMatchObject({
+    expect(
+      await check(under({ connections: stated, accepts: ["no-rerouted-reply"] }, echoing)),
+    ).toMatchObject({
       verdict: HOLDS,
       assumptions: [expect.stringContaining("connections.reroutesReplies")],
     });

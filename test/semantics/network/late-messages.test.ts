@@ -60,7 +60,7 @@ describe("a request that was sent before a break", () => {
   it("may be handled after the close, which a pass names if it depends on it", async () => {
     const closesFirst = ["client", "server"];
     const checked = (connections: Connections) =>
-      check(under({ connections }), { ...BUG, ...SAFETY });
+      check(under({ connections, accepts: ["no-read-after-close"] }), { ...BUG, ...SAFETY });
     expect(await checked({ closesFirst })).toMatchObject({
       verdict: HOLDS,
       assumptions: [expect.stringContaining("connections.readsAfterClose")],
@@ -78,9 +78,12 @@ describe("a half-open connection", () => {
   it.each(["finishes", "ends-done"])("is an assumption of %s, or breaks it", async (property) => {
     const verdictOf = async (stated: Connections) => {
       const connections = { closesFirst: ["client"], readsAfterClose: [], ...stated };
-      const { verdict, assumptions } = await check(under({ connections }), {
-        properties: [property],
-      });
+      const { verdict, assumptions } = await check(
+        under({ connections, accepts: ["no-half-open"] }),
+        {
+          properties: [property],
+        },
+      );
       return [verdict, assumptions];
     };
     expect(await verdictOf({})).toEqual([HOLDS, [expect.stringContaining("eventually notice")]]);
@@ -90,7 +93,12 @@ describe("a half-open connection", () => {
 });
 
 describe("a crash", () => {
-  const connections = { of: ["server"], halfOpen: [] };
+  const connections = {
+    of: ["server"],
+    halfOpen: [],
+    closesFirst: ["client"],
+    readsAfterClose: [],
+  };
 
   it("breaks the node's connections, which are restored only after a restart", async () => {
     expect(await check(under({ faults: CRASH, connections }))).toMatchObject({ verdict: HOLDS });
@@ -100,7 +108,7 @@ describe("a crash", () => {
     );
   });
 
-  it("is said to lose messages, if a budget for breaks would otherwise hide a violation", async () => {
+  it("is also tried without losing messages, so that a budget for breaks hides no violation", async () => {
     const role = { state: S.Struct({ is: S.Literal("new", "restarted", "greeted") }), durable: [] };
     const { model, observe, rules, to } = vocabulary({
       parameters: S.Struct({}),
@@ -133,14 +141,16 @@ describe("a crash", () => {
         }),
       );
     expect((await checked(0)).verdict).toBe("violated");
-    expect((await checked(1)).assumptions).toEqual([expect.stringContaining("a crash breaks")]);
+    expect((await checked(1)).counterexample!.relaxed!.at(-1)).toEqual({
+      kind: "crash-resets-links",
+    });
   });
 
   it("is said to break none, if a pass depends on that", async () => {
     const { Ok } = retry.rules["client"]!;
     const gives = { Ok, Disconnected: () => ({ state: { writing: 3 }, sends: [] }) };
     const hasty = {
-      ...under({ faults: CRASH }),
+      ...under({ faults: CRASH, accepts: ["unnoticed-crash"] }),
       rules: { ...retry.rules, client: gives },
     } as Model;
     expect(await check(hasty, SAFETY)).toMatchObject({
@@ -159,7 +169,7 @@ describe("a crash", () => {
       sends: writing === 3 ? [] : [{ to: ["server"], tag: "Put", payload: { value: writing } }],
     });
     const restarting = {
-      ...under({ faults, resetsLinks: true }),
+      ...under({ faults, resetsLinks: true, accepts: ["unnoticed-crash"] }),
       vocabulary: {
         ...retry.vocabulary,
         roles: { server, client: { ...client, durable: ["writing"] } },

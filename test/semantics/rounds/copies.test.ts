@@ -122,7 +122,10 @@ it("a dependence on the inbox order is not ruled out if the bound hides the turn
     scenarios,
   });
 
-  expect(await assumptionsOf(asking)).toContain("inbox-order");
+  expect(await check(asking)).toMatchObject({
+    verdict: "violated",
+    counterexample: { relaxed: [{ kind: "inbox-order" }] },
+  });
 });
 
 it("a bounded counter gets any number of copies, even beside an unbounded field", async () => {

@@ -56,18 +56,23 @@ it("a state that only repetition takes outside its schema is reported with its r
 });
 
 describe("a pass that needs the fixed order of an inbox", () => {
-  it.each(["search", "abstraction"] as const)("says so after the method %s", async (method) => {
-    expect(await check(calls(OVERTAKEN), { method })).toMatchObject({
-      verdict: "holds-within-bounds",
-      assumed: [{ kind: "inbox-order", verification: { kind: "other-inbox-order" } }],
-    });
-  });
+  it.each(["search", "abstraction"] as const)(
+    "says so after the method %s, if the scenario accepts it",
+    async (method) => {
+      expect(
+        await check(calls({ ...OVERTAKEN, accepts: ["inbox-order"] }), { method }),
+      ).toMatchObject({
+        verdict: "holds-within-bounds",
+        assumed: [{ kind: "inbox-order", verification: { kind: "other-inbox-order" } }],
+      });
+    },
+  );
 
-  it("says so if the states of a node are few enough to test whether its messages commute", async () => {
+  it("fails if the states of a node are few enough to test whether its messages commute", async () => {
     const model = calls({ ...OVERTAKEN, takes: (before) => before.length < 2 });
     expect(await check(model, { method: "search" })).toMatchObject({
-      verdict: "holds-within-bounds",
-      assumed: [{ kind: "inbox-order" }],
+      verdict: "violated",
+      counterexample: { relaxed: [{ kind: "inbox-order" }] },
     });
   });
 

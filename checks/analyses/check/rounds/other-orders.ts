@@ -1,11 +1,11 @@
 /**
  * Searches whether a pass in synchronous rounds depends on the order of an inbox, or of the turns.
- * The manual documents both orders, so the verdict stays a pass, but names the order that it needs.
+ * A violation in another order fails the check, until the scenario states the order or accepts it.
  */
 import { range } from "../../../base/collections.ts";
 import { orders } from "../../../base/combinatorics.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
-import { type Instance, withRoleOrder, withScenarioChange } from "../../../model/instance.ts";
+import { type Instance, withRelaxation } from "../../../model/instance.ts";
 import { isTerminal } from "../../../model/properties/checked-property.ts";
 import {
   type Assumption,
@@ -15,20 +15,23 @@ import {
   withVerification,
 } from "../../../results/assumptions.ts";
 import { assumedBy, assuming } from "../caveats.ts";
-import { asInterrupted, type InstanceResult } from "../result.ts";
-import { runSecondSearch, withReachedLimit } from "../second-search.ts";
+import { asInterrupted, type InstanceResult, isCompleteWithoutViolation } from "../result.ts";
+import { isAccepted, runSecondSearch, withReachedLimit } from "../second-search.ts";
 import type { CheckTask } from "../task.ts";
 import { maxReadingsOf, unlessTooManyReadings } from "./reading-limit.ts";
 
-/** Each order of the roles takes a search, so more roles than this are not reordered. */
-const MAX_ROLES = 3;
+/** Each order of the roles takes a search. This many roles are always reordered. */
+const FEW_ROLES = 3;
+/** More roles are reordered up to this number, if all searches have at most `MAX_STATES` states. */
+const MAX_ROLES = 5;
+const MAX_STATES = 50_000;
 
 export const verifyInboxOrder = (
   first: InstanceResult,
   task: CheckTask,
 ): Promise<InstanceResult> => {
   const assumption = assume("inbox-order");
-  const instance = withScenarioChange(task.instance, { inboxOrder: "any" });
+  const instance = withRelaxation(task.instance, { kind: "inbox-order" });
   return verifyVariant(first, task, instance, assumption, (second) =>
     withVerification(assumption, "other-inbox-order", failureOf(second)),
   );
@@ -44,18 +47,42 @@ export const verifyTurnOrder = async (
   const roles = rolesSeenTogether(task, tables);
   if (roles.length > MAX_ROLES) return assuming(first, assumption);
 
-  for (const order of orders(roles).slice(1)) {
+  const others = orders(roles).slice(1);
+  const isSmall = roles.length <= FEW_ROLES || others.length * first.states <= MAX_STATES;
+  if (!isSmall && task.options.verifyReductions !== true)
+    return assuming(first, partlyVerified(assumption));
+
+  let result = first;
+  for (const order of others) {
     const refuted = (second: InstanceResult) =>
       withVerification(assumption, "other-roles", order.join(", "), failureOf(second));
-    const instance = withRoleOrder(task.instance, order);
-    const result = await verifyVariant(first, task, instance, assumption, refuted);
-    if (result !== first) return result;
+    const instance = withRelaxation(task.instance, { kind: "turn-order", roles: order });
+    const next = await verifyVariant(first, task, instance, assumption, refuted);
+    if (next.verdict !== first.verdict)
+      return blamesStatedInboxOrder(next, task.instance) ? assuming(first, assumption) : next;
+
+    // An order that leaves an assumption is reported, but a later order may have a violation.
+    if (result === first) result = next;
+    if (result !== first && isAccepted(task.instance, assumption)) break;
   }
-  return first;
+  return result;
 };
 
-const failureOf = ({ property, vacuity }: InstanceResult): string =>
-  property === null ? vacuity.join(", and ") : `the property ${property} is violated`;
+/**
+ * Reordering the roles also reorders each inbox. Returns whether a counterexample reads an inbox in
+ * another order than the fixed one, although the scenario has stated or accepted that order.
+ */
+const blamesStatedInboxOrder = ({ counterexample }: InstanceResult, instance: Instance): boolean =>
+  (instance.scenario.inboxOrder === "fixed" || isAccepted(instance, assume("inbox-order"))) &&
+  counterexample !== null &&
+  counterexample.steps.some(({ reads }) => {
+    const senders = reads.flatMap(({ from, message }) =>
+      message ? [instance.indexOf.get(from)!] : [],
+    );
+    return senders.some((sender, at) => at > 0 && sender < senders[at - 1]!);
+  });
+
+const failureOf = ({ property }: InstanceResult): string => `the property ${property} is violated`;
 
 /** Lists the roles that change their state, and are observed with another such role mid-round. */
 const rolesSeenTogether = ({ instance, properties }: CheckTask, { steps, copies }: Tables) => {
@@ -78,7 +105,10 @@ const rolesSeenTogether = ({ instance, properties }: CheckTask, { steps, copies 
   return roles.filter((role) => groups.some((group) => group.includes(role)));
 };
 
-/** Returns `first` itself if the variant passes too, and otherwise adds an assumption to it. */
+/**
+ * Returns `first` itself if the variant has no violation either, and the variant's violation unless the scenario
+ * accepts the assumption. Otherwise adds the assumption to `first`.
+ */
 const verifyVariant = async (
   first: InstanceResult,
   task: CheckTask,
@@ -91,10 +121,11 @@ const verifyVariant = async (
 
   const turnLimits = { readings: maxReadingsOf(task) };
   const isAbstract = first.method === "abstraction" && variant.scenario.inboxOrder !== "any";
+  const accepted = isAccepted(task.instance, assumption);
   const options = {
     ...task.options,
     method: isAbstract ? "abstraction" : "search",
-    anyLies: true,
+    ...(accepted && { anyLies: true }),
   } as const;
   const second = await unlessTooManyReadings(
     runSecondSearch(first, { ...variant, turnLimits }, { ...task, options }),
@@ -103,10 +134,13 @@ const verifyVariant = async (
   if (second === null) return assuming(first, partlyVerified(assumption));
   if (second instanceof Error)
     return assuming(first, withVerification(assumption, "invalid-model", second.message));
+  if (second.verdict === "violated" && !accepted)
+    return { ...second, seconds: task.deadline.elapsedSeconds };
   if (second.stopped === "interrupt") return assuming(asInterrupted(first), assumption);
   if (second.verdict === "budget-exceeded")
     return assuming(first, withReachedLimit(assumption, second));
-  if (second.verdict !== "holds-within-bounds") return assuming(first, refuted(second));
+  if (second.verdict === "violated") return assuming(first, refuted(second));
+  if (!isCompleteWithoutViolation(second)) return assuming(first, assumption);
   const added = listAssumptions(assumedBy(second), assumedBy(first));
   return added.reduce(assuming, first);
 };

@@ -10,17 +10,22 @@
  *    "A theory of timed automata").
  * 4. Regions give no traces. So if they show a violation or decide nothing, searches in half units,
  *    quarter units and so on look for a counterexample. Without one, the unit is an assumption.
+ * 5. Drift has no exact method, since its budget can be split into any number of shares. The unit
+ *    is halved until every drifting clock can have a share of it, and halving has stopped adding
+ *    states that differ in more than their times. The pass then names that unit as a bound.
  */
 import { InvalidModel, OutsideSchema } from "../../../base/errors.ts";
 import { host } from "../../../base/host/host.ts";
 import { Pacer } from "../../../base/pacer.ts";
 import { gcd } from "../../../base/values.ts";
 import {
+  comparesWithUnits,
   isClosed,
   respectsRegions,
   ThresholdScan,
 } from "../../../engine/reductions/digitization/constraints.ts";
 import { probesOf, type TimedCall } from "../../../engine/reductions/digitization/probes.ts";
+import type { Search } from "../../../engine/search/search.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { withTimeOverrides } from "../../../model/instance.ts";
 import {
@@ -32,17 +37,18 @@ import {
 import { isLiveness } from "../../../model/kinds.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
+import { holdsCountdown } from "../../../model/schema/countdowns.ts";
 import { type Assumption, assume, partlyVerified } from "../../../results/assumptions.ts";
-import { SAMPLED_DENSE_TIME } from "../../../results/constants.ts";
 import type { Fallback } from "../../../results/report.ts";
 import { assuming, confirming } from "../caveats.ts";
 import { gatherEvidence } from "../decide.ts";
 import { checkLiveness } from "../liveness.ts";
 import { type InstanceResult, statusIn, witnessesMissedBy, resultOfLedger } from "../result.ts";
 import { searchAllInterleavings } from "../search.ts";
-import { verifyBySecondSearch, secondSearchSetup } from "../second-search.ts";
+import { type Extras, verifyBySecondSearch, secondSearchSetup } from "../second-search.ts";
 import type { CheckTask } from "../task.ts";
 import { stoppingTimers } from "./timer-limits.ts";
+import { UntimedStates } from "./untimed-states.ts";
 
 /**
  * Limits how finely time is divided: a unit below a quarter of the original unit is used only if
@@ -51,21 +57,12 @@ import { stoppingTimers } from "./timer-limits.ts";
  */
 const MAX_REFINED_UNITS = 1_000;
 
-/** How far to look for a violation in ever finer fractions of a unit of time: 1/2, 1/4, ... */
-interface FractionLimits {
-  /** The smallest fraction of the unit of time that is searched. */
-  readonly finestFraction: number;
-  /** A search is followed by a search in a finer unit only if it has at most this many states. */
-  readonly maxStates: number;
-}
-
-const HALVES: FractionLimits = { finestFraction: 1 / 2, maxStates: Infinity };
-const QUARTERS_IF_SMALL: FractionLimits = { finestFraction: 1 / 4, maxStates: 5_000 };
-/**
- * Tries time steps down to 1/16 of a unit, with no limit on states. This effort is spent when a
- * search of clock regions, which yields no traces, has found a violation or a missed witness.
- */
-const SIXTEENTHS: FractionLimits = { finestFraction: 1 / 16, maxStates: Infinity };
+/** The smallest fraction of the unit of time that is searched. */
+const FINEST_FRACTION = 1 / 16;
+/** Unless a violation is known to exist, only a search this small is followed by a finer one. */
+const MAX_SMALL_STATES = 5_000;
+/** The states that a search in finer steps of drift may store. */
+const MAX_DRIFT_STATES = 250_000;
 
 const DRIFT = "the budget of drift";
 
@@ -92,12 +89,12 @@ interface Thresholds {
  * Checks whether `first`, the result of a search in whole units of time, also holds in real-valued
  * time. Returns that result, with an assumption added if this cannot be confirmed, or else a
  * violation that was found in a finer unit.
- * @param tables the memos of the search that has given `first`.
+ * @param search the search that has given `first`.
  */
 export const verifyDenseTime = async (
   first: InstanceResult,
   task: CheckTask,
-  tables: Tables,
+  search: Search,
 ): Promise<InstanceResult> => {
   const { scenario, timing, time } = task.instance;
   if (scenario.discrete === true || timing.isLast === true) return confirming(first, "timeUnit");
@@ -109,15 +106,14 @@ export const verifyDenseTime = async (
       "timeUnit",
     );
 
-  const verified = await new DenseTimeVerifier(first, task).verify(tables);
-  const result = { ...confirming(verified, "timeUnit"), seconds: task.deadline.elapsedSeconds };
-  if (result.verdict !== "holds-within-bounds") return result;
-  return { ...result, sampled: [...new Set([...(result.sampled ?? []), SAMPLED_DENSE_TIME])] };
+  const verified = await new DenseTimeVerifier(first, task, search).verify(search.tables);
+  return { ...confirming(verified, "timeUnit"), seconds: task.deadline.elapsedSeconds };
 };
 
 class DenseTimeVerifier {
   readonly #first: InstanceResult;
   readonly #task: CheckTask;
+  readonly #search: Search;
   readonly #unit: number;
   /**
    * The properties for which the search in whole units of time found no counterexample or witness.
@@ -126,10 +122,11 @@ class DenseTimeVerifier {
   readonly #open: readonly CheckedProperty[];
   readonly #pacer: Pacer;
 
-  constructor(first: InstanceResult, task: CheckTask) {
+  constructor(first: InstanceResult, task: CheckTask, search: Search) {
     const { instance, properties, deadline, signal } = task;
     this.#first = first;
     this.#task = task;
+    this.#search = search;
     this.#unit = instance.time!.resolution;
     this.#open = properties.filter(({ name }) => !SETTLED.has(statusIn(first, name)));
     this.#pacer = new Pacer(host, { timeout: deadline.remainingSeconds, signal });
@@ -153,6 +150,13 @@ class DenseTimeVerifier {
    */
   async #verifyBetweenUnits(tables: Tables): Promise<InstanceResult> {
     const { scenario } = this.#task.instance;
+    // A clock can drift by a fraction of a unit. So a scenario with drift needs a search in finer
+    // time steps, even if whole units suffice for the model's rules.
+    if (driftsOf(scenario).length > 0) {
+      const other = await this.#findFailingFunction(tables, comparesWithUnits);
+      return other === undefined ? this.#searchDrift() : this.#searchFractions(other);
+    }
+
     const { stronglyFair = [] } = scenario;
     // Rounding a run's times to whole units keeps the steps that the run takes, but may change
     // which steps it could have taken instead. `alwaysPossible` and strong fairness depend on those
@@ -164,25 +168,22 @@ class DenseTimeVerifier {
     const reader =
       (await this.#findFailingFunction(tables, isClosed)) ??
       (branching && `property ${branching.name}`);
-    // A clock can drift by a fraction of a unit. So a scenario with drift needs a search in finer
-    // time steps, even if whole units suffice for the model's rules.
-    const hasDrift = driftsOf(scenario).length > 0;
-    if (reader === undefined) return hasDrift ? this.#searchFractions(DRIFT, HALVES) : this.#first;
+    if (reader === undefined) return this.#first;
 
     const regions = await this.#searchRegions();
-    if (regions === null) return this.#searchFractions(reader, QUARTERS_IF_SMALL);
+    if (regions === null) return this.#searchFractions(reader);
 
     // The search of clock regions has also reached states that occur only at fractional times. Scan
     // them too: there a rule may compare a countdown with a new value, which needs a smaller time
     // step.
     const thresholds = await this.#findThresholds(regions.tables);
     if (thresholds.unit < this.#unit) return this.#refineUnit(thresholds);
-    if (regions.isRefuted) return this.#searchFractions(reader, SIXTEENTHS);
+    if (regions.isRefuted) return this.#searchFractions(reader, Infinity);
 
     const isExact =
       thresholds.isThorough &&
       (await this.#findFailingFunction(regions.tables, respectsRegions)) === undefined;
-    return isExact ? this.#first : this.#searchFractions(reader, QUARTERS_IF_SMALL);
+    return isExact ? this.#first : this.#searchFractions(reader);
   }
 
   /**
@@ -190,7 +191,7 @@ class DenseTimeVerifier {
    * compares a countdown with 15. The new check is in turn verified for real-valued time.
    */
   async #refineUnit({ unit, reader }: Thresholds): Promise<InstanceResult> {
-    if (!this.#mayRefineTo(unit)) return this.#searchFractions(reader, HALVES);
+    if (!this.#mayRefineTo(unit)) return this.#searchFractions(reader);
 
     const { result } = await this.#searchInUnit({ resolution: unit }, reader);
     return result;
@@ -235,14 +236,13 @@ class DenseTimeVerifier {
   /**
    * Checks the properties for all real-valued times, by searching Alur and Dill's clock regions:
    * finitely many classes of equivalent countdown values. Returns null if the result is
-   * inconclusive, or if regions cannot represent the scenario, as with clock drift or traitors.
+   * inconclusive, or if regions cannot represent the scenario, as with traitors.
    * `isRefuted` is true if this search finds a violation or a witness that the search in whole
    * units of time has missed.
    */
   async #searchRegions(): Promise<{ tables: Tables; isRefuted: boolean } | null> {
     const { instance, options } = this.#task;
-    if (driftsOf(instance.scenario).length + instance.traitors > 0 || options.from !== undefined)
-      return null;
+    if (instance.traitors > 0 || options.from !== undefined) return null;
 
     const task = {
       ...this.#task,
@@ -281,18 +281,54 @@ class DenseTimeVerifier {
    * Looks for a violation in half units of time, then in quarters, and so on. If there is none,
    * returns the original search's result with the assumption that time passes in whole units.
    * @param reader names the part of the model that may depend on fractions of a unit.
+   * @param maxStates a search with more states is the last.
    */
-  async #searchFractions(
-    reader: string,
-    { finestFraction, maxStates }: FractionLimits,
-  ): Promise<InstanceResult> {
-    const finest = this.#unit * finestFraction;
-    for (let unit = this.#unit / 2; unit >= finest && this.#mayRefineTo(unit); unit /= 2) {
+  async #searchFractions(reader: string, maxStates = MAX_SMALL_STATES): Promise<InstanceResult> {
+    for (const unit of this.#fractions()) {
       const outcome = await this.#searchInUnit({ resolution: unit, isLast: true }, reader);
       if (outcome.result.verdict !== this.#first.verdict) return outcome.result;
       if (outcome.kind !== "confirmed" || outcome.states > maxStates) break;
     }
     return assuming(this.#first, this.#assumption(reader));
+  }
+
+  /**
+   * Looks for a violation in ever finer steps of drift. The result has the last step as a bound if
+   * the searches have converged, and otherwise assumes that time passes in whole units.
+   */
+  async #searchDrift(): Promise<InstanceResult> {
+    const { nodes } = this.#task.instance;
+    const clocks = nodes.filter(({ faults, shape }) => faults.drift >= 0 && holdsCountdown(shape));
+    const untimed = new UntimedStates();
+    let coarser = this.#search;
+
+    for (const unit of this.#fractions()) {
+      let finer: Search | undefined;
+      const outcome = await this.#searchInUnit({ resolution: unit, isLast: true }, DRIFT, {
+        minStates: MAX_DRIFT_STATES,
+        onSearched: (search) => void (finer = search),
+      });
+      if (outcome.result.verdict !== this.#first.verdict) return outcome.result;
+      if (outcome.kind !== "confirmed" || finer === undefined) break;
+
+      if (unit * clocks.length <= this.#unit) {
+        untimed.add(coarser);
+        if (!untimed.add(finer)) return assuming(outcome.result, assume("drift-steps", `${unit}`));
+      }
+
+      // Halving the unit multiplies the states by at least as much as it did the last time.
+      const expected = outcome.states ** 2 / coarser.states;
+      if (expected > 4 * MAX_DRIFT_STATES && this.#task.options.verifyReductions !== true) break;
+      coarser = finer;
+    }
+    return assuming(this.#first, this.#assumption(DRIFT));
+  }
+
+  /** Yields half the unit of time, a quarter, and so on. */
+  *#fractions(): Generator<number> {
+    const finest = this.#unit * FINEST_FRACTION;
+    for (let unit = this.#unit / 2; unit >= finest && this.#mayRefineTo(unit); unit /= 2)
+      yield unit;
   }
 
   #mayRefineTo(unit: number): boolean {
@@ -301,11 +337,19 @@ class DenseTimeVerifier {
     return instance.time!.longest / unit <= (allowsMaximum ? MAX_UNITS : MAX_REFINED_UNITS);
   }
 
-  #searchInUnit(timing: TimeOverrides & { resolution: number }, reader: string) {
+  #searchInUnit(
+    timing: TimeOverrides & { resolution: number },
+    reader: string,
+    extras: Extras = {},
+  ) {
     const instance = withTimeOverrides(this.#task.instance, timing);
     const fallback = resolutionFallback(timing.resolution, reader);
     const assumption = this.#assumption(reader);
-    return verifyBySecondSearch(this.#first, { instance, fallback, assumption }, this.#task);
+    return verifyBySecondSearch(
+      this.#first,
+      { instance, fallback, assumption, ...extras },
+      this.#task,
+    );
   }
 
   #assumption(reader: string): Assumption {

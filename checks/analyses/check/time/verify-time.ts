@@ -5,6 +5,7 @@
  */
 import { ThresholdScan } from "../../../engine/reductions/digitization/constraints.ts";
 import { probesOf } from "../../../engine/reductions/digitization/probes.ts";
+import type { Search } from "../../../engine/search/search.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { withTimeOverrides } from "../../../model/instance.ts";
 import { MAX_UNITS } from "../../../model/instance/time.ts";
@@ -23,12 +24,12 @@ import { findPassBeyondLimits, stoppingTimers, verifyTimerLimits } from "./timer
  * The search of a timed model advances time in fixed steps, and limits how often timers fire. This
  * verifies that neither simplification has changed the search's result, `first`. Returns `first`
  * with an assumption for whatever stays unverified, or the result of a more exact search.
- * @param tables the memos of the search that has produced `first`.
+ * @param search the search that has produced `first`.
  */
 export const verifyTime = async (
   first: InstanceResult,
   task: CheckTask,
-  tables: Tables,
+  search: Search,
 ): Promise<InstanceResult> => {
   if (task.instance.time === null) return first;
 
@@ -39,15 +40,16 @@ export const verifyTime = async (
     return result;
   };
 
-  const verified = await verifySimplifications(first, { ...task, checkVariant }, tables);
+  const verified = await verifySimplifications(first, { ...task, checkVariant }, search);
   return withoutExercisedBy(verified, furtherResults);
 };
 
 const verifySimplifications = async (
   first: InstanceResult,
   task: CheckTask,
-  tables: Tables,
+  search: Search,
 ): Promise<InstanceResult> => {
+  const { tables } = search;
   // The search itself may have caused the violation, by advancing time in too large steps or by
   // limiting how often a timer fires. Test the step size first.
   const finer = first.verdict === "violated" ? await recheckInFinerUnit(first, task, tables) : null;
@@ -64,10 +66,10 @@ const verifySimplifications = async (
   // or `within`, the search never sees what happens later, and the verdict must say so.
   const mayEndAtBounds = first.cut > 0 && tables.time.dueLimits().size > 0;
   const bounded = mayEndAtBounds ? assuming(first, assume("bounds-end-runs")) : first;
-  if (timers.length === 0) return verifyDenseTime(confirming(bounded, "timerLimits"), task, tables);
+  if (timers.length === 0) return verifyDenseTime(confirming(bounded, "timerLimits"), task, search);
 
   const { result, isConclusive } = await verifyTimerLimits(bounded, task, timers);
-  return isConclusive ? confirming(result, "timeUnit") : verifyDenseTime(result, task, tables);
+  return isConclusive ? confirming(result, "timeUnit") : verifyDenseTime(result, task, search);
 };
 
 /**

@@ -7,15 +7,22 @@
  * Pnueli, 1992). For example, `left <= 2` is closed. `left > 5 && left < 6` is not: it holds at
  * 5.5, but neither at 5 nor at 6.
  *
- * The functions are opaque, so they are called at sampled instants between two units. That is a
- * test and no proof, and the report of a pass says that time was sampled.
+ * The functions are opaque, so they are called at sampled instants between two units. This misses a
+ * window that is narrower than a sixteenth of a unit, and touches no whole unit.
  */
 import { range } from "../../../base/collections.ts";
 import { subsetsByMask } from "../../../base/combinatorics.ts";
 import { gcd } from "../../../base/values.ts";
 import { MAX_SCALE } from "../../../model/instance/time.ts";
 import { fractionsOf } from "../../../semantics/time/regions.ts";
-import { equalsAfterRetiming, effectAt, timesOf, type TimedCall, type Retime } from "./probes.ts";
+import {
+  equalsAfterRetiming,
+  effectAt,
+  probeAt,
+  timesOf,
+  type TimedCall,
+  type Retime,
+} from "./probes.ts";
 
 /**
  * To test a rule between two whole units of time, some of its countdowns are decreased by a
@@ -237,5 +244,18 @@ export const respectsRegions = (probe: TimedCall, unit: number): boolean => {
       return fraction === 0 ? left : left - fraction + place(fraction / tick) * tick;
     };
     return equalsAfterRetiming(probe, effect, retime, effectAt(probe, times.map(retime)));
+  });
+};
+
+/**
+ * Tests on samples whether a function only compares its countdowns with whole units, strictly or
+ * not. Unlike `respectsRegions`, this takes a call from a search in whole units.
+ */
+export const comparesWithUnits = (probe: TimedCall, unit: number): boolean => {
+  const times = timesOf(probe);
+  const lead = unit - unit / MAX_SCALE;
+  return countdownGroups(times.length).every((group) => {
+    const between = times.map((left, at) => (group.includes(at) ? left - lead : left));
+    return respectsRegions(probeAt(probe, between), unit);
   });
 };

@@ -72,14 +72,17 @@ const retimedStates = (shapes: readonly Shape[], states: readonly object[], reti
   );
 
 /**
- * Calls a model's function again with other values for the running countdowns, such as 1.5 instead
- * of 2, and returns the result. Returns `FAILS` if the function throws.
+ * Returns a call with other values for the running countdowns, such as 1.5 instead of 2.
  * @param times the new values, in the order in which `timesOf` lists the old ones.
  */
-export const effectAt = (probe: TimedCall, times: readonly number[]): Effect => {
+export const probeAt = (probe: TimedCall, times: readonly number[]): TimedCall => {
   let at = 0;
-  const next = (): number => times[at++]!;
-  const effect = attempt(() => probe.call(retimedStates(probe.shapes, probe.states, next)));
+  return { ...probe, states: retimedStates(probe.shapes, probe.states, () => times[at++]!) };
+};
+
+/** Makes the call that `probeAt` returns. The result is `FAILS` if the function throws. */
+export const effectAt = (probe: TimedCall, times: readonly number[]): Effect => {
+  const effect = attempt(() => probe.call(probeAt(probe, times).states));
   return effect instanceof InvalidModel ? FAILS : effect;
 };
 
