@@ -91,8 +91,8 @@ export interface Faults<
 
 /**
  * How the nodes of a scenario behave when a connection between them breaks. If a field is left out,
- * a passing check either verifies that the result does not depend on its default, or reports the
- * default as an assumption.
+ * a check also searches the runs that its default excludes, and fails if one of them violates a
+ * property.
  * @category Scenarios and faults
  */
 export interface Connections<RoleName extends string = string> {
@@ -186,7 +186,7 @@ export interface Scenario<
   /**
    * In synchronous rounds, the order in which a node reads its messages of a round. `"any"` tries
    * every order. `"fixed"` states that a node reads sender by sender, in the order of the roles.
-   * By default that order is used too, but a pass says if it depends on the order.
+   * By default that order is searched first, and a violation in another order fails the check.
    */
   readonly inboxOrder?: "fixed" | "any";
   /** How nodes use connections that break. */

@@ -29,7 +29,7 @@ export interface NaiveResult {
   readonly isCut: boolean;
 }
 
-const SCENARIO_FIELDS = new Set(["parameters", "inboxOrder", "apart", "perfect"]);
+const SCENARIO_FIELDS = new Set(["parameters", "inboxOrder", "apart", "perfect", "accepts"]);
 const UNSUPPORTED = ["defaults", "history", "initially", "joint", "obsolete", "quorum"] as const;
 
 /**

@@ -1,4 +1,5 @@
 /** Tests that the engine and the reference explorer reach the same states of the correct nodes. */
+import { RELAXABLE_DEFAULTS } from "../../../checks/results/constants.ts";
 import {
   always,
   atQuiescence,
@@ -43,6 +44,8 @@ export const mirrorOf = (model: Model, { reached, outside, ended }: ReferenceRes
       "ends-as-known": atQuiescence(observation, (seen) => ended.has(stateIn(seen))),
       ...Object.fromEntries(witnesses),
     },
-    scenarios: { [SCENARIO]: { parameters, ...(within && { within }) } },
+    scenarios: {
+      [SCENARIO]: { parameters, accepts: RELAXABLE_DEFAULTS, ...(within && { within }) },
+    },
   };
 };

@@ -1,5 +1,4 @@
 /** The models on which methods and reductions are compared. Their own properties are not used. */
-import { RELAXABLE_DEFAULTS } from "../../../checks/results/constants.ts";
 import { catalogue } from "../../../models/index.ts";
 import { become, type Model } from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
@@ -315,8 +314,7 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
     questions: 5,
   },
   "broken-votes": {
-    draw: () =>
-      firstVoteWins({ faults: { disconnect: { learner: 1 } }, accepts: RELAXABLE_DEFAULTS }),
+    draw: () => firstVoteWins({ faults: { disconnect: { learner: 1 } } }),
     variants: ["connections"],
     partners: ["symmetric", "fastest", "obsolete"],
     isSystematic: true,
@@ -326,13 +324,7 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
   "clocks-and-stores": {
     draw: () =>
       withClock(
-        renewal({
-          scenario: {
-            limits: { Renew: 1 },
-            faults: { disconnect: { client: 1 } },
-            accepts: RELAXABLE_DEFAULTS,
-          },
-        }),
+        renewal({ scenario: { limits: { Renew: 1 }, faults: { disconnect: { client: 1 } } } }),
       ),
     variants: ["versions", "connections"],
     partners: ["timeUnit", "timerLimits"],

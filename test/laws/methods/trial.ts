@@ -1,5 +1,6 @@
 /** Decides one question with some variants, and compares the result with the plain search. */
 import { check, type CheckOptions, type CheckReport, UsageError } from "../../../checks/index.ts";
+import { RELAXABLE_DEFAULTS } from "../../../checks/results/constants.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { exceedsLimits } from "../../fuzz/compare.ts";
 import {
@@ -43,10 +44,12 @@ export const withVariants = (model: Model, names: readonly VariantName[]): Model
   const { obsolete, proof: _, ...rest } = model;
   const { parameters, ...fields } = scenarioOf(model);
   const kept = Object.entries(fields).filter(([field]) => !REPLACED.has(field));
+  // Not every method searches beyond the defaults, so all are compared within them.
+  const scenario = { parameters, ...Object.fromEntries(kept), accepts: RELAXABLE_DEFAULTS };
   const plain: Model = {
     ...rest,
     ...(obsolete && names.includes("obsolete") && { obsolete }),
-    scenarios: { [Object.keys(model.scenarios)[0]!]: { parameters, ...Object.fromEntries(kept) } },
+    scenarios: { [Object.keys(model.scenarios)[0]!]: scenario },
     bugs: {},
   };
   return names.reduce((reduced, name) => VARIANTS[name].enable?.(reduced) ?? reduced, plain);
