@@ -39,7 +39,14 @@ export default model({
   },
   rules: { server, client },
   properties: { converges: eventually(has, ({ client }) => client.every(Boolean)) },
-  scenarios: { "breaks-twice": { parameters: {}, network: "fifo", faults: { disconnect: 2 } } },
+  scenarios: {
+    "breaks-twice": {
+      parameters: {},
+      network: "fifo",
+      faults: { disconnect: 2 },
+      connections: { halfOpen: [], readsAfterClose: [], reroutesReplies: false },
+    },
+  },
   bugs: {
     "keeps-sync-state": {
       breaks: "converges",

@@ -61,7 +61,8 @@ describe("an abstraction of rounds", () => {
         const model = modelOf(randomRecipe(prngOf(1, seed)));
         const { parameters } = model.scenarios[SCENARIO]!;
         // A stated order spares each check its further searches of other orders.
-        const scenario = { parameters, inboxOrder: "fixed" } as const;
+        // The abstraction covers the declared order of turns, so no other order may fail a check.
+        const scenario = { parameters, inboxOrder: "fixed", accepts: ["turn-order"] } as const;
         const plain = { ...model, scenarios: { [SCENARIO]: scenario } };
         const verdict = await coverageOf(plain, { maxStates: 2_000 });
         expect(verdict, `model ${seed}`).not.toBe("violated");

@@ -125,7 +125,7 @@ const verifyVariant = async (
   const options = {
     ...task.options,
     method: isAbstract ? "abstraction" : "search",
-    ...(accepted && { anyLies: true }),
+    ...(accepted && { anyLies: true as const }),
   } as const;
   const second = await unlessTooManyReadings(
     runSecondSearch(first, { ...variant, turnLimits }, { ...task, options }),

@@ -89,12 +89,14 @@ interface Thresholds {
  * Checks whether `first`, the result of a search in whole units of time, also holds in real-valued
  * time. Returns that result, with an assumption added if this cannot be confirmed, or else a
  * violation that was found in a finer unit.
- * @param search the search that has given `first`.
+ * @param tables the memos of the search that has given `first`.
+ * @param search that search; absent if simulation has found a violation.
  */
 export const verifyDenseTime = async (
   first: InstanceResult,
   task: CheckTask,
-  search: Search,
+  tables: Tables,
+  search?: Search,
 ): Promise<InstanceResult> => {
   const { scenario, timing, time } = task.instance;
   if (scenario.discrete === true || timing.isLast === true) return confirming(first, "timeUnit");
@@ -106,14 +108,14 @@ export const verifyDenseTime = async (
       "timeUnit",
     );
 
-  const verified = await new DenseTimeVerifier(first, task, search).verify(search.tables);
+  const verified = await new DenseTimeVerifier(first, task, search).verify(tables);
   return { ...confirming(verified, "timeUnit"), seconds: task.deadline.elapsedSeconds };
 };
 
 class DenseTimeVerifier {
   readonly #first: InstanceResult;
   readonly #task: CheckTask;
-  readonly #search: Search;
+  readonly #search: Search | undefined;
   readonly #unit: number;
   /**
    * The properties for which the search in whole units of time found no counterexample or witness.
@@ -122,7 +124,7 @@ class DenseTimeVerifier {
   readonly #open: readonly CheckedProperty[];
   readonly #pacer: Pacer;
 
-  constructor(first: InstanceResult, task: CheckTask, search: Search) {
+  constructor(first: InstanceResult, task: CheckTask, search?: Search) {
     const { instance, properties, deadline, signal } = task;
     this.#first = first;
     this.#task = task;
@@ -309,7 +311,7 @@ class DenseTimeVerifier {
         onSearched: (search) => void (finer = search),
       });
       if (outcome.result.verdict !== this.#first.verdict) return outcome.result;
-      if (outcome.kind !== "confirmed" || finer === undefined) break;
+      if (outcome.kind !== "confirmed" || finer === undefined || coarser === undefined) break;
 
       if (unit * clocks.length <= this.#unit) {
         untimed.add(coarser);

@@ -24,12 +24,14 @@ import { findPassBeyondLimits, stoppingTimers, verifyTimerLimits } from "./timer
  * The search of a timed model advances time in fixed steps, and limits how often timers fire. This
  * verifies that neither simplification has changed the search's result, `first`. Returns `first`
  * with an assumption for whatever stays unverified, or the result of a more exact search.
- * @param search the search that has produced `first`.
+ * @param tables the memos of the search that has produced `first`.
+ * @param search that search; absent if simulation has found a violation.
  */
 export const verifyTime = async (
   first: InstanceResult,
   task: CheckTask,
-  search: Search,
+  tables: Tables,
+  search?: Search,
 ): Promise<InstanceResult> => {
   if (task.instance.time === null) return first;
 
@@ -40,16 +42,16 @@ export const verifyTime = async (
     return result;
   };
 
-  const verified = await verifySimplifications(first, { ...task, checkVariant }, search);
+  const verified = await verifySimplifications(first, { ...task, checkVariant }, tables, search);
   return withoutExercisedBy(verified, furtherResults);
 };
 
 const verifySimplifications = async (
   first: InstanceResult,
   task: CheckTask,
-  search: Search,
+  tables: Tables,
+  search?: Search,
 ): Promise<InstanceResult> => {
-  const { tables } = search;
   // The search itself may have caused the violation, by advancing time in too large steps or by
   // limiting how often a timer fires. Test the step size first.
   const finer = first.verdict === "violated" ? await recheckInFinerUnit(first, task, tables) : null;
@@ -66,10 +68,13 @@ const verifySimplifications = async (
   // or `within`, the search never sees what happens later, and the verdict must say so.
   const mayEndAtBounds = first.cut > 0 && tables.time.dueLimits().size > 0;
   const bounded = mayEndAtBounds ? assuming(first, assume("bounds-end-runs")) : first;
-  if (timers.length === 0) return verifyDenseTime(confirming(bounded, "timerLimits"), task, search);
+  if (timers.length === 0)
+    return verifyDenseTime(confirming(bounded, "timerLimits"), task, tables, search);
 
   const { result, isConclusive } = await verifyTimerLimits(bounded, task, timers);
-  return isConclusive ? confirming(result, "timeUnit") : verifyDenseTime(result, task, search);
+  return isConclusive
+    ? confirming(result, "timeUnit")
+    : verifyDenseTime(result, task, tables, search);
 };
 
 /**
