@@ -79,6 +79,8 @@ const compareAt = async (prover: Prover, size: FaultSize): Promise<CheckReport |
     verifyReductions: "never",
   });
   if (report === null || report.states === 0) return null;
+  // The solver has only the runs of the scenario's defaults.
+  if (report.counterexample?.relaxed !== undefined) return null;
 
   for (const goal of goals) {
     const isViolated = report.properties.some(
