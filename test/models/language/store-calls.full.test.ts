@@ -116,9 +116,9 @@ describe.for<[Partial<Scenario>, Variant]>([
   [{ faults: { duplicate: 1, drop: 1 }, delay: 1 }, {}],
   [{ faults: { drop: { Written: 1 } } }, {}],
   [{ faults: { drop: { PutIfAbsent: 1 } } }, { ordered: true }],
-  [{ faults: { disconnect: 2 } }, { ordered: true }],
-  [{ faults: { disconnect: { client: 2 } } }, {}],
-  [{ faults: { disconnect: { client: 1 }, duplicate: 1 } }, {}],
+  [{ faults: { disconnect: 2 }, connections: { halfOpen: [] } }, { ordered: true }],
+  [{ faults: { disconnect: { client: 2 } }, connections: { halfOpen: [] } }, {}],
+  [{ faults: { disconnect: { client: 1 }, duplicate: 1 }, connections: { halfOpen: [] } }, {}],
   [{ lossy: true }, {}],
 ])("a claim under %j with %j", ([scenario, variant]) => {
   const model = claims(scenario, variant);
