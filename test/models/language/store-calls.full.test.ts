@@ -110,15 +110,18 @@ const claims = (scenario: Partial<Scenario>, variant: Variant = {}): Model => {
 const verdictOf = async (model: Model, ...properties: string[]) =>
   (await check(model, { properties })).verdict;
 
+/** A call fails when its connection closes, so both ends must notice that, and read nothing later. */
+const CLOSES = { halfOpen: [], readsAfterClose: [] };
+
 describe.for<[Partial<Scenario>, Variant]>([
   [{ faults: { duplicate: 1 } }, {}],
   [{ faults: { duplicate: 1 } }, { ordered: true }],
   [{ faults: { duplicate: 1, drop: 1 }, delay: 1 }, {}],
   [{ faults: { drop: { Written: 1 } } }, {}],
   [{ faults: { drop: { PutIfAbsent: 1 } } }, { ordered: true }],
-  [{ faults: { disconnect: 2 }, connections: { halfOpen: [] } }, { ordered: true }],
-  [{ faults: { disconnect: { client: 2 } }, connections: { halfOpen: [] } }, {}],
-  [{ faults: { disconnect: { client: 1 }, duplicate: 1 }, connections: { halfOpen: [] } }, {}],
+  [{ faults: { disconnect: 2 }, connections: CLOSES }, { ordered: true }],
+  [{ faults: { disconnect: { client: 2 } }, connections: CLOSES }, {}],
+  [{ faults: { disconnect: { client: 1 }, duplicate: 1 }, connections: CLOSES }, {}],
   [{ lossy: true }, {}],
 ])("a claim under %j with %j", ([scenario, variant]) => {
   const model = claims(scenario, variant);
