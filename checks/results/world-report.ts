@@ -369,6 +369,7 @@ const WorldTraceSchema = struct<WorldTrace>({
     "apart",
     "without",
     "timing",
+    "relaxed",
     "arrays",
     "loop",
     "trap",

@@ -5,6 +5,7 @@
  */
 import { ThresholdScan } from "../../../engine/reductions/digitization/constraints.ts";
 import { probesOf } from "../../../engine/reductions/digitization/probes.ts";
+import type { Search } from "../../../engine/search/search.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { withTimeOverrides } from "../../../model/instance.ts";
 import { MAX_UNITS } from "../../../model/instance/time.ts";
@@ -24,11 +25,13 @@ import { findPassBeyondLimits, stoppingTimers, verifyTimerLimits } from "./timer
  * verifies that neither simplification has changed the search's result, `first`. Returns `first`
  * with an assumption for whatever stays unverified, or the result of a more exact search.
  * @param tables the memos of the search that has produced `first`.
+ * @param search that search; absent if simulation has found a violation.
  */
 export const verifyTime = async (
   first: InstanceResult,
   task: CheckTask,
   tables: Tables,
+  search?: Search,
 ): Promise<InstanceResult> => {
   if (task.instance.time === null) return first;
 
@@ -39,7 +42,7 @@ export const verifyTime = async (
     return result;
   };
 
-  const verified = await verifySimplifications(first, { ...task, checkVariant }, tables);
+  const verified = await verifySimplifications(first, { ...task, checkVariant }, tables, search);
   return withoutExercisedBy(verified, furtherResults);
 };
 
@@ -47,6 +50,7 @@ const verifySimplifications = async (
   first: InstanceResult,
   task: CheckTask,
   tables: Tables,
+  search?: Search,
 ): Promise<InstanceResult> => {
   // The search itself may have caused the violation, by advancing time in too large steps or by
   // limiting how often a timer fires. Test the step size first.
@@ -64,10 +68,13 @@ const verifySimplifications = async (
   // or `within`, the search never sees what happens later, and the verdict must say so.
   const mayEndAtBounds = first.cut > 0 && tables.time.dueLimits().size > 0;
   const bounded = mayEndAtBounds ? assuming(first, assume("bounds-end-runs")) : first;
-  if (timers.length === 0) return verifyDenseTime(confirming(bounded, "timerLimits"), task, tables);
+  if (timers.length === 0)
+    return verifyDenseTime(confirming(bounded, "timerLimits"), task, tables, search);
 
   const { result, isConclusive } = await verifyTimerLimits(bounded, task, timers);
-  return isConclusive ? confirming(result, "timeUnit") : verifyDenseTime(result, task, tables);
+  return isConclusive
+    ? confirming(result, "timeUnit")
+    : verifyDenseTime(result, task, tables, search);
 };
 
 /**
