@@ -1,7 +1,7 @@
 /**
  * The test assertions about models: that all properties hold, that a property is violated, or that
- * a state is reachable. Each runs one check, and builds a failure message with the bounds, the
- * trace, and a command line that reproduces the result.
+ * a state is reachable. Each checks one scenario or several, and builds a failure message with the
+ * bounds, the trace, and a command line that reproduces the result.
  */
 import { match } from "ts-pattern";
 import type { Model } from "../../models/language/protocol.ts";
@@ -19,7 +19,7 @@ import {
   TABLE,
   TEXT,
 } from "../base/options.ts";
-import { commandLine, counted, grouped, listed, nonEmptyTexts, sanitize } from "../base/text.ts";
+import { commandLine, counted, grouped, nonEmptyTexts, sanitize } from "../base/text.ts";
 import { isCompound, withoutUndefined } from "../base/values.ts";
 import { checkAndMutate } from "../mutate.ts";
 import { withGivenFaults } from "../model/faults/given-faults.ts";
@@ -33,6 +33,7 @@ import {
   qualifiersOf,
   printSubjectWarning,
   warnOfCaveats,
+  withoutDetails,
 } from "../reports/check/caveats.ts";
 import { causeLines } from "../reports/check/diagnosis-text.ts";
 import { failingRunLines } from "../reports/check/failure-text.ts";
@@ -57,6 +58,7 @@ import {
   matcherResult,
   type AssertionContext,
 } from "./outcome.ts";
+import { selectionsOf } from "./scenarios.ts";
 
 /**
  * The options of `check` that a test may pass to an assertion or a matcher.
@@ -91,27 +93,34 @@ interface CompletedCheck {
 export const checkHolds = async (
   context: AssertionContext,
   model: Model,
-  options: MatcherOptions,
+  given: MatcherOptions,
 ): Promise<MatcherResult> => {
-  const checked = await runCheck(model, enforceOptionRules(options, context.name, OPTIONS));
-  const holds = allPropertiesHold(checked.report);
-  if (holds === true) warnOfOtherScenarios(context, checked);
-  return resultOf(context, checked, "hold", holds);
+  const options = enforceOptionRules(given, context.name, OPTIONS);
+  return checkScenarios(context, model, options, context.isNot, (checked) =>
+    resultOf(context, checked, "hold", allPropertiesHold(checked.report)),
+  );
 };
 
-/** A test that chooses no scenario gets the first, and its author may take that for the whole model. */
-const warnOfOtherScenarios = (
-  { name }: AssertionContext,
-  { model, options, report }: CompletedCheck,
-): void => {
-  const others = Object.keys(model.scenarios).filter((scenario) => scenario !== report.scenario);
-  const isChosen = (options.scenario ?? options.bug ?? options.from) !== undefined;
-  if (isChosen || others.length === 0) return;
-  printSubjectWarning(
-    model.name,
-    `warning: ${name} checked only ${report.scenario}, the first of ${others.length + 1} scenarios, ` +
-      `and skipped ${listed(others)}; pass { scenario } for each of Object.keys(model.scenarios)`,
-  );
+/**
+ * Checks the scenarios that a test is about, until one decides it.
+ * @param seeksTrace whether the test expects a trace, which any one scenario may supply. Otherwise
+ *   it expects that there is none, which must be true of every scenario.
+ */
+const checkScenarios = async (
+  { isNot }: AssertionContext,
+  model: Model,
+  options: AssertionOptions,
+  seeksTrace: boolean,
+  judge: (checked: CompletedCheck) => MatcherResult,
+): Promise<MatcherResult> => {
+  const results: MatcherResult[] = [];
+  for (const selection of selectionsOf(model, options, seeksTrace)) {
+    const result = judge(await runCheck(model, selection));
+    const hasPassed = result.pass !== isNot;
+    if (hasPassed === seeksTrace) return result;
+    results.push(result);
+  }
+  return results[0]!;
 };
 
 /**
@@ -131,9 +140,10 @@ export const checkViolates = async (
 
   const options =
     property === undefined ? checkOptions : { ...checkOptions, properties: [property] };
-  const checked = await runCheck(model, options);
   const expectation = `violate ${property ?? "a property"}${withinText(model, within)}`;
-  return resultOf(context, checked, expectation, hasTraceWithin(checked.report, within));
+  return checkScenarios(context, model, options, !context.isNot, (checked) =>
+    resultOf(context, checked, expectation, hasTraceWithin(checked.report, within)),
+  );
 };
 
 export const checkReaches = async (
@@ -147,9 +157,11 @@ export const checkReaches = async (
   assertWitness(model, witness);
   assertSelectsOnly(context, witness, checkOptions);
 
-  const checked = await runCheck(model, { ...checkOptions, seek: witness });
+  const options = { ...checkOptions, seek: witness };
   const expectation = `reach ${witness}${withinText(model, within)}`;
-  return resultOf(context, checked, expectation, hasTraceWithin(checked.report, within));
+  return checkScenarios(context, model, options, !context.isNot, (checked) =>
+    resultOf(context, checked, expectation, hasTraceWithin(checked.report, within)),
+  );
 };
 
 const maxLengthOf = (within: number | undefined): number => {
@@ -281,7 +293,8 @@ const endingLines = (
   { expectation, isSatisfied, found }: Assertion,
 ): readonly string[] => {
   const { report } = checked;
-  const inconclusive = report.verdict === "invalid-model" ? "invalid" : "incomplete";
+  const ofRefusal = report.refused?.[0]?.conclusion ?? "incomplete";
+  const inconclusive = report.verdict === "invalid-model" ? "invalid" : ofRefusal;
   const command = rerunCommand(checked);
   return failureEndingLines(isSatisfied === null ? inconclusive : "failed", {
     subject: subjectOfCheck(report, { overrides: overridesOf(checked.model, report) }),
@@ -379,7 +392,10 @@ const detailRowsOf = ({ model, options, report }: CompletedCheck): readonly Row[
       "explored",
       hasCounts && `${statesText(states, method)}, ${grouped(generated)} generated, depth ${depth}`,
     ],
-    ...[...caveatNotes(report), ...unexercisedNotes(report)].map((note): Row => ["note", note]),
+    ...[
+      ...caveatNotes(options.verbose === true ? report : withoutDetails(report)),
+      ...unexercisedNotes(report),
+    ].map((note): Row => ["note", note]),
     ...report.warnings.map((text): Row => ["warning", text]),
   ]);
 };

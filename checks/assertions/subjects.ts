@@ -24,7 +24,7 @@ import {
 /**
  * Asserts that a model's properties hold in every reachable state. Rejects with the counterexample
  * if a property is violated, and also if the search is incomplete or the result is vacuous.
- * It checks one scenario: by default the first, and then it names the others on standard error.
+ * Without `scenario`, it checks each scenario that is meant to pass and is not `nightly`.
  *
  * @example
  * ```ts

@@ -11,6 +11,7 @@ import type { BoundsReport, Cell } from "../results/bounds-report.ts";
 import type { LimitOptions, CheckOptions, Progress } from "../results/check-options.ts";
 import type { CheckReport, UnboundedChannel } from "../results/report.ts";
 import type { ScenesOptions, ScenesReport } from "../results/scenes-report.ts";
+import { refusedFieldOfChecks } from "../results/strict.ts";
 import { fastestMethod, MAX_SEARCHED_STRATEGIES } from "../analyses/check/method.ts";
 import { scenes } from "../analyses/scenes/scenes.ts";
 import { type CheckRunner, runSequentially, type SuiteCheck } from "../analyses/suite/runner.ts";
@@ -24,7 +25,7 @@ import type { GridOptions } from "./ranges.ts";
  * @category Fault tolerance and proofs
  */
 export interface BoundsOptions
-  extends GridOptions, LimitOptions, Pick<CheckOptions, "signal" | "fastest"> {
+  extends GridOptions, LimitOptions, Pick<CheckOptions, "signal" | "fastest" | "strict"> {
   /** If true, the solver is not used for any combination, even if `z3-solver` is installed. */
   readonly searchOnly?: boolean;
   /** Called with a progress message whenever the prover starts a new step. */
@@ -80,13 +81,15 @@ export const boundsWith = async (
 ): Promise<BoundsReport> => {
   const { axes, isNodesByTraitors, cells: plans } = planGrid(model, options);
   const { nodes: _, traitors: __, axes: ___, signal, ...others } = options;
-  const { onReport, onProgress, onPile, onStage, searchOnly, ...limits } = others;
+  const { onReport, onProgress, onPile, onStage, searchOnly, strict, ...limits } = others;
 
   const results = new Map<CellPlan, Cell>();
+  const reports = new Map<CellPlan, CheckReport>();
   let whyNoProof: string | undefined;
   const record = (plan: CellPlan, { report, fields }: ProvedCell): void => {
     onReport?.(report, sizeOf(plan, axes));
     if (report.verdict === "invalid-model") throw invalidModelError(report);
+    reports.set(plan, report);
     const why =
       report.verdict === "budget-exceeded"
         ? (reasonOf(report) ?? whyNoProof ?? report.skipped)
@@ -134,7 +137,8 @@ export const boundsWith = async (
     return results.get(plan) ?? { ...plan.blank, verdict: "budget-exceeded", interrupted: true };
   });
   const varied = isNodesByTraitors ? {} : { axes };
-  return { version: 1, model: model.name, bug: options.bug ?? null, ...varied, cells };
+  const refusals = refusedFieldOfChecks(model, [...reports.values()], strict);
+  return { version: 1, model: model.name, bug: options.bug ?? null, ...varied, cells, ...refusals };
 };
 
 /**

@@ -16,7 +16,7 @@ import {
   Texts,
 } from "./fields.ts";
 import { SampledParts } from "./prove-report.ts";
-import { caveatFields, MethodSchema, Unchecked } from "./report.ts";
+import { caveatFields, MethodSchema, RefusedSchema, Unchecked } from "./report.ts";
 
 const cellFields = {
   nodes: count,
@@ -105,6 +105,8 @@ export const boundsReportFields = {
     S.Array(struct<Cell>(cellFields, "Cell")),
     "One result for each combination of axis values, sorted by these values.",
   ),
+  /** The caveats of any cell that keep the table from passing. Absent if there are none. */
+  refused: RefusedSchema,
 };
 /**
  * The result of `bounds`: a table of verdicts by parameter values.

@@ -89,7 +89,7 @@ const checkResultFields = {
   expected: VerdictSchema,
   /** Peak resident memory of the process during the check, in bytes. */
   memory: optional(count, "Peak memory of the process during the check, in bytes."),
-  /** Whether the result matches the model's expectation, and `strict` has not refused it. */
+  /** Whether the result matches the model's expectation, and no caveat has refused it. */
   ok: S.Boolean,
   /** Differences between the actual and the expected result, one line each. */
   differences: Texts,

@@ -1,7 +1,14 @@
 /** The public report of `cover`. Scripts rely on these JSON fields. */
 import { Schema as S } from "@effect/schema";
 import { count, type Decoded, described, optional, struct, Text, Texts } from "./fields.ts";
-import { caveatFields, ProblemSchema, stopFields, subjectFields, VerdictSchema } from "./report.ts";
+import {
+  caveatFields,
+  ProblemSchema,
+  RefusedSchema,
+  stopFields,
+  subjectFields,
+  VerdictSchema,
+} from "./report.ts";
 import { CounterexampleSchema } from "./trace.ts";
 
 const targetFields = {
@@ -64,6 +71,8 @@ export const coverReportFields = {
     /** Probable mistakes in the model, which the runs then share. Absent if there are none. */
     warnings: optional(Texts, "Probable mistakes in the model, which the runs then share."),
   }),
+  /** The caveats that keep that check from passing. Absent if there are none. */
+  refused: RefusedSchema,
   /** The number of states, without reductions, whose steps were examined. */
   states: described(count, "The number of unreduced states whose steps were examined."),
   ...stopFields,

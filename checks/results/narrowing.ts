@@ -23,6 +23,7 @@ export const witnessOf = (report: CheckReport, property: string): WitnessReport 
     status: counterexample === null ? statusIfNotFound : "met",
     ...search,
     ...picked(report, "assumptions", "fallbacks"),
+    ...(counterexample !== null && picked(report, "refused")),
     witness: counterexample,
   };
 };

@@ -13,7 +13,14 @@ import {
   Texts,
 } from "./fields.ts";
 import type { CheckOptions, LimitOptions } from "./check-options.ts";
-import { AdversarySchema, type Stop, stopFields, VerdictSchema, caveatFields } from "./report.ts";
+import {
+  AdversarySchema,
+  RefusedSchema,
+  type Stop,
+  stopFields,
+  VerdictSchema,
+  caveatFields,
+} from "./report.ts";
 import { MessageOrNull, type Read } from "./trace.ts";
 
 /**
@@ -135,6 +142,8 @@ export const scenesReportFields = {
   vacuity: optional(Texts, "Why the verdict on the model is vacuous."),
   /** What `verdict` assumes; each entry completes "assuming that". Absent if nothing. */
   assumptions: caveatFields.assumptions,
+  /** The assumptions of a pass that the scenario does not accept. Absent if there are none. */
+  refused: RefusedSchema,
   /** The nodes that give the orders (the commanders, in the Byzantine generals problem). */
   givers: described(Texts, "The commanders: nodes whose order must be obeyed."),
   /** The nodes that receive messages and decide (the lieutenants). */

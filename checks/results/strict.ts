@@ -1,150 +1,130 @@
 /**
- * The option `strict`, which refuses a pass that rests on a sample, on a property that was not
- * decided, or on an assumption that the scenario neither states nor lists in `accepts`.
+ * Collects the caveats of a report on a model, and asks `refusalsOf` whether they let it pass.
  *
  * It reads only a finished report and its scenario. So it needs no search, changes no verdict, and
- * treats a result from a cache or a queue like a fresh one. A new kind of assumption is refused
- * unless it is listed here.
+ * treats a result from a cache or a queue like a fresh one.
  */
 import type { Model, Scenario } from "../../models/language/protocol.ts";
-import { distinctBy } from "../base/collections.ts";
 import {
-  type Assumption,
   ASSUMPTION_KINDS,
-  type AssumptionKind,
-  assumptionRemedy,
-  assumptionText,
+  type AssumptionFields,
+  caveatsOfAssumptions,
+  UNNAMED,
 } from "./assumptions.ts";
-import type { RefusedCaveat } from "./caveats.ts";
-import { SAMPLED_DENSE_TIME } from "./constants.ts";
+import { acceptsLine, type Caveat, refusalsOf } from "./caveats.ts";
+import { ACCEPTABLE_FINDINGS, caveatsOfFindings } from "./model-findings.ts";
 import type { FamilyReport } from "./prove-report.ts";
 import type { CheckReport, PropertyReport } from "./report.ts";
 
-/** The assumptions that make a pass a sample. No scenario can accept them. */
-export const SAMPLE_KINDS: readonly string[] = [
-  "recursion",
-  "sampled-runs",
-  "sampled-sizes",
-] satisfies AssumptionKind[];
-
-/** The assumptions that only repeat what the scenario says, here in `stronglyFair`. */
-const STATED_KINDS: readonly string[] = ["strong-fairness"] satisfies AssumptionKind[];
-
-/** The entries of a check's field `sampled`. They test the model's premises, and not its runs. */
-const SANITY_CHECKS = [
-  {
-    kind: "dense-time",
-    matches: (entry: string) => entry === SAMPLED_DENSE_TIME,
-    text: "the assumption that no bug needs a fraction of a time unit",
-    remedy: "if the design counts ticks, set discrete: true",
-  },
-  {
-    kind: "purity",
-    matches: (entry: string) => entry.startsWith("purity"),
-    text: "the assumption that the model's functions are pure (only some calls were repeated)",
-    remedy: "a smaller scenario repeats all calls",
-  },
-];
-
 const SKIPPED = "skipped-properties";
+const UNCHECKED = "unchecked-property";
+
+/** The kinds of entry in a report's field `sampled`. They test the language's contract, and are details. */
+const SANITY_CHECKS = ["dense-time", "purity"];
 
 /** The names that a scenario may list in `accepts`. */
 export const ACCEPTABLE_NAMES: readonly string[] = [
-  ...ASSUMPTION_KINDS.filter((kind) => !SAMPLE_KINDS.includes(kind)),
-  ...SANITY_CHECKS.map(({ kind }) => kind),
+  ...ASSUMPTION_KINDS,
+  ...ACCEPTABLE_FINDINGS,
+  ...SANITY_CHECKS,
   SKIPPED,
+  UNCHECKED,
+  UNNAMED,
 ];
 
-type Assuming = Pick<CheckReport, "scenario" | "assumptions" | "assumed">;
+type Refusals = Pick<CheckReport, "refused">;
 
-/** Returns the field `refused` of a check's report; no field unless `isStrict` and there is a cause. */
-export const refusedField = (
-  { scenarios }: Model,
-  report: CheckReport,
+/**
+ * Returns the field `refused` of a check's report; no field if its verdict stands.
+ * @param isStrict whether a property that the scenario skips is left open too.
+ */
+export const refusedField = (model: Model, report: CheckReport, isStrict = false): Refusals =>
+  refusedFieldOfChecks(model, [report], isStrict);
+
+/** Like `refusedField`, for checks of one scenario, such as those of a grid. */
+export const refusedFieldOfChecks = (
+  model: Model,
+  reports: readonly CheckReport[],
   isStrict = false,
-): Pick<CheckReport, "refused"> => {
-  const { verdict, properties, sampled = [] } = report;
-  const scenario = scenarios[report.scenario];
-  if (!isStrict || verdict === "budget-exceeded" || verdict === "invalid-model") return {};
-
-  // An expected violation passes too, but it claims nothing about other runs or properties.
-  const gaps =
-    verdict === "violated"
-      ? []
-      : [
-          ...sampled.map(ofSanityCheck),
-          ...(verdict === "vacuous" ? [] : properties.flatMap((one) => ofProperty(one, scenario))),
-        ];
-  return fieldOf([...ofAssumptions(report), ...gaps], report.scenario, scenario);
+): Refusals => {
+  const name = reports[0]?.scenario;
+  if (name === undefined) return {};
+  const caveats = reports.flatMap((report) => caveatsOf(report, model.scenarios[name], isStrict));
+  return refusalsInScenario(model, name, caveats);
 };
 
 /** Like `refusedField`, for the report of `prove` or of `bounds --for-all`. */
 export const refusedFieldOfProof = (
-  { scenarios }: Model,
+  model: Model,
   report: FamilyReport & { readonly verdict: string },
-  isStrict = false,
-): Pick<CheckReport, "refused"> =>
-  isStrict && report.verdict === "proved"
-    ? fieldOf(ofAssumptions(report), report.scenario, scenarios[report.scenario])
+  _isStrict = false,
+): Refusals =>
+  report.verdict === "proved"
+    ? refusalsInScenario(model, report.scenario, caveatsOfAssumptions(report))
     : {};
 
-const fieldOf = (
-  candidates: readonly RefusedCaveat[],
+/** Like `refusedField`, for an analysis that has only the assumptions of a pass. */
+export const refusedFieldOfAssumptions = (
+  model: Model,
+  scenario: string,
+  fields: AssumptionFields,
+): Refusals => refusalsInScenario(model, scenario, caveatsOfAssumptions(fields));
+
+/**
+ * Like `refusedField`, for a variant that `compare` or `split-brain` has derived from the scenario
+ * that it compares. The variant's properties and faults are not the user's, so they may test nothing.
+ */
+export const refusedFieldOfVariant = (model: Model, report: CheckReport): Refusals => {
+  const caveats = caveatsOf(report, model.scenarios[report.scenario], false);
+  const ofModel = caveats.filter((caveat) => caveat.class !== "vacuous");
+  return refusalsInScenario(model, report.scenario, ofModel, "the compared scenario");
+};
+
+const refusalsInScenario = (
+  { scenarios }: Model,
   name: string,
+  caveats: readonly Caveat[],
+  place = `the scenario ${name}`,
+): Refusals => {
+  // A scenario that accepts an unverified assumption has not accepted a known violation of it.
+  const isRefuted = (kind: string): boolean =>
+    !ACCEPTABLE_FINDINGS.includes(kind) &&
+    caveats.some((caveat) => caveat.kind === kind && caveat.class === "refuted");
+  return refusalsOf(caveats, {
+    accepts: (scenarios[name]?.accepts ?? []).filter((kind) => !isRefuted(kind)),
+    edit: (kinds) => `add ${acceptsLine(kinds)} to ${place}`,
+  });
+};
+
+const caveatsOf = (
+  report: CheckReport,
   scenario: Scenario | undefined,
-): Pick<CheckReport, "refused"> => {
-  const accepted = new Set([...STATED_KINDS, ...(scenario?.accepts ?? [])]);
-  const refused = distinctBy(candidates, ({ text }) => text).flatMap((refusal) => {
-    const { kind, remedy } = refusal;
-    if (!ACCEPTABLE_NAMES.includes(kind)) return [refusal];
-    if (accepted.has(kind)) return [];
-    const accept = `to accept it, add accepts: ["${kind}"] to the scenario ${name}`;
-    return [{ ...refusal, remedy: `${remedy}; ${accept}` }];
-  });
-  return refused.length === 0 ? {} : { refused };
-};
-
-/** Reads the verdict's own assumptions, since `assumed` also has those of other properties. */
-const ofAssumptions = ({ assumptions = [], assumed = [] }: Assuming): readonly RefusedCaveat[] =>
-  assumptions.map((text) => {
-    const assumption = assumed.find((candidate) => assumptionText(candidate) === text);
-    return assumption === undefined
-      ? { kind: "unnamed", text: `the assumption that ${text}`, remedy: "leave out strict" }
-      : ofAssumption(assumption);
-  });
-
-const ofAssumption = (assumption: Assumption): RefusedCaveat => {
-  const { kind } = assumption;
-  const basis = SAMPLE_KINDS.includes(kind) ? "a sample, which suggests" : "the assumption";
-  return {
-    kind,
-    text: `${basis} that ${assumptionText(assumption)}`,
-    remedy: assumptionRemedy(assumption),
-  };
-};
-
-const ofSanityCheck = (entry: string): RefusedCaveat => {
-  const known = SANITY_CHECKS.find(({ matches }) => matches(entry));
-  return known === undefined
-    ? { kind: "unnamed", text: `a sample for ${entry}`, remedy: "leave out strict" }
-    : { kind: known.kind, text: known.text, remedy: known.remedy };
+  isStrict: boolean,
+): readonly Caveat[] => {
+  const { verdict, properties } = report;
+  if (verdict === "budget-exceeded" || verdict === "invalid-model") return [];
+  // An expected failure passes too, but it does not claim that any property holds.
+  if (verdict !== "holds-within-bounds") return caveatsOfFindings(report);
+  return [
+    ...caveatsOfFindings(report),
+    ...caveatsOfAssumptions(report),
+    ...properties.flatMap((property) => caveatsOfProperty(property, scenario, isStrict)),
+  ];
 };
 
 const DECIDED = new Set<PropertyReport["status"]>(["holds", "met", "not-met", "out-of-reach"]);
 
-const ofProperty = (
+const caveatsOfProperty = (
   { name, status }: PropertyReport,
-  scenario?: Scenario,
-): readonly RefusedCaveat[] => {
+  scenario: Scenario | undefined,
+  isStrict: boolean,
+): readonly Caveat[] => {
   if (DECIDED.has(status)) return [];
-  const text = `leaving out the property ${name} (${status})`;
-  return status === "not-judged" && scenario?.skip?.includes(name) === true
-    ? [{ kind: SKIPPED, text, remedy: `make sure that another scenario checks ${name}` }]
-    : [
-        {
-          kind: "unchecked-property",
-          text,
-          remedy: `select the other properties, or remove ${name}`,
-        },
-      ];
+  const text = `that leaves out the property ${name} (${status})`;
+  if (status === "not-judged" && scenario?.skip?.includes(name) === true) {
+    const remedy = `make sure that another scenario checks ${name}`;
+    return [{ kind: SKIPPED, class: isStrict ? "open" : "bound", text, remedy }];
+  }
+  const remedy = `select the other properties, or remove ${name}`;
+  return [{ kind: UNCHECKED, class: "open", text, remedy }];
 };

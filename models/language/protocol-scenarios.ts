@@ -267,8 +267,8 @@ export interface Scenario<
    */
   readonly unused?: readonly (keyof Faults | keyof StoreFaults | Limited)[];
   /**
-   * The assumptions on which a pass may rest under `--strict`, by the names that a refused pass
-   * prints, such as `"dense-time"`. A sample cannot be accepted. It does not affect any verdict.
+   * The open questions on which a pass may rest, by the names that a refused pass prints, such as
+   * `"symmetry"`. The report still lists them, and no verdict changes.
    */
   readonly accepts?: readonly string[];
   /**

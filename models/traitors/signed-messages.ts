@@ -151,6 +151,8 @@ export default model({
      */
     "three-generals-one-traitor": {
       parameters: { nodes: 3, traitors: 1 },
+      // At larger sizes, as in the grid of `bounds`, only some other orders of reading are tried.
+      accepts: ["inbox-order"],
       expect: { verdict: "holds-within-bounds", states: 87, generated: 99, depth: 9 },
     },
     "four-generals-two-traitors": {

@@ -25,6 +25,7 @@ import { unlessStuck } from "../../model/stuck.ts";
 import { assumptionText } from "../../results/assumptions.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
+import { refusedFieldOfAssumptions } from "../../results/strict.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import { confirmTurns } from "../check/rounds/verify-rounds.ts";
 import { confirmFaults } from "../check/caveats.ts";
@@ -209,7 +210,7 @@ const verdictOfModel = (
   properties: readonly CheckedProperty[],
   searched: readonly CheckedProperty[],
   search: CheckingSearch,
-): Pick<ScenesReport, "verdict" | "failing" | "vacuity" | "assumptions"> => {
+): Pick<ScenesReport, "verdict" | "failing" | "vacuity" | "assumptions" | "refused"> => {
   const { tables } = search;
   const question = { instance: tables.instance, properties, options: {} };
   const ledger = recordSearch(
@@ -224,11 +225,15 @@ const verdictOfModel = (
       ? [obligation.name]
       : [],
   );
-  const assumptions = assumptionsOfLedger(ledger, null).ofVerdict.map(assumptionText);
+  const { model, scenarioName } = tables.instance;
+  const assumed = assumptionsOfLedger(ledger, null).ofVerdict;
+  const assumptions = assumed.map(assumptionText);
   return {
     verdict,
     failing,
     ...(verdict === "vacuous" && { vacuity: vacuityReasonsOf(ledger) }),
     ...(assumptions.length > 0 && { assumptions }),
+    ...(verdict === "holds-within-bounds" &&
+      refusedFieldOfAssumptions(model, scenarioName, { assumptions, assumed })),
   };
 };

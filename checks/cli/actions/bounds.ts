@@ -1,6 +1,5 @@
 /** `strategos bounds MODEL`: prints a grid of verdicts by node count and traitor count. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { distinctBy } from "../../base/collections.ts";
 import { Deadline } from "../../base/deadline.ts";
 import {
   type BoundsOptions,
@@ -45,7 +44,6 @@ import {
   worstConclusion,
 } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
-import { refusedField } from "../../results/strict.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { chosenParameters, inModelNames } from "../options/assignments.ts";
@@ -64,12 +62,9 @@ export const runBounds = async (name: string, typedFlags: Flags<"bounds">): Prom
     const checked = await checkGrid(session, runner, model, options, { name, axes });
     if (checked === null) return { conclusion: "invalid" };
 
-    const { report, checks, failures, warnings } = checked;
+    const { report, failures, warnings } = checked;
     const conclusion = worstConclusion(report.cells.map(conclusionOfCell));
-    const refused = distinctBy(
-      checks.flatMap((check) => refusedField(model, check, flags.strict).refused ?? []),
-      ({ text }) => text,
-    );
+    const { refused = [] } = report;
     const { limits, signal } = session;
     const cases =
       flags.out === undefined
@@ -93,7 +88,7 @@ export const runBounds = async (name: string, typedFlags: Flags<"bounds">): Prom
 
     return {
       conclusion: conclusionWithRefusals(conclusion, refused),
-      document: { ...report, ...(refused.length > 0 && { refused }) },
+      document: report,
       text: () => gridText(grid, flags.verbose),
       ending: () =>
         withRefusals(gridEnding(grid, warnings), conclusion === "passed" ? refused : []),
@@ -167,6 +162,7 @@ const optionsOf = (model: Model, flags: Flags<"bounds">): BoundsOptions => {
       bug,
       searchOnly: flags.searchOnly,
       fastest: flags.fastest,
+      strict: flags.strict,
     }),
     parameters: chosenParameters(model, fixed),
     ...limitsFromFlags(flags),
@@ -227,7 +223,7 @@ const checkGrid = async (
       return { trace, instance: instanceOf(model, { parameters, ...bug }, trace) };
     });
     const warnings = [...warned].map(([text, label]) => `${label}: ${text}`);
-    return { report, checks: [...reports.values()], failures, warnings };
+    return { report, failures, warnings };
   } catch (error) {
     // The ending of the grid would have shown the warnings of the cells that were checked so far.
     if (session.isText) for (const [text, label] of warned) warn(label, text);

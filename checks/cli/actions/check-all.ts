@@ -106,10 +106,7 @@ export const runCheckAll = (
       rerunCommand,
       session.signal,
     );
-    const gaps = selectionGaps(
-      { ...found, ...loaded, unsearched: [...unsearched, ...outside] },
-      flags.strict === true,
-    );
+    const gaps = selectionGaps({ ...found, ...loaded, unsearched: [...unsearched, ...outside] });
     const notRun = [...(report.notRun ?? []), ...gaps.notRun];
     const unpinned = (updates === null ? [] : report.results).flatMap((result) =>
       unpinnedWarnings(modelOf(result), result),

@@ -5,6 +5,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import type { ComparedModule } from "../../analyses/compare/own-model.ts";
 import type { Analysed, CheckedVariant, RunCheck } from "../../analyses/compare/run-check.ts";
+import { distinctBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { importUserModule, isPath, loadModel, modelIn } from "../../io/loaders/load-model.ts";
@@ -17,7 +18,10 @@ import {
 import type { ComparisonPage } from "../../reports/compare/page-data.ts";
 import { sanitize } from "../../base/text.ts";
 import type { Ending } from "../../reports/render/ending.ts";
+import { withRefusals } from "../../reports/render/refusals.ts";
 import { wrapText } from "../../reports/render/terminal.ts";
+import { conclusionWithRefusals } from "../../results/conclusion.ts";
+import { refusedFieldOfVariant } from "../../results/strict.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { checkWithProgress } from "../run-checks.ts";
@@ -94,23 +98,29 @@ export const executeComparison = <Result>(
     for (const analysis of analyses) analysed.push(await runAnalysis(session, analysis));
 
     const { isComplete, document, text, ending, page, unchecked = [] } = outputOf(analysed);
-    const assumptions = distinctAssumptions(analysed.flatMap(({ checks }) => checks));
+    const checks = analysed.flatMap((analysis) => analysis.checks);
+    const assumptions = distinctAssumptions(checks);
+    const refused = distinctBy(
+      checks.flatMap(({ model, report }) => refusedFieldOfVariant(model, report).refused ?? []),
+      (refusal) => refusal.text,
+    );
     const uncheckedNote = unchecked.length === 0 ? "" : `Not checked: ${unchecked.join("; ")}.`;
     const userBounds = analyses.map(({ name }, index) =>
       analyses.length > 1 && isPath(name) ? userBoundsText(name, analysed[index]!) : "",
     );
 
     return {
-      conclusion: isComplete ? "passed" : "incomplete",
+      conclusion: conclusionWithRefusals(isComplete ? "passed" : "incomplete", refused),
       document: {
         ...document,
         ...(assumptions.length > 0 && { assumptions }),
+        ...(refused.length > 0 && { refused }),
         ...(unchecked.length > 0 && { unchecked }),
       },
       text: () => text() + userBounds.join(""),
       ending: () => {
         const { notCovered = [], next, ...answer } = ending();
-        return {
+        const survey: Ending = {
           ...answer,
           kind: "survey",
           notCovered: [
@@ -121,6 +131,7 @@ export const executeComparison = <Result>(
           assumed: assumptions,
           next: isComplete ? next : { text: "run it again, and give its searches more time" },
         };
+        return withRefusals(survey, isComplete ? refused : []);
       },
       page: () => withUncheckedNote(page(), uncheckedNote),
     };

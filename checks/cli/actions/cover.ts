@@ -14,7 +14,8 @@ import { coverText } from "../../reports/cover/cover-text.ts";
 import { choiceWords } from "../../reports/render/command-lines.ts";
 import type { NextStep } from "../../reports/render/ending.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { withRefusals } from "../../reports/render/refusals.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import { REDUCTIONS } from "../../results/constants.ts";
 import type { CoverReport } from "../../results/cover-report.ts";
 import type { Flags } from "../commands/all.ts";
@@ -51,10 +52,14 @@ export const runCover = async (name: string, flags: Flags<"cover">): Promise<Exi
       next: nextStepOf(name, flags, report),
     };
     return {
-      conclusion: conclusionOf(report.verdict),
+      conclusion: conclusionOfReport(report),
       document: report,
       text: () => coverText(report, context),
-      ending: () => coverEnding(report, context),
+      ending: () =>
+        withRefusals(
+          coverEnding(report, context),
+          report.verdict === "covered" ? report.refused : [],
+        ),
       files: (folder) => (report.runs.length === 0 ? "no runs" : outFilesOf(files, folder)),
       defects: problemErrors(report),
     };

@@ -11,7 +11,8 @@ import { assignmentsOf, choiceWords } from "../../reports/render/command-lines.t
 import { scenesEnding } from "../../reports/scenes/scenes-ending.ts";
 import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
 import { scenesText } from "../../reports/scenes/scenes-text.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { withRefusals } from "../../reports/render/refusals.ts";
+import { conclusionOf, conclusionWithRefusals } from "../../results/conclusion.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
@@ -34,10 +35,10 @@ export const runScenes = async (name: string, flags: Flags<"scenes">): Promise<E
         : await withFourthGeneral(model, report, { ...limits, signal });
 
     return {
-      conclusion: conclusionOf(report.outcome),
+      conclusion: conclusionWithRefusals(conclusionOf(report.outcome), report.refused),
       document: report,
       text: () => scenesText(report, flags.verbose),
-      ending: () => scenesEnding(report, limits),
+      ending: () => withRefusals(scenesEnding(report, limits), report.refused),
       page: () => pageOfScenes(report, limits, command, fourth),
     };
   });

@@ -14,7 +14,8 @@ import { witnessEnding } from "../../reports/check/witness-ending.ts";
 import { witnessText } from "../../reports/check/witness-text.ts";
 import { choiceWords, replayCommands } from "../../reports/render/command-lines.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { withRefusals } from "../../reports/render/refusals.ts";
+import { conclusionOf, conclusionWithRefusals } from "../../results/conclusion.ts";
 import { witnessOf } from "../../results/narrowing.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
@@ -67,10 +68,10 @@ export const runWitness = async (
       ...(flags.out === undefined && { next: savingCommand(commands, "a page") }),
     };
     return {
-      conclusion: conclusionOf(witnessReport.status),
+      conclusion: conclusionWithRefusals(conclusionOf(witnessReport.status), witnessReport.refused),
       document: witnessReport,
       text: () => witnessText(witnessReport, context),
-      ending: () => witnessEnding(witnessReport, context),
+      ending: () => withRefusals(witnessEnding(witnessReport, context), witnessReport.refused),
       files: () => {
         if (witness === null) return "no witness";
         const texts = witnessFiles(model, witnessReport, witness, captions, `${property} is met`);

@@ -59,7 +59,7 @@ export const configuration = { scenario, bug, ...parameters };
 
 export const strict = flag(
   "--strict",
-  "refuse a pass that rests on a sample, or on an assumption that the scenario does not accept",
+  "also refuse a pass that skips a property, or that leaves a mutant unnoticed",
 );
 
 export const searchTimeout = option(

@@ -13,7 +13,7 @@ export interface FoundModels {
   readonly files: readonly string[];
   /** The modules that may hold a model, but do not clearly export one. */
   readonly doubtful: readonly string[];
-  /** The hidden paths that seem to hold a model. */
+  /** The hidden paths that seem to hold a model which does not ask to be ignored. */
   readonly hidden: readonly string[];
   /** The folders of build output, the modules that ask to be ignored, and whatever was not read. */
   readonly unsearched: readonly string[];
@@ -34,15 +34,23 @@ export const findModels = (folder: string, maxPaths = Infinity): FoundModels => 
   const pathsOf = (some: typeof models) =>
     some.filter((module) => !ignored.includes(module)).map(({ file }) => relative("", file));
 
+  const hiding = hidden.flatMap((path) => {
+    const found = modelsHiddenIn(path);
+    const isIgnored = found.every(({ text }) => IS_IGNORED.test(text));
+    return found.length === 0 ? [] : [{ path, isIgnored }];
+  });
+
   return {
     files: pathsOf(models),
     doubtful: pathsOf(doubtful),
-    hidden: hidden.filter(seemsToHideModel).map((path) => relative("", path)),
-    unsearched: [...unsearched, ...ignored.map(({ file }) => file)].map((path) =>
-      relative("", path),
-    ),
+    hidden: hiding.filter(({ isIgnored }) => !isIgnored).map(({ path }) => relative("", path)),
+    unsearched: [
+      ...unsearched,
+      ...ignored.map(({ file }) => file),
+      ...hiding.filter(({ isIgnored }) => isIgnored).map(({ path }) => path),
+    ].map((path) => relative("", path)),
   };
 };
 
-const seemsToHideModel = (path: string): boolean =>
-  orNull(() => readModulesBelow(path, MAX_HIDDEN_PATHS))?.modules.some(seemsToDefineModel) === true;
+const modelsHiddenIn = (path: string) =>
+  orNull(() => readModulesBelow(path, MAX_HIDDEN_PATHS))?.modules.filter(seemsToDefineModel) ?? [];

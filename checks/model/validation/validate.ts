@@ -4,7 +4,7 @@ import { readFairEntry } from "../fair-outcomes.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { isCompound, isRecord } from "../../base/values.ts";
 import { faultKeys } from "../../results/faults.ts";
-import { ACCEPTABLE_NAMES, SAMPLE_KINDS } from "../../results/strict.ts";
+import { ACCEPTABLE_NAMES } from "../../results/strict.ts";
 import { limitableTags, SCENARIO_FAULTS } from "../faults/budgets.ts";
 import { refuseUnsound } from "../faults/soundness.ts";
 import { fairnessNameOf, storeFaultKeysOf } from "../faults/store.ts";
@@ -252,11 +252,8 @@ export const validateScenario = (model: Model, name: string): void => {
   for (const witness of outOfReach) expectKnown("witness", witness, witnesses);
   validateMethod(model, name);
 
-  for (const kind of scenario.accepts ?? []) {
-    if (SAMPLE_KINDS.includes(kind))
-      refuse(`accepts: ${kind} is a sample, which cannot be accepted`);
-    expectKnown("assumption in accepts", kind, ACCEPTABLE_NAMES);
-  }
+  for (const kind of scenario.accepts ?? [])
+    expectKnown("caveat in accepts", kind, ACCEPTABLE_NAMES);
 };
 
 const validateMethod = (model: Model, name: string): void => {

@@ -7,10 +7,11 @@ import type { Model, NetworkKind, Scenario } from "../../../models/language/prot
 import { groupedBy } from "../../base/collections.ts";
 import { counted, listed, nonEmptyTexts } from "../../base/text.ts";
 import { orNull } from "../../base/values.ts";
-import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
+import { traitorParametersOf, traitorRolesOf } from "../../model/byzantine/traitors.ts";
 import { withUncappedEvents } from "../../model/default-event-cap.ts";
 import { namedDuration, timeUnitsText, resolveDelayAndBudgets } from "../../model/instance/time.ts";
 import { unreduced } from "../../model/reductions.ts";
+import { sendsMixedCertificate } from "../../model/schema/counted-certificates.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import { print } from "../../model/schema/print.ts";
 import { REDUCTIONS } from "../../results/constants.ts";
@@ -93,7 +94,11 @@ export const scopeOf = (model: Model, checked: CheckedScenario): ScenarioScope =
   ];
   return {
     bounds: [...clausesOf(setting), ...others],
-    boundsOfPass: [...clausesOf(setting, true), ...others],
+    boundsOfPass: [
+      ...clausesOf(setting, true),
+      ...others,
+      ...certificateText(model, setting.parameters),
+    ],
     assumed: [
       ...storePhrases(model, forStores, "assumed"),
       ...(normalisedVersions
@@ -102,6 +107,13 @@ export const scopeOf = (model: Model, checked: CheckedScenario): ScenarioScope =
     ],
     notes: [...storePhrases(model, forStores, "notes"), ...reductionsText(setting)],
   };
+};
+
+const certificateText = (model: Model, parameters: object = {}): readonly string[] => {
+  const hasTraitors = traitorParametersOf(model).some((name) => Object(parameters)[name] !== 0);
+  return hasTraitors && model.countsInCertificates !== true && sendsMixedCertificate(model)
+    ? ["a traitor's mixed certificate has exactly a quorum of signatures"]
+    : [];
 };
 
 /**

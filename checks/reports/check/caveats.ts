@@ -3,30 +3,49 @@
  * ran on a sample only.
  */
 import { listed, sanitize } from "../../base/text.ts";
-import { SAMPLED_DENSE_TIME } from "../../results/constants.ts";
+import { assumptionText, isDetail } from "../../results/assumptions.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { Ending } from "../render/ending.ts";
 import { unexercisedNotes } from "./unexercised-text.ts";
 
 export type Caveats = Pick<
   CheckReport,
-  "assumptions" | "holdingAssumptions" | "fastest" | "reduced" | "fallbacks" | "sampled"
+  "assumptions" | "assumed" | "holdingAssumptions" | "fastest" | "reduced" | "fallbacks" | "sampled"
 >;
 
 /** Returns the suffix `, assuming that ...` for a verdict; empty if it has no assumptions. */
 export const assumingText = ({ assumptions = [] }: Pick<Caveats, "assumptions">): string =>
   assumptions.length === 0 ? "" : `, assuming that ${assumptions.join(", and that ")}`;
 
+/** Leaves out what only `--verbose` prints: sanity checks, and assumptions that can hide no failure. */
+export const withoutDetails = (caveats: Caveats): Caveats => {
+  const {
+    assumptions = [],
+    holdingAssumptions = [],
+    assumed = [],
+    sampled: _,
+    ...others
+  } = caveats;
+  const details = new Set(assumed.filter(isDetail).map(assumptionText));
+  const holding = holdingAssumptions.filter((text) => !details.has(text));
+  return {
+    ...others,
+    assumptions: assumptions.filter((text) => !details.has(text)),
+    ...(holding.length > 0 && { holdingAssumptions: holding }),
+  };
+};
+
 /** Returns the suffix `, with NAME not checked, assuming that ...` for a verdict; usually empty. */
 export const qualifiersOf = (
-  report: Pick<CheckReport, "verdict" | "properties" | "assumptions">,
+  report: Pick<CheckReport, "verdict" | "properties" | "assumptions" | "assumed">,
 ): string => {
   const names = report.properties.flatMap(({ name, status }) =>
     status === "not-judged" ? [name] : [],
   );
   const isPass = report.verdict === "holds-within-bounds";
   return (
-    (isPass && names.length > 0 ? `, with ${listed(names)} not checked` : "") + assumingText(report)
+    (isPass && names.length > 0 ? `, with ${listed(names)} not checked` : "") +
+    assumingText(withoutDetails(report))
   );
 };
 
@@ -86,28 +105,26 @@ const FALLBACK_TEXTS = {
  * reductions were used or disabled, and what was verified on a sample only.
  */
 export const caveatNotes = (caveats: Caveats): readonly string[] => {
-  const { holdingAssumptions: assumptions, sampled = [] } = caveats;
+  const { holdingAssumptions: assumptions } = caveats;
   return [
     ...(assumptions ? [`some properties were decided${assumingText({ assumptions })}`] : []),
     ...reductionNotes(caveats),
-    ...sampled.map((text) => `sampled ${text}`),
+    ...sanityNotes(caveats),
   ];
 };
 
 /** Returns the phrases of the row `assumed` in an ending. */
-export const caveatPhrases = ({
-  assumptions = [],
-  holdingAssumptions = [],
-  sampled = [],
-}: Caveats): readonly string[] => [
-  ...assumptions,
-  ...holdingAssumptions.map((text) => `for some other properties, ${text}`),
-  ...sampled.map((text) =>
-    text === SAMPLED_DENSE_TIME
-      ? "no bug needs a fraction of a time unit (only some fractions were tested)"
-      : `a sample suffices for ${text}`,
-  ),
-];
+export const caveatPhrases = (caveats: Caveats, verbose = false): readonly string[] => {
+  const { assumptions = [], holdingAssumptions = [] } = verbose ? caveats : withoutDetails(caveats);
+  return [
+    ...assumptions,
+    ...holdingAssumptions.map((text) => `for some other properties, ${text}`),
+  ];
+};
+
+/** Says which tests of the language's contract, such as purity, ran on a sample only. */
+export const sanityNotes = ({ sampled = [] }: Caveats): readonly string[] =>
+  sampled.map((text) => `sampled ${text}`);
 
 /** Puts warnings into an ending, and makes it the next step to resolve them: they may hide a bug. */
 export const warningParts = (warnings: readonly string[] = []): Partial<Ending> =>

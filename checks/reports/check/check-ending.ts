@@ -33,7 +33,7 @@ export const checkEnding = (
     {
       details: otherViolationTexts(report),
       notCovered: isValid ? uncheckedPhrases(report, options) : [],
-      assumed: caveatPhrases(report),
+      assumed: caveatPhrases(report, options.verbose),
       notes: isValid ? [...refinementNotes(report), ...unexaminedNotes(report)] : [],
     },
     // The assumptions of these parts must follow those of `caveatPhrases`, because the next step of

@@ -12,7 +12,7 @@ import { headedTable, paint, paragraphs, type Style, wrapText } from "../render/
 import { tracesText } from "../trace/counterexample-text.ts";
 import { adversaryRows } from "./adversary-text.ts";
 import { otherAdviceText, type Remedies } from "./advice-text.ts";
-import { reductionNotes } from "./caveats.ts";
+import { reductionNotes, sanityNotes } from "./caveats.ts";
 import { coverageLines, type CoverageOptions } from "./coverage-text.ts";
 import { causeLines } from "./diagnosis-text.ts";
 import type { StatedExpectation } from "./expectation-ending.ts";
@@ -58,7 +58,10 @@ export const checkText = (rawReport: CheckReport, rawOptions: CheckTextOptions):
   return `${paragraphs([
     scenarioHeadLines(report, options, verdict === "holds-within-bounds", [
       ...adversaryRows(report, options.nodes),
-      ...reductionNotes(report).map((text): Row => ["note", text]),
+      ...[...reductionNotes(report), ...(verbose ? sanityNotes(report) : [])].map((text): Row => [
+        "note",
+        text,
+      ]),
     ]),
     problem === null ? coverageLines(report, options) : problemLines(problem, layout),
     problem === null && showsPropertyTable(report, options) ? propertyTable(report, options) : [],

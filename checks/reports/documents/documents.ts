@@ -67,7 +67,7 @@ export const WitnessDocument = documentOf(witnessReportFields);
 /** The JSON that `check --all` and `merge` print, and that `merge` reads. */
 export const AllDocument = S.Struct({ ...checkAllReportFields, ...conclusionField });
 
-export const BoundsDocument = documentOf({ ...boundsReportFields, ...refusedField });
+export const BoundsDocument = documentOf(boundsReportFields);
 export const ProveDocument = documentOf({ ...fileFields, ...proveReportFields, ...refusedField });
 /** JSON output of `bounds --for-all`. */
 export const ResilienceDocument = documentOf({ ...resilienceReportFields, ...refusedField });
@@ -126,6 +126,7 @@ export const InitDocument = S.Struct({
 export const CompareDocument = versioned({
   protocols: S.Array(ComparedSchema),
   assumptions: caveatFields.assumptions,
+  ...refusedField,
   unchecked: Unchecked,
   sideBySide: optional(SideBySideSchema),
 });
@@ -133,6 +134,7 @@ export const CompareDocument = versioned({
 /** JSON output of `split-brain`. */
 export const SplitBrainDocument = versioned({
   assumptions: caveatFields.assumptions,
+  ...refusedField,
   unchecked: Unchecked,
   elections: S.Array(ElectionSchema),
 });

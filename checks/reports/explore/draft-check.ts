@@ -13,7 +13,7 @@ import { picked } from "../../base/values.ts";
 import { compareWithOriginal } from "../../model/edit.ts";
 import { instanceOf } from "../../model/instance.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { beyondBounds } from "../check/beyond-bounds.ts";
 import { scopeOf } from "../check/bounds-text.ts";
@@ -22,6 +22,7 @@ import { pageOfFailure } from "../check/failure-page.ts";
 import { problemLine } from "../check/stop-text.ts";
 import { outOfReachTexts } from "../check/violation-ending.ts";
 import { type Ending, endingView, extendEnding } from "../render/ending.ts";
+import { withRefusals } from "../render/refusals.ts";
 import type { TracePage } from "../trace/page-data.ts";
 import { instanceOfTrace, pageOfCheck } from "../trace/trace-page.ts";
 import type { DraftFile, DraftResult } from "./document.ts";
@@ -56,11 +57,14 @@ export const checkDraft = async (
   const command = commandOf(draft, setting, harm);
   const nodes =
     report.adversary === null ? 0 : instanceOf(model, { ...selection, scenario }).nodes.length;
-  const ending = extendEnding(endingOf(model, report, nodes, command), harmParts(harm));
+  const ending = withRefusals(
+    extendEnding(endingOf(model, report, nodes, command), harmParts(harm)),
+    report.verdict === "holds-within-bounds" ? report.refused : [],
+  );
   const page = pageOf(model, isIntended(model, report) ? report : checked, command);
 
   return {
-    ending: endingView(conclusionOf(report.verdict), ending),
+    ending: endingView(conclusionOfReport(report), ending),
     page: page && withPropertyDoc(page, draft),
     error: problem && {
       message: sanitize(problemLine({ ...problem, source: null })),

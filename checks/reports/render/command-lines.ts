@@ -16,7 +16,7 @@ export const checkCommand = (
     "check",
     modelName,
     ...(bug === null ? ["--scenario", scenario] : ["--bug", bug]),
-    ...(refused === undefined ? [] : ["--strict"]),
+    ...(refused?.some(({ kind }) => kind === "skipped-properties") ? ["--strict"] : []),
   );
 
 /**

@@ -14,6 +14,10 @@ export const withRefusals = (ending: Ending, refused: readonly RefusedCaveat[] =
     ...ending,
     result: `${ending.result}, but ${first.text}`,
     details: [...(ending.details ?? []), ...others.map(({ text }) => `Also, ${text}.`)],
+    // A refusal ends with the assumption that it refuses, which need not be said twice.
+    assumed: (ending.assumed ?? []).filter(
+      (said) => !refused.some(({ text }) => text.endsWith(said)),
+    ),
     next: first.remedy === "" ? undefined : { text: first.remedy },
   };
 };

@@ -18,18 +18,19 @@ const REASONS = {
     "may hold a model, but was not run: write `export default model({ ... })`, name the file, " +
     "or add the line `// strategos-ignore` to it",
   collection: "holds models that were not run: export each under a name of its own",
-  hidden: "is hidden, so its models were not run: name it, or move them",
+  hidden:
+    "is hidden, so its models were not run: name it, move them, " +
+    "or add the line `// strategos-ignore` to each",
 };
 
 /** Returns what keeps a run from passing (`notRun`), and what its pass merely does not cover. */
-export const selectionGaps = (selection: Selection, isStrict: boolean) => {
-  const { collections, doubtful, hidden } = selection;
-  const unsearched = [...selection.unsearched, ...(isStrict ? [] : hidden)];
+export const selectionGaps = (selection: Selection) => {
+  const { collections, doubtful, hidden, unsearched } = selection;
   return {
     notRun: [
       ...doubtful.map((module) => ({ module, reason: REASONS.doubtful })),
       ...collections.map((module) => ({ module, reason: REASONS.collection })),
-      ...(isStrict ? hidden : []).map((module) => ({ module, reason: REASONS.hidden })),
+      ...hidden.map((module) => ({ module, reason: REASONS.hidden })),
     ] satisfies readonly NotRun[],
     notCovered: unsearched.length === 0 ? [] : [`any models in ${listed(unsearched)}`],
   };

@@ -74,7 +74,7 @@ const failureOf = (result: CheckResult, again: string, verbose: boolean) => {
   const traceLines = counterexampleLines(result, verbose);
   const around = (...shown: readonly Block[]): readonly Block[] => [
     [
-      `### ${isRefused(result) ? "Refused by --strict" : "Not as expected"}: ${code(`${result.model} ${labelOf(result)}`)}`,
+      `### ${isRefused(result) ? "Refused" : "Not as expected"}: ${code(`${result.model} ${labelOf(result)}`)}`,
     ],
     failureReasonsOf(result).map((reason) => `- ${code(reason)}`),
     ...(traceLines.length === 0 ? [] : shown),

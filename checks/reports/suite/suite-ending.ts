@@ -5,6 +5,7 @@ import { isSampledComposition } from "../../results/assumptions.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import { CONCLUSIONS } from "../../results/conclusion.ts";
 import { adviceParts } from "../check/advice-text.ts";
+import { withoutDetails } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";
 import { unexercisedParts } from "../check/unexercised-text.ts";
 import type { Ending, NextStep } from "../render/ending.ts";
@@ -35,7 +36,9 @@ export const suiteEnding = (
   const models = shard?.models ?? [...new Set(results.map(({ model }) => model))];
   const failures = results.filter(hasFailed).toSorted((a, b) => rankOf(a) - rankOf(b));
   const warnings = [...warningTexts(run), ...(context.warnings ?? [])];
-  const assumptions = new Set(results.flatMap((result) => result.assumptions ?? []));
+  const assumptions = new Set(
+    results.flatMap((result) => withoutDetails(result).assumptions ?? []),
+  );
 
   const ending = {
     subject: models.length === 1 ? models[0]! : counted(models.length, "model"),
@@ -102,7 +105,8 @@ const failureText = (result: CheckResult): string => {
     const cause = stopped === null ? "its method leaves it open" : `it stopped at ${limit}`;
     return `has no verdict: ${adviceParts(result).result ?? cause}`;
   }
-  if (isRefused(result)) return `rests on ${listed(result.refused!.map(({ text }) => text))}`;
+  if (isRefused(result))
+    return `is as expected, but ${listed(result.refused!.map(({ text }) => text))}`;
   if (verdict === expected) return `has changed (${differences.join("; ")})`;
   if (hasOnlyDeadRules(result)) return `is ${differences.join("; ")}`;
   if (verdict === "vacuous") return `tests too little: ${vacuity[0]}`;

@@ -90,7 +90,9 @@ const failedCheckText = (result: CheckResult, again: string, status: UpdateStatu
   const reasons = [...causes, ...refusal, `try ${again}`];
   const mark = result.cached ? `  ${CACHED}` : "";
   const word =
-    isUnfinished(result) || isRefused(result) ? paint("doubtful", "stop") : paint("bad", "FAIL");
+    isUnfinished(result) || (isRefused(result) && conclusionOfResult(result) === "incomplete")
+      ? paint("doubtful", "stop")
+      : paint("bad", "FAIL");
   const head = `${word}  ${result.model} ${labelOf(result)}${mark}\n`;
   return head + reasons.map((reason) => `${wrapText("      ", reason)}\n`).join("");
 };

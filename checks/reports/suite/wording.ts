@@ -11,7 +11,7 @@ import { splitReference } from "../../base/export-reference.ts";
 import type { Frame } from "../../base/host/stack.ts";
 import { counted, nonEmptyTexts, grouped, sanitize } from "../../base/text.ts";
 import type { CheckAllReport, CheckResult, NotRun } from "../../results/check-all-report.ts";
-import { type Conclusion, conclusionOf } from "../../results/conclusion.ts";
+import { type Conclusion, conclusionOf, conclusionWithRefusals } from "../../results/conclusion.ts";
 import type { Unexercised } from "../../results/report.ts";
 import { caveatNotes, qualifiersOf } from "../check/caveats.ts";
 import { failingRunLines } from "../check/failure-text.ts";
@@ -214,9 +214,9 @@ export const isInterrupted = ({ stopped, verdict }: CheckResult): boolean =>
 export const isUnfinished = (result: CheckResult): boolean =>
   hasFailed(result) && result.verdict === "budget-exceeded" && result.problem === null;
 
-/** Whether a check is as expected, and has not passed only because of `--strict`. */
-export const isRefused = ({ ok, differences, refused }: CheckResult): boolean =>
-  !ok && refused !== undefined && differences.length === 0;
+/** Whether a check is as expected, and has not passed only because of a caveat. */
+export const isRefused = ({ ok, differences, refused = [] }: CheckResult): boolean =>
+  !ok && refused.length > 0 && differences.length === 0;
 
 export const notRunText = ({ module, reason }: NotRun): string => `${module} ${reason}`;
 
@@ -231,7 +231,7 @@ export const hasFailed = (result: CheckResult): boolean => !result.ok && !isInte
 export const conclusionOfResult = (result: CheckResult): Conclusion => {
   const { ok, verdict } = result;
   if (ok) return "passed";
-  if (isRefused(result)) return "incomplete";
+  if (isRefused(result)) return conclusionWithRefusals("passed", result.refused);
   return conclusionOf(verdict) === "passed" ? "failed" : conclusionOf(verdict);
 };
 
@@ -267,7 +267,7 @@ const tallyOf = (results: readonly CheckResult[]): string => {
   return nonEmptyTexts([
     `${failed === 0 ? passed : `${failed} not`} as expected`,
     unfinished > 0 && `${unfinished} unfinished`,
-    refused > 0 && `${refused} refused by --strict`,
+    refused > 0 && `${refused} refused`,
     interrupted > 0 && `${interrupted} interrupted`,
   ]).join(", ");
 };
