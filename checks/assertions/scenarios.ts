@@ -26,7 +26,7 @@ export const selectionsOf = <Options extends CheckOptions>(
     // The scenario's method cannot decide a property that it skips.
     const properties = selected?.filter((name) => !skip.includes(name));
     if (properties?.length === 0) return [];
-    return [{ ...options, scenario, ...(options.properties && { properties }) }];
+    return [{ ...options, ...(at > 0 && { scenario }), ...(options.properties && { properties }) }];
   });
 
   // The mutants of one scenario are tried in the others too.

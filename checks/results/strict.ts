@@ -85,16 +85,11 @@ const refusalsInScenario = (
   name: string,
   caveats: readonly Caveat[],
   place = `the scenario ${name}`,
-): Refusals => {
-  // A scenario that accepts an unverified assumption has not accepted a known violation of it.
-  const isRefuted = (kind: string): boolean =>
-    !ACCEPTABLE_FINDINGS.includes(kind) &&
-    caveats.some((caveat) => caveat.kind === kind && caveat.class === "refuted");
-  return refusalsOf(caveats, {
-    accepts: (scenarios[name]?.accepts ?? []).filter((kind) => !isRefuted(kind)),
+): Refusals =>
+  refusalsOf(caveats, {
+    accepts: scenarios[name]?.accepts ?? [],
     edit: (kinds) => `add ${acceptsLine(kinds)} to ${place}`,
   });
-};
 
 const caveatsOf = (
   report: CheckReport,

@@ -205,8 +205,6 @@ export default model({
   scenarios: {
     "three-generals-one-traitor": {
       parameters: { nodes: 3, traitors: 1 },
-      // Larger sizes, as in the grid of `bounds`, are checked by composition, which is a sample.
-      accepts: ["recursion"],
       expect: { verdict: "violated", property: "ic2", length: 2 },
     },
     "four-generals-one-traitor": {

@@ -133,7 +133,7 @@ describe("toReach", () => {
   it("passes if the witness is met within the given length", async () => {
     await expect(twoPhaseCommit).toReach("commits");
     await expect(twoPhaseCommit).toReach("commits", { within: 13 });
-    await expect(twoPhaseCommit).not.toReach("commits", { within: 12 });
+    await expect(twoPhaseCommit).not.toReach("commits", { scenario: "nobody-crashes", within: 12 });
   });
 
   it("prints the trace to a witness that must not be met", async () => {
