@@ -1,5 +1,5 @@
 /** A model that `check` finds is run, whatever its export, or the check does not pass. */
-import { readFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { CheckAllReport } from "../../checks/results/check-all-report.ts";
@@ -70,6 +70,19 @@ it("a module that asks to be ignored is only listed as not covered", async () =>
   expect(await strategosHere([...ALL, "--strict"], { cwd })).toMatchObject({
     status: 0,
     out: expect.stringContaining("any models in b.ts"),
+  });
+});
+
+it.each([
+  ["", 3, ".drafts is hidden"],
+  ["// strategos-ignore\n", 0, "any models in .drafts"],
+])("a hidden model that begins with %j gives the status %i", async (head, status, text) => {
+  const cwd = projectWith("");
+  mkdirSync(join(cwd, ".drafts"));
+  write(cwd, ".drafts/b.ts", head + VIOLATED);
+  expect(await strategosHere(ALL, { cwd })).toMatchObject({
+    status,
+    out: expect.stringContaining(text),
   });
 });
 

@@ -37,7 +37,9 @@ export const suiteEnding = (
   const failures = results.filter(hasFailed).toSorted((a, b) => rankOf(a) - rankOf(b));
   const warnings = [...warningTexts(run), ...(context.warnings ?? [])];
   const assumptions = new Set(
-    results.filter((result) => !isRefused(result)).flatMap((result) => withoutDetails(result).assumptions ?? []),
+    results
+      .filter((result) => !isRefused(result))
+      .flatMap((result) => withoutDetails(result).assumptions ?? []),
   );
 
   const ending = {
