@@ -11,8 +11,8 @@ import type { AnyAdapter } from "./conform-matchers.ts";
 
 /** The part of Vitest's `this` that matchers use. */
 interface MatcherState {
-  /** Whether the matcher is negated with `.not`. */
-  readonly isNot: boolean;
+  /** Whether the matcher is negated with `.not`. Vitest leaves it undefined otherwise. */
+  readonly isNot: boolean | undefined;
   /** The running test; absent outside of tests, and before Vitest 4. */
   readonly task?:
     | { readonly context: Pick<TestContext, "onTestFailed" | "onTestFinished"> }
@@ -22,7 +22,7 @@ interface MatcherState {
 const contextOf = ({ isNot, task }: MatcherState, name: string): AssertionContext => ({
   name,
   isMatcher: true,
-  isNot,
+  isNot: isNot === true,
   // Vitest's `onTestFailed` throws outside of a test, as in `beforeAll`. That error is ignored.
   onTestFailed: (listener) =>
     void orNull(() => (task?.context.onTestFailed ?? onTestFailed)(listener)),

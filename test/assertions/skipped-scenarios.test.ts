@@ -20,6 +20,7 @@ it("a violation in a later scenario fails a test that has chosen none", async ()
   const model = unfenced({ alone, written });
   await assertHolds(model, { scenario: "alone" });
   await expect(assertHolds(model)).rejects.toThrow("FAIL  lock > written: it violates fenced");
+  await expect(expect(model).toHold()).rejects.toThrow("it violates fenced");
   await expect(expect(model).not.toViolate("fenced")).rejects.toThrow("it violates fenced");
   await expect(expect(model).not.toReach("saves-twice")).rejects.toThrow("it is reached");
 });
