@@ -150,7 +150,6 @@ export default model({
       parameters: { nodes: 6, traitors: 1 },
       symmetric: true,
       countsVotes: true,
-      accepts: ["only-counting"],
       expect: { verdict: "holds-within-bounds", states: 123 },
     },
     /** Among five nodes, a treacherous source splits the others evenly, and both values spread. */
