@@ -13,11 +13,11 @@ export const RACES: readonly Mutant[] = [
     tests: SERVICES,
   },
   {
-    name: "counter-that-expires-is-taken-for-a-cache",
+    name: "stale-entry-of-a-cache-passes",
     class: "unsound verdict",
-    file: "checks/sim/serial/redis-rows.ts",
-    find: '"zset" : isUpdated',
-    replace: '"zset" : false',
+    file: "checks/sim/serial/caches.ts",
+    find: "|| isDiscarded(entry)",
+    replace: "|| true",
     tests: SERVICES,
   },
   {
@@ -64,8 +64,8 @@ export const RACES: readonly Mutant[] = [
     name: "requests-that-are-turned-away-pass",
     class: "unsound verdict",
     file: "checks/sim/serial/refusals.ts",
-    find: "calls.every(isRefused) &&",
-    replace: "false &&",
+    find: "isRefusedInVain(call) ||",
+    replace: "",
     tests: SERVICES,
   },
 ];

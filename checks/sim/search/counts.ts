@@ -107,6 +107,8 @@ export const emptyCounts = () => ({
   /** The columns in which `w.races` has ignored values, and those in which it has renamed ids. */
   ignored: new Set<string>(),
   renamed: new Set<string>(),
+  /** The part of `ignored` that holds times and random values. */
+  generated: new Set<string>(),
   /** With the option `failures`, violations are counted here by their keys, and not `found`. */
   failures: new Map<string, CountedFailure>(),
   found: null as Finding | null,
@@ -215,7 +217,10 @@ const addRace = (totals: RunCounts, { schedule: { trial }, race, run }: RunResul
   if (!race.orders.isTurnedAway) totals.admitted++;
   for (const assumption of assumptionsOfJudgement(race, run))
     totals.assumptions.set(worldCaveatText(assumption), assumption);
-  for (const column of race.ignored) totals.ignored.add(column);
+  for (const [part, omission] of race.ignored) {
+    totals.ignored.add(part);
+    if (omission === "generated") totals.generated.add(part);
+  }
   for (const column of race.orders.renamed) totals.renamed.add(column);
 };
 
@@ -225,7 +230,14 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
   for (const key of SUMS) totals[key] += counts[key];
   for (const key of ["met", "faults", "marks", "rules", "trials"] as const)
     for (const [name, count] of counts[key]) increase(totals[key], name, count);
-  for (const key of ["started", "finished", "activeNodes", "ignored", "renamed"] as const)
+  for (const key of [
+    "started",
+    "finished",
+    "activeNodes",
+    "ignored",
+    "generated",
+    "renamed",
+  ] as const)
     for (const name of counts[key]) totals[key].add(name);
   raiseMostSpent(totals, counts.mostSpent);
   for (const entry of counts.assumptions) totals.assumptions.set(...entry);

@@ -28,6 +28,7 @@ import { isSerialTrial, type RaceTrial } from "../kernel/trial.ts";
 import { restoreBuiltIns } from "../modules/shared-objects.ts";
 import { endsInUnwantedTimeout } from "../net/connect-timeouts.ts";
 import { type RaceJudgement, serialOracleOf } from "../serial/oracle.ts";
+import type { CacheProbe } from "../serial/sender.ts";
 import { RACES_PROPERTY, SERIAL_REPEATS } from "../serial/trials.ts";
 import { Recording } from "../trace/recording.ts";
 import type { FailureRule } from "../world/failures.ts";
@@ -56,6 +57,7 @@ export interface Subject {
   readonly trial?: RaceTrial | undefined;
   /** Whether PostgreSQL's sequences skip values before the requests of `w.races`. */
   readonly skipsIds?: boolean;
+  readonly probe?: CacheProbe | undefined;
   /** The failures past which a run goes on. Default: as many as its schedule says. */
   readonly goesPast?: FailureRule | undefined;
   /** Replaces the option `settle`, so that shrinking spends less time on each run that stalls. */
@@ -194,6 +196,7 @@ const playUnjudged = async (
       if (stage.races !== null) {
         stage.races.lateWait = serialOracleOf(settings).backgroundOf(stage.races.trial)?.wait ?? 0;
         stage.races.skipsIds = subject.skipsIds === true;
+        stage.races.probe = subject.probe;
       }
       recording?.trackRequests();
       return true;
@@ -282,9 +285,10 @@ const judgeRace = async (subject: Subject, result: RunResult): Promise<RunResult
       return (await playUnjudged(skipping, { seed: 1, trial }, () => FAULT_FREE)).stage.races!
         .outcome;
     },
-    reseed: async (seed) => {
+    repeat: async (seed, probe) => {
       const strategyOf = () => replayStrategy(schedule.deviations);
-      return (await playUnjudged(subject, { ...schedule, seed }, strategyOf)).stage.races!.outcome;
+      return (await playUnjudged({ ...subject, probe }, { ...schedule, seed }, strategyOf)).stage
+        .races!.outcome;
     },
   });
   return { ...result, race, failedSerial, property: race.violation && RACES_PROPERTY };

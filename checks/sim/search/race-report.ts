@@ -39,12 +39,12 @@ export const racesOf = (
 
 /** What a pass depends on. */
 export const raceAssumptions = (
-  { faults }: RunCounts,
+  { faults, generated }: RunCounts,
   { stage, run }: RunResult,
   races: WorldReport["races"],
 ): readonly WorldAssumption[] => {
   if (races === undefined) return [];
-  const { bodies, conflicts, pairs, quiet, retries } = stage.races!.settings;
+  const { bodies, conflicts, ignore, pairs, quiet, retries } = stage.races!.settings;
   const { servers, databases, redisServers } = stage;
   const others = servers.filter((server) => ![...databases, ...redisServers].includes(server));
   const { hostnames } = serviceLogOf(run);
@@ -59,7 +59,8 @@ export const raceAssumptions = (
     hosts.length > 0 && faults.size > 0 && { kind: "external-after-fault" },
     others.length > 0 && { kind: "ignored-servers", servers: others.map(({ name }) => name) },
     ...[...imitatedRedisHostsOf(run)].map((host) => ({ kind: "imitated-redis", host }) as const),
-    races.ignored.length > 0 && { kind: "ignored-columns", columns: races.ignored },
+    ignore.length > 0 && { kind: "ignored-columns", columns: ignore.toSorted() },
+    generated.size > 0 && { kind: "generated-values", columns: [...generated].toSorted() },
     races.renamed.length > 0 && { kind: "renamed-ids" },
     pairs.length > 0 &&
       conflicts.length > 0 && { kind: "conflict-statuses", statuses: conflicts.map(String) },

@@ -1,6 +1,7 @@
 /** Splits rows into their scalar values, so that each field of a JSON value is compared alone. */
 import { getOrCreate, increase } from "../../base/collections.ts";
 import { isCompound } from "../../base/values.ts";
+import type { RedisKeySnapshot } from "../redis/real/snapshot.ts";
 
 export interface TableCell {
   /** The place in the row, such as `lines.0.price`. */
@@ -17,11 +18,7 @@ export interface FlatRow {
   readonly origin?: "call" | "redis";
   /** Set for two calls that cancel out, such as a charge and its full refund. */
   readonly isUndone?: boolean;
-  readonly redis?: {
-    readonly key: string;
-    readonly type: string;
-    readonly expires: boolean;
-    readonly isCounter: boolean;
+  readonly redis?: Omit<RedisKeySnapshot, "database" | "items"> & {
     /** Identifies the key, or the field of a hash. */
     readonly slot: string;
   };

@@ -6,7 +6,8 @@ import { getOrCreate, range } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
 import { createTrial, type RaceTrial } from "../kernel/trial.ts";
 import { BackgroundWork, hasJobWrites, type WatchedRun } from "./background.ts";
-import type { RaceSender, TrialOutcome } from "./sender.ts";
+import type { Omission } from "./omissions.ts";
+import type { CacheProbe, RaceSender, TrialOutcome } from "./sender.ts";
 import { type RaceViolation, SerialOrders, type SerialRuns } from "./serial-orders.ts";
 import { SERIAL_REPEATS } from "./trials.ts";
 
@@ -17,8 +18,8 @@ const CHANCE_REPEATS = 24;
 
 export interface RaceJudgement {
   readonly orders: SerialOrders | null;
-  /** The tables and columns with values that were not compared. */
-  readonly ignored: readonly string[];
+  /** The tables and columns with values that were not compared, each with the reason. */
+  readonly ignored: readonly (readonly [string, Omission])[];
   /** Why the run neither passes nor fails; otherwise null. */
   readonly doubt: string | null;
   readonly violation: RaceViolation | null;
@@ -32,8 +33,8 @@ interface JudgedRun {
   readonly runSerial: (trial: RaceTrial, seed: number) => Promise<TrialOutcome | null>;
   /** Like `runSerial`, but the sequences first skip so many values that no id equals a count. */
   readonly runWithLargeIds: (trial: RaceTrial) => Promise<TrialOutcome | null>;
-  /** Runs the same schedule with other random numbers. */
-  readonly reseed: (seed: number) => Promise<TrialOutcome | null>;
+  /** Runs the same schedule again, with the random numbers of `seed`. */
+  readonly repeat: (seed: number, probe?: CacheProbe) => Promise<TrialOutcome | null>;
 }
 
 type Watch = (trial: RaceTrial, seed: number) => Promise<WatchedRun | null>;
@@ -52,7 +53,7 @@ const permutationsOf = ({ names }: RaceTrial): readonly (readonly number[])[] =>
  * orders run again with the database's sequences advanced: ids then become large, and other numbers
  * do not.
  */
-const findViolation = async (run: JudgedRun, orders: SerialOrders, outcome: TrialOutcome) => {
+const compareWithIds = async (run: JudgedRun, orders: SerialOrders, outcome: TrialOutcome) => {
   const violation = orders.violationIn(outcome);
   if (!orders.needsLargeIds) return violation;
 
@@ -65,6 +66,25 @@ const findViolation = async (run: JudgedRun, orders: SerialOrders, outcome: Tria
   }
   orders.learnLargeIds(serial);
   return orders.violationIn(outcome);
+};
+
+/**
+ * Returns the race of a run, if any. An outdated entry of a cache is none if the application knows
+ * that it is outdated, as by a version. To see that, the run is repeated, and ends with the requests
+ * that fill the cache.
+ */
+const findViolation = async (
+  run: JudgedRun,
+  orders: SerialOrders,
+  outcome: TrialOutcome,
+  isLate: boolean,
+) => {
+  const view = (of: TrialOutcome) => (isLate ? atEnd(of) : of);
+  const violation = await compareWithIds(run, orders, view(outcome));
+  if (!violation?.isStale || orders.readers.length === 0) return violation;
+
+  const probed = await run.repeat(outcome.seed, { names: orders.readers, isLate });
+  return probed === null ? violation : compareWithIds(run, orders, view(probed));
 };
 
 class Oracle {
@@ -111,7 +131,7 @@ class Oracle {
     const key = `${run.seed}; ${trial.key}; ${judgement.violation?.sentence}`;
     if (judgement.violation === null || this.#confirmed.has(key)) return judgement;
 
-    const reseeded = await this.#compare(run, await run.reseed(run.seed === 1 ? 2 : 1), all);
+    const reseeded = await this.#compare(run, await run.repeat(run.seed === 1 ? 2 : 1), all);
     if (reseeded.violation !== null) {
       this.#confirmed.add(key);
       return judgement;
@@ -140,7 +160,7 @@ class Oracle {
       const ignored = [...orders.ignored, ...(late?.ignored ?? [])];
       return { orders, ignored, doubt, violation };
     };
-    const violation = await findViolation(run, orders, outcome);
+    const violation = await findViolation(run, orders, outcome, false);
     const isRareEvent = seeds.length > SERIAL_REPEATS[1] && violation === null;
     if (orders.doubt !== null && !isRareEvent) return conclude(orders.doubt, null);
 
@@ -149,7 +169,7 @@ class Oracle {
     const isUnfinished = tables.length > 0 && tables.every((table) => imminent.has(table));
     if (violation !== null && !isUnfinished) return conclude(null, violation);
 
-    const lateViolation = late ? await findViolation(run, late, atEnd(outcome)) : null;
+    const lateViolation = late ? await findViolation(run, late, outcome, true) : null;
     if (
       lateViolation === null &&
       tables.some((table) => endless.has(table) || late?.ignored.has(table))

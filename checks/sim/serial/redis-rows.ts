@@ -1,18 +1,19 @@
 /**
- * Turns the data of Redis into rows, and tells data from caches, locks, sessions and rate limiters,
+ * Turns the data of Redis into rows, and tells data from caches and counts of requests,
  * which correct runs fill differently. The keys that differ only in ids form one table, such as
  * `redis:cart:*`. It has a row for each string, and for each item of a collection.
  */
 import { chunks, groupedBy } from "../../base/collections.ts";
 import type { RedisKeySnapshot } from "../redis/real/snapshot.ts";
-import { type FlatRow, flattenRows, rowsNotIn } from "./cells.ts";
-import { parsedIfCompound, withoutIdSegments, wordTest } from "./texts.ts";
+import { bareValue, type FlatRow, flattenRows, rowsNotIn } from "./cells.ts";
+import { hasTimestamp, parsedIfCompound, withoutIdSegments, wordTest } from "./texts.ts";
 
 const isCacheName = wordTest("cached? memo miss misses");
 const isLimiterName = wordTest("rate-limit(?:er)? rate limiter rl throttle bucket");
 const isStatisticName = wordTest("stat metric request hit visit view attempt call log seq id");
+export const isSessionName = wordTest("session sess");
 
-const itemRowsOf = ({ type, items }: RedisKeySnapshot): readonly Record<string, unknown>[] => {
+const itemRowsOf = (type: string, items: readonly string[]): readonly Record<string, unknown>[] => {
   if (type === "hash")
     return chunks(items, 2).map(([field, value]) => ({ field, value: parsedIfCompound(value!) }));
   if (type === "zset")
@@ -25,17 +26,11 @@ export const redisRowsOf = (
   keys: readonly RedisKeySnapshot[],
   ignore: readonly string[],
 ): readonly FlatRow[] =>
-  keys.flatMap((snapshot) => {
-    const { database, key, type, expires, isCounter } = snapshot;
+  keys.flatMap(({ database, items, ...facts }) => {
+    const { key, type } = facts;
     const table = `${server}:${withoutIdSegments(key)}`;
-    return itemRowsOf(snapshot).flatMap((item) => {
-      const redis = {
-        key,
-        type,
-        expires,
-        isCounter,
-        slot: JSON.stringify([database, key, item["field"]]),
-      };
+    return itemRowsOf(type, items).flatMap((item) => {
+      const redis = { ...facts, slot: JSON.stringify([database, key, item["field"]]) };
       const rows = flattenRows(
         [[table, [{ ...(database > 0 && { database }), key, ...item }]]],
         ignore,
@@ -53,15 +48,22 @@ interface RedisAccess {
 
 const slotsOf = (rows: readonly FlatRow[]) => new Set(rows.map(({ redis }) => redis?.slot));
 
+const countIn = (row: FlatRow | undefined): number => {
+  const cell = row?.cells.find(({ name }) => name === "value");
+  return cell === undefined ? NaN : Number(bareValue(cell));
+};
+
 /**
  * Classifies tables by what requests do to their keys. A key is *updated* if it is incremented, or read
- * and then changed. It is *filled* if it is found missing and then written.
+ * and then changed. It is *filled* if it is found missing and then written. A counter holds a *quantity* if a request
+ * decreases it, as no count of requests does.
  */
 const usesIn = (accesses: readonly RedisAccess[]) => {
   const uses = {
     updated: new Set<string>(),
     filled: new Set<string>(),
     deleted: new Set<string>(),
+    quantities: new Set<string>(),
   };
   for (const { before, after, readKeys } of accesses) {
     const old = slotsOf(before);
@@ -71,6 +73,10 @@ const usesIn = (accesses: readonly RedisAccess[]) => {
       else if (redis && readKeys.includes(redis.key))
         uses[old.has(redis.slot) ? "updated" : "filled"].add(table);
     for (const { table, redis } of before) if (!kept.has(redis?.slot)) uses.deleted.add(table);
+    for (const row of after.filter(({ redis }) => redis?.isCounter)) {
+      const earlier = before.find(({ redis }) => redis?.slot === row.redis!.slot);
+      if (countIn(row) < (countIn(earlier) || 0)) uses.quantities.add(row.table);
+    }
   }
   return uses;
 };
@@ -81,12 +87,20 @@ const redisTablesOf = (rows: readonly FlatRow[]) =>
     ({ table }) => table,
   );
 
-/**
- * Whether a Redis row seems to count requests, as a rate limiter does. Even a refused or repeated
- * request may change such a row.
- */
+/** Whether a Redis row is named like a statistic or a rate limiter. */
 export const countsRequests = ({ table, redis }: FlatRow): boolean =>
-  redis !== undefined && (redis.expires || isStatisticName(table) || isLimiterName(table));
+  redis !== undefined && (isStatisticName(table) || isLimiterName(table));
+
+/** A table, or its column of values, that is not compared as data. */
+export interface RedisPart {
+  readonly table: string;
+  readonly part: string;
+  /**
+   * The entries of a `cache` may be missing, and are compared one by one (`caches.ts`). A `tally`
+   * records requests and their timing, so it differs between correct runs.
+   */
+  readonly role: "cache" | "tally";
+}
 
 /** Learns from serial runs how an application uses its keys. */
 export class RedisUsage {
@@ -105,35 +119,56 @@ export class RedisUsage {
   /**
    * The tables and columns in which two runs may differ without a race.
    * @param readKeys the keys that the first run has read.
+   * @param hasExtraRequest whether the first run has a refused or repeated request more.
    */
   incidentalParts(
     actual: readonly FlatRow[],
     serial: readonly FlatRow[],
     readKeys: readonly string[],
-  ): readonly string[] {
-    const { updated, filled, deleted } = this.#uses;
+    hasExtraRequest: boolean,
+  ): readonly RedisPart[] {
+    const { updated, filled, deleted, quantities } = this.#uses;
     const countKeys = (rows: readonly FlatRow[], table: string): number =>
       new Set(rows.flatMap((row) => (row.table === table ? row.redis!.key : []))).size;
 
-    return [...redisTablesOf([...actual, ...serial])].flatMap(([table, rows]) => {
-      const { key, type } = rows[0]!.redis!;
-      if (isCacheName(key) || this.#isBookkeeping(table)) return table;
-
+    return [...redisTablesOf([...actual, ...serial])].flatMap(([table, rows]): RedisPart | [] => {
+      const cache = { table, part: table, role: "cache" } as const;
+      const tally = { ...cache, role: "tally" } as const;
+      const facts = rows.map(({ redis }) => redis!);
+      const { key, type } = facts[0]!;
+      const expires = facts.some((fact) => fact.expires);
+      const isRead = facts.some((fact) => readKeys.includes(fact.key));
+      const isCount = facts.some((fact) => fact.isCounter) && !quantities.has(table);
       const isUpdated = updated.has(table);
       const isCollection = type !== "string" && type !== "hash";
+
+      if (this.#isBookkeeping(table)) return tally;
+      if (isCacheName(key)) return isCount && !isRead ? tally : cache;
+      if (hasExtraRequest && (countsRequests(rows[0]!) || (expires && isSessionName(table))))
+        return tally;
       // A table starts with the name of its host, and a host named `cache` may hold data too.
-      if (isCacheName(table) && !isUpdated && !isCollection) return table;
-      if (isLimiterName(table) || rows.some(({ redis }) => redis!.expires)) {
-        // A sorted set that expires is the usual sliding window, whose members depend on the time.
+      if (isCacheName(table) && !isUpdated && !isCollection) return cache;
+
+      if (expires || isLimiterName(table)) {
+        // Sliding windows and token buckets depend on the time between requests.
+        const isScripted = !isRead && facts.every((fact) => fact.isScripted);
+        const isScriptedCount = isScripted && rows.every((row) => !Number.isNaN(countIn(row)));
+        const hasTime = rows.some(({ cells }) => cells.some(({ json }) => hasTimestamp(json)));
+        if ((type === "zset" || isScripted) && isLimiterName(table)) return tally;
+        if (type === "zset" ? hasTime : isScriptedCount && (hasTime || hasExtraRequest))
+          return tally;
+
         const isData = isCollection ? type !== "zset" : isUpdated;
-        return isData && countKeys(actual, table) === countKeys(serial, table) ? [] : table;
+        const hasSameKeys = countKeys(actual, table) === countKeys(serial, table);
+        if (isData && hasSameKeys && !hasExtraRequest) return [];
+        return isCount && !filled.has(table) ? tally : cache;
       }
 
       if (isUpdated) return [];
-      if (!this.#tables.has(table)) return readKeys.includes(key) ? table : [];
+      if (!this.#tables.has(table)) return isRead ? cache : [];
       if (!filled.has(table)) return [];
-      if (deleted.has(table)) return table;
-      return this.#isRetry || isCollection ? [] : `${table}.value`;
+      if (deleted.has(table)) return cache;
+      return this.#isRetry || isCollection ? [] : { ...cache, part: `${table}.value` };
     });
   }
 

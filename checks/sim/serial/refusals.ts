@@ -2,8 +2,9 @@
 import { groupedBy } from "../../base/collections.ts";
 import { truncated } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
+import { UNKNOWN_FOOTPRINT } from "../postgres/footprints.ts";
 import { changedRows, type FlatRow, rowsNotIn } from "./cells.ts";
-import { countsRequests } from "./redis-rows.ts";
+import { countsRequests, isSessionName } from "./redis-rows.ts";
 import {
   effectiveStatus,
   isIndefinite,
@@ -11,6 +12,7 @@ import {
   type RaceReply,
   raceReplyText,
 } from "./replies.ts";
+import type { TimedStatement } from "./conflicts.ts";
 import { withoutTimes, wordTest } from "./texts.ts";
 
 /** One request of a serial run, with the rows before and after it. */
@@ -19,23 +21,83 @@ export interface SerialCall {
   readonly reply: RaceReply;
   readonly before: readonly FlatRow[];
   readonly after: readonly FlatRow[];
+  /** The keys of Redis that the request has read. */
+  readonly readKeys: readonly string[];
+  readonly statements: readonly TimedStatement[];
 }
 
 /** Recognises the tables that an application writes even for a request that it turns away. */
 const isRequestLog = wordTest("log audit session sess visit hit metric limit throttle");
 
-const isData = ({ table, redis }: FlatRow): boolean => !isRequestLog(table) && !redis?.expires;
+/** Those of them that hardly any application keeps for their own sake. */
+const isMiddlewareName = wordTest(`log audit session sess csrf limit limiter throttle rl
+  ^(?:redis-)?(?:http-|api-)?request`);
+/** Recognises what a sign-up, a logout or a new password changes, which lead to the login page. */
+const isAccountName = wordTest(`user account member customer profile credential password identity
+  identities invite invitation registration sign-up verification reset person people`);
+/** Recognises more pages than `effectiveStatus` does, since a wrong guess here hides no race. */
+const isGatePage = wordTest(`log-on sign-on auth authenticate oauth2? sso saml oidc openid idp
+  next return-(?:to|url) redirect-(?:to|ur[il]) callback-url continue`);
+const asksToLogIn = wordTest(`type-password please-(?:log|sign)-in (?:log|sign)-in-required
+  (?:title|h1)-(?:log|sign)-in not-(?:logged|signed)-in (?:un|not-)auth(?:orized|enticated)`);
+
+export const isData = ({ table, redis }: FlatRow): boolean =>
+  !isRequestLog(table) && !redis?.expires;
+
+/** Whether a request is redirected to log in, and has changed no account. */
+const isSentToLogin = ({ reply, before, after }: SerialCall): boolean =>
+  reply.location !== undefined &&
+  (effectiveStatus(reply) === 401 || isGatePage(reply.location)) &&
+  !changedRows(before, after, withoutTimes).some(
+    (row) => isData(row) && (effectiveStatus(reply) !== 401 || isAccountName(row.table)),
+  );
 
 /**
  * Whether the application has refused a request. Some replies only look like refusals: a sign-up
  * may redirect to the login page, and a GraphQL reply may have data beside its errors. Such a
  * request counts as accepted if it has changed data.
  */
-const isRefused = ({ reply, before, after }: SerialCall): boolean => {
+const isRefused = (call: SerialCall): boolean => {
+  if (isSentToLogin(call)) return true;
+
+  const { reply, before, after } = call;
   const { data, errors } = isRecord(reply.body) ? reply.body : {};
   const isPartial = errors !== undefined && isRecord(data) && Object.values(data).some(Boolean);
   const isAmbiguous = reply.status < 400 && (isPartial || reply.location !== undefined);
   return effectiveStatus(reply) >= 400 && !(isAmbiguous && changedRows(before, after).some(isData));
+};
+
+/** Whether a request is refused without changing existing data. */
+const isRefusedInVain = (call: SerialCall): boolean =>
+  isSentToLogin(call) ||
+  (isRefused(call) &&
+    !rowsNotIn(call.before, call.after, withoutTimes).some(
+      (row) => isData(row) && !countsRequests(row),
+    ));
+
+/**
+ * Whether a request shows no sign of having got past the middleware, whatever its status: it has
+ * changed no data, and it has either got a login form or used only logs, sessions and rate limiters.
+ */
+const staysInMiddleware = ({ reply, before, after, statements }: SerialCall): boolean => {
+  const changes = changedRows(before, after, withoutTimes);
+  if (typeof reply.body === "string" && asksToLogIn(reply.body))
+    return !changes.some((row) => isData(row) && !countsRequests(row));
+
+  const used = statements.flatMap(({ footprint }) =>
+    footprint === "commit" || footprint === UNKNOWN_FOOTPRINT
+      ? []
+      : [...footprint.reads, ...footprint.writes],
+  );
+  // An atomic counter alone may be what the service is for.
+  const isCounted = ({ redis }: FlatRow): boolean => redis?.isCounter === true;
+  const isCounterService = reply.status < 300 && changes.length > 0 && changes.every(isCounted);
+  return (
+    !isCounterService &&
+    !rowsNotIn(before, after, withoutTimes).some(({ table }) => isSessionName(table)) &&
+    used.every(isMiddlewareName) &&
+    changes.every((row) => isMiddlewareName(row.table) || (isCounted(row) && countsRequests(row)))
+  );
 };
 
 const byRequest = (calls: readonly SerialCall[]) => [...groupedBy(calls, ({ name }) => name)];
@@ -44,17 +106,20 @@ export const alwaysRefusedAmong = (calls: readonly SerialCall[]): readonly strin
   byRequest(calls).flatMap(([name, own]) => (own.every(isRefused) ? name : []));
 
 /**
- * Whether all requests are refused without changing existing data. Refusals that update data or
- * affect each other, such as failed logins that lock an account, are worth a test.
+ * Whether no request reaches the code under test. Refusals that update data or affect each other,
+ * such as failed logins that lock an account, are worth a test.
+ * @param hasLateWork whether a request leaves work behind, which middleware does not.
  */
-export const areAllTurnedAway = (calls: readonly SerialCall[]): boolean =>
-  calls.every(isRefused) &&
-  !calls.some(({ before, after }) =>
-    rowsNotIn(before, after, withoutTimes).some((row) => isData(row) && !countsRequests(row)),
-  ) &&
-  byRequest(calls).every(
-    ([, own]) => new Set(own.map(({ reply }) => effectiveStatus(reply))).size === 1,
+export const areAllTurnedAway = (calls: readonly SerialCall[], hasLateWork: boolean): boolean => {
+  const traceOf = ({ reply, before, after }: SerialCall): string =>
+    reply.status < 400 && !isSoftRefusal(reply)
+      ? `${reply.status} ${changedRows(before, after).length > 0}`
+      : `${effectiveStatus(reply)}`;
+  return (
+    calls.every((call) => isRefusedInVain(call) || (!hasLateWork && staysInMiddleware(call))) &&
+    byRequest(calls).every(([, own]) => new Set(own.map(traceOf)).size === 1)
   );
+};
 
 /**
  * Describes a request that fails in every serial order; null if there is none. A refusal that
@@ -70,10 +135,12 @@ export const findFailingRequest = (calls: readonly SerialCall[]): string | null 
   return `${name} fails in every serial order, with ${raceReplyText(reply)}${body}`;
 };
 
-const hasFailed = ({ reply, before, after }: SerialCall): boolean => {
+const hasFailed = (call: SerialCall): boolean => {
+  const { reply, before, after } = call;
   if (isIndefinite(reply) || reply.status === 404) return true;
 
   const changes = changedRows(before, after);
-  if (reply.status < 400) return effectiveStatus(reply) === 401 && changes.length === 0;
+  if (reply.status < 400)
+    return (effectiveStatus(reply) === 401 || isSentToLogin(call)) && changes.length === 0;
   return !changes.some((row) => row.origin === undefined || isData(row));
 };

@@ -80,12 +80,24 @@ export const isIndefinite = ({ status }: RaceReply): boolean => status === 0 || 
 /**
  * The text by which replies are compared. It leaves out the wording of an error, since a check and
  * the constraint behind it often word one refusal differently.
+ * @param varying the indices of the random segments of a redirect's target.
  */
-export const replyKey = (reply: RaceReply, hasLocation = true): string => {
-  const { status, location = "" } = reply;
+export const replyKey = (reply: RaceReply, varying: readonly number[] = []): string => {
+  const { status } = reply;
   if (isSoftRefusal(reply))
     return `${status} ${effectiveStatus(reply) < 500 ? "refused" : "failed"}`;
-  return `${status} ${hasLocation ? withoutIdSegments(location) : ""}`;
+  return `${status} ${segmentsOf(reply)
+    .map((segment, at) => (varying.includes(at) ? "*" : segment))
+    .join("/")}`;
+};
+
+const segmentsOf = ({ location = "" }: RaceReply): readonly string[] =>
+  withoutIdSegments(location).split(/[/?&=#]/);
+
+/** The indices of the segments in which the targets of two redirects differ. */
+export const differingSegments = (reply: RaceReply, other: RaceReply): readonly number[] => {
+  const others = segmentsOf(other);
+  return segmentsOf(reply).flatMap((segment, at) => (segment === others[at] ? [] : at));
 };
 
 export const raceReplyText = (reply: RaceReply): string => {

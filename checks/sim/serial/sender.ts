@@ -44,8 +44,16 @@ const CLOCK_SHIFT = 3_661_001;
 /** The shifts repeat after this many seeds, so that a large seed gives a plausible date. */
 const CLOCK_SHIFTS = 1_000;
 
+/** Requests that follow a pair, to show whether the application still uses an entry of a cache. */
+export interface CacheProbe {
+  readonly names: readonly string[];
+  /** Whether they follow the late work. */
+  readonly isLate: boolean;
+}
+
 /** The replies and rows that a run's requests have led to. It is plain data, and outlives the run. */
 export interface TrialOutcome {
+  readonly seed: number;
   readonly replies: readonly RaceReply[];
   /** The rows before the requests, and after them. A serial run also has those in between. */
   readonly states: readonly (readonly FlatRow[])[];
@@ -60,6 +68,8 @@ export interface TrialOutcome {
     readonly clock: RunClock;
     readonly readKeys: readonly string[];
   };
+  /** The rows after a `CacheProbe`, and the keys that it has read. */
+  readonly probed?: { readonly rows: readonly FlatRow[]; readonly readKeys: readonly string[] };
   readonly hadFault: boolean;
   readonly clock: RunClock;
 }
@@ -82,6 +92,7 @@ export class RaceSender {
   lateStatements: readonly TimedStatement[] = [];
   /** Whether the sequences skip values before the requests, which shows where their ids end up. */
   skipsIds = false;
+  probe: CacheProbe | undefined;
   isDone = false;
   /** The ms from the first request to the last reply. */
   span = 0;
@@ -114,7 +125,8 @@ export class RaceSender {
       if (process.number > 0) process.refuse("the client of w.races must not crash");
       this.#process = process;
       this.#prepared = prepared;
-      this.outcome = await this.#sendAll();
+      const outcome = await this.#sendAll();
+      this.outcome = outcome && this.probe ? await this.#sendProbe(outcome, this.probe) : outcome;
       this.isDone = true;
     };
     this.#run = app.addClient("clients", main, 0).run;
@@ -172,9 +184,17 @@ export class RaceSender {
     if (!states.every((rows) => rows !== null)) return null;
 
     const { keys } = this.#reader;
-    const outcome = { replies, states, statements, readKeys, keys, clock: this.#clock };
+    const outcome = {
+      seed: run.seed,
+      replies,
+      states,
+      statements,
+      readKeys,
+      keys,
+      clock: this.#clock,
+    };
     if (kind === "patient") await this.#watch(initial ?? states[0]!, states.at(-1)!);
-    else if (this.lateWait > 0) {
+    else if (this.lateWait > 0 && this.probe?.isLate !== false) {
       this.lateFrom = run.now;
       this.lateStatements = this.#recordStatements(run.setUpUntil);
       await this.#wait(this.lateWait, "have waited for late work");
@@ -183,6 +203,16 @@ export class RaceSender {
       return late && { ...outcome, hadFault: this.#hadFault, late };
     }
     return { ...outcome, hadFault: this.#hadFault };
+  }
+
+  async #sendProbe(outcome: TrialOutcome, { names }: CacheProbe): Promise<TrialOutcome> {
+    this.#run.choices.isQuiet = true;
+    for (const [turn, name] of names.entries()) await this.#send(name, turn);
+
+    const rows = await this.#settle(await this.#read());
+    return rows === null
+      ? outcome
+      : { ...outcome, probed: { rows, readKeys: this.#takeReadKeys() } };
   }
 
   /** Reads the rows at fixed times after the request, so that snapshots of different runs line up. */

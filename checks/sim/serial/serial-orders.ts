@@ -10,6 +10,7 @@ import { counted, listed } from "../../base/text.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
 import { raceAdvice } from "./advice.ts";
 import type { BackgroundWork } from "./background.ts";
+import { CacheComparison, findReaders, type CacheReaders } from "./caches.ts";
 import { changedRows, columnValuesOf, type FlatRow, flattenRows, isPartOf } from "./cells.ts";
 import { findPairConflicts, type PairConflicts } from "./conflicts.ts";
 import { type RowDifference, rowDifferences } from "./difference.ts";
@@ -21,10 +22,17 @@ import {
   maskRows,
   type RowsAfter,
 } from "./generated.ts";
-import { countsRequests, RedisUsage } from "./redis-rows.ts";
-import { alwaysRefusedAmong, areAllTurnedAway, findFailingRequest } from "./refusals.ts";
+import { findUnpredictable, type Omission } from "./omissions.ts";
+import { type RedisPart, RedisUsage } from "./redis-rows.ts";
+import {
+  alwaysRefusedAmong,
+  areAllTurnedAway,
+  findFailingRequest,
+  type SerialCall,
+} from "./refusals.ts";
 import { haveSameForm } from "./renaming.ts";
 import {
+  differingSegments,
   effectiveStatus,
   isIndefinite,
   isSoftRefusal,
@@ -53,6 +61,15 @@ export interface RaceViolation {
   readonly ignorable?: readonly string[];
   /** The tables that differ from that order. */
   readonly tables: readonly string[];
+  /** Whether only entries of caches are wrong. */
+  readonly isStale: boolean;
+}
+
+/** How a run differs from one serial order. */
+interface Miss {
+  readonly serial: Ending;
+  readonly rows: readonly RowDifference[];
+  readonly lines: readonly string[];
 }
 
 /** The result of one run after some of its requests, whose indices are the keys of `replies`. */
@@ -67,7 +84,7 @@ export class SerialOrders {
   /** Why these serial runs are no basis for a verdict; null if they are. */
   readonly doubt: string | null;
   /** The columns with values that are not compared, and those with ids that are renamed. */
-  readonly ignored = new Set<string>();
+  readonly ignored = new Map<string, Omission>();
   readonly renamed = new Set<string>();
   /** The statuses of each order, such as `201 then 409`. */
   readonly statuses: readonly string[];
@@ -77,6 +94,8 @@ export class SerialOrders {
   readonly background: BackgroundWork;
   /** The requests that every serial order refuses. */
   readonly refused: readonly string[];
+  /** The requests that only fill a cache. */
+  readonly readers: readonly string[];
   /** Null for a retry, which has only one serial order. */
   readonly conflicts: PairConflicts | null;
   readonly #trial: RaceTrial;
@@ -92,8 +111,13 @@ export class SerialOrders {
   readonly #endings: readonly Ending[];
   readonly #redis: RedisUsage;
   readonly #overwritten: ReadonlySet<string>;
-  /** The tables, columns and redirects that are left out because they vary without any race. */
+  readonly #readers: CacheReaders;
+  /** The tables that some comparison has taken for caches. */
+  readonly #caches = new Set<string>();
+  /** The tables and columns that are left out because they vary without any race. */
   readonly #varying = new Set<string>();
+  /** For each request, the random segments in the target of its redirect. */
+  readonly #randomSegments: number[][];
   #dependsOnIds = false;
   #withLargeIds: readonly Ending[] | null = null;
 
@@ -115,6 +139,9 @@ export class SerialOrders {
     const calls = serial.flatMap((runs) => this.#callsOf(runs));
     this.#redis = new RedisUsage(calls, this.#isRetry);
     this.#overwritten = findOverwrittenColumns(calls);
+    this.#readers = findReaders(calls);
+    this.readers = this.#readers.names;
+    this.#randomSegments = names.map(() => []);
 
     const repeats = range(names.length + 1)
       .toReversed()
@@ -132,8 +159,11 @@ export class SerialOrders {
     this.#endings = unexplained === null ? repeats.map(([first]) => first!) : repeats.flat();
     for (const { cells } of this.#endings.flatMap((ending) => mask(ending).rows))
       for (const { column, id, isIgnored } of cells)
-        if (isIgnored) this.ignored.add(column);
+        if (isIgnored && !this.ignored.has(column)) this.ignored.set(column, "generated");
         else if (id !== undefined) this.renamed.add(column);
+    for (const column of findUnpredictable(calls, this.#generated, this.#unsteady))
+      if (![...this.ignored].some(([part, why]) => why !== "generated" && isPartOf(column, part)))
+        this.ignored.set(column, "unknown");
 
     const statements = serial.map(({ outcomes }) => outcomes[0]!.statements);
     this.conflicts = serial.length > 1 ? findPairConflicts(names, statements) : null;
@@ -141,10 +171,12 @@ export class SerialOrders {
     this.hasEffect =
       background.wait > 0 ||
       calls.some(({ before, after }) =>
-        changedRows(before, after).some(({ origin, table }) => !origin || !this.ignored.has(table)),
+        changedRows(before, after).some(
+          ({ origin, table }) => !origin || !(this.ignored.has(table) || this.#caches.has(table)),
+        ),
       );
     this.refused = alwaysRefusedAmong(calls);
-    this.isTurnedAway = areAllTurnedAway(calls);
+    this.isTurnedAway = areAllTurnedAway(calls, background.wait > 0 || background.endless.size > 0);
     this.statuses = [
       ...new Set(
         serial.map(({ outcomes }) => outcomes[0]!.replies.map(raceReplyText).join(" then ")),
@@ -183,21 +215,30 @@ export class SerialOrders {
 
     const actual = this.#endingOf(outcome, all, states.at(-1)!);
     const net = { ...actual, rows: actual.rows.filter(({ isUndone }) => !isUndone) };
-    const misses = [];
+    const misses: Miss[] = [];
+    const matches: Ending[] = [];
     for (const serial of this.#endings) {
       if (!all.every((at) => serial.replies.has(at) || mayBeLeftOut(replies[at]!))) continue;
       const compared = [...serial.replies.keys()].filter(isCompared);
       const miss = this.#compare(actual, serial, compared);
-      if (miss.lines.length === 0) return null;
       const hasUndone = net.rows.length < actual.rows.length;
       const netSerial = { ...serial, rows: serial.rows.filter(({ isUndone }) => !isUndone) };
-      if (hasUndone && this.#compare(net, netSerial, compared).lines.length === 0) return null;
-      misses.push({ ...miss, serial });
+      if (miss.lines.length === 0) matches.push(serial);
+      else if (hasUndone && this.#compare(net, netSerial, compared).lines.length === 0)
+        matches.push(netSerial);
+      else misses.push({ ...miss, serial });
+      if (matches.length > 0 && this.#cachesIn(actual, matches).length === 0) return null;
     }
+    if (matches.length === 0) return this.#violationOf(replies, misses, false);
 
+    const stale = this.#compareCaches(actual, matches, outcome.probed);
+    return stale === null ? null : this.#violationOf(replies, [stale], true);
+  }
+
+  #violationOf(replies: readonly RaceReply[], misses: Miss[], isStale: boolean): RaceViolation {
     misses.sort((a, b) => a.rows.length - b.rows.length || a.lines.length - b.lines.length);
     const { serial, rows, lines } = misses[0]!;
-    const refusals = all
+    const refusals = range(replies.length)
       .filter((at) => !serial.replies.has(at) && !isIndefinite(replies[at]!))
       .map(
         (at) =>
@@ -219,7 +260,42 @@ export class SerialOrders {
       tables: [...new Set(rows.map(({ table }) => table))],
       differences: [...shown, ...refusals, ...advice],
       ignorable,
+      isStale,
     };
+  }
+
+  /** The tables of a run that are caches. After a fault, Redis is not compared. */
+  #cachesIn(actual: Ending, matches: readonly Ending[]): readonly string[] {
+    return matches
+      .flatMap((serial) => (actual.hadFault ? [] : this.#redisParts(actual, serial)))
+      .flatMap(({ table, role }) => (role === "cache" && !this.#varying.has(table) ? table : []));
+  }
+
+  /** @param matches the serial orders that explain all of a run but its caches. */
+  #compareCaches(
+    actual: Ending,
+    matches: readonly Ending[],
+    probed: TrialOutcome["probed"],
+  ): Miss | null {
+    const caches = this.#cacheComparison(actual, matches);
+    const { stale, undecided } = caches.judge({
+      complete: this.#endings.filter(({ replies }) => replies.size === this.#names.length),
+      hasExtraRequest: matches.every(({ replies }) => replies.size < actual.replies.size),
+      isRetry: this.#isRetry,
+      quiet: this.#settings.quiet,
+      probed: probed && { ...probed, versioned: this.#readers.versioned },
+    });
+    for (const table of undecided) this.ignored.set(table, "unknown");
+    return stale && { ...stale, lines: stale.rows.map(({ line }) => line) };
+  }
+
+  #cacheComparison(actual: Ending, matches: readonly Ending[]): CacheComparison<Ending> {
+    return new CacheComparison(actual, matches, {
+      tables: this.#cachesIn(actual, matches),
+      generated: this.#generated,
+      unsteady: this.#unsteady,
+      agree: (own, serial, table) => this.#compare(own, serial, [], table).rows.length === 0,
+    });
   }
 
   /** @param all the differences from each serial order. */
@@ -274,18 +350,24 @@ export class SerialOrders {
     return { replies, rows: all, before, clock, hadFault, readKeys: run.readKeys.flat() };
   }
 
-  /** @param compared the indices of the requests whose replies count. */
-  #compare(actual: Ending, serial: Ending, compared: readonly number[]) {
+  /**
+   * @param compared the indices of the requests whose replies count.
+   * @param cache a cache that is to be compared like data.
+   */
+  #compare(actual: Ending, serial: Ending, compared: readonly number[], cache?: string) {
     const statuses = compared.flatMap((at) => {
       const got = actual.replies.get(at)!;
       const expected = serial.replies.get(at)!;
-      const hasLocation = !this.#varying.has(`${this.#names[at]}.location`);
-      if (replyKey(got, hasLocation) === replyKey(expected, hasLocation)) return [];
+      const random = this.#randomSegments[at];
+      if (replyKey(got, random) === replyKey(expected, random)) return [];
       return `${this.#names[at]} got ${raceReplyText(got)} instead of ${raceReplyText(expected)}`;
     });
 
-    const omitted = this.#omittedParts(actual, serial);
-    for (const part of omitted) this.ignored.add(part);
+    const incidental = this.#redisParts(actual, serial).filter(({ table }) => table !== cache);
+    for (const { table, role } of incidental)
+      if (role === "cache") this.#caches.add(table);
+      else if (!this.ignored.has(table)) this.ignored.set(table, "tally");
+    const omitted = [...this.#varying, ...incidental.map(({ part }) => part)];
     const select = (row: MaskedRow): MaskedRow | [] => {
       const { table, cells } = row;
       if (omitted.includes(table) || (isReply(table) && !compared.map(replyTable).includes(table)))
@@ -340,15 +422,9 @@ export class SerialOrders {
     return renamed;
   }
 
-  /** The tables and columns in which two runs may differ without a race. */
-  #omittedParts(actual: Ending, serial: Ending): readonly string[] {
+  #redisParts(actual: Ending, serial: Ending): readonly RedisPart[] {
     const hasExtraRequest = this.#isRetry || serial.replies.size < actual.replies.size;
-    const counters = hasExtraRequest ? [...actual.rows, ...serial.rows].filter(countsRequests) : [];
-    return [
-      ...this.#varying,
-      ...this.#redis.incidentalParts(actual.rows, serial.rows, actual.readKeys),
-      ...counters.map(({ table }) => table),
-    ];
+    return this.#redis.incidentalParts(actual.rows, serial.rows, actual.readKeys, hasExtraRequest);
   }
 
   /**
@@ -361,7 +437,7 @@ export class SerialOrders {
   }
 
   /**
-   * Leaves out the redirects, external rows and late work that differ between repeats, or never stop
+   * Leaves out the parts of redirects, external rows and late work that differ between repeats, or never stop
    * changing. If only the contents of external rows vary, their number is still compared.
    */
   #leaveOutVarying(repeats: readonly (readonly Ending[])[], isLate: boolean): void {
@@ -369,30 +445,42 @@ export class SerialOrders {
     const origins = new Map(
       repeats.flat().flatMap(({ rows }) => rows.map((row) => [row.table, row.origin])),
     );
+    const leaveOut = (part: string): void => {
+      this.#varying.add(part);
+      this.ignored.set(
+        part,
+        [...endless].some((table) => isPartOf(part, table)) ? "endless" : "unknown",
+      );
+    };
     for (const table of endless)
-      if (isLate || (origins.get(table) && imminent.has(table))) this.#varying.add(table);
+      if (isLate || (origins.get(table) && imminent.has(table))) leaveOut(table);
 
     for (const [first, ...others] of repeats)
       for (const other of others) {
-        for (const [at, reply] of other.replies)
-          if (reply.location && replyKey(reply) !== replyKey(first!.replies.get(at)!))
-            this.#varying.add(`${this.#names[at]}.location`);
+        for (const [at, reply] of other.replies) {
+          const random = reply.location ? differingSegments(reply, first!.replies.get(at)!) : [];
+          this.#randomSegments[at]!.push(...random);
+          if (random.length > 0) this.ignored.set(`${this.#names[at]}.location`, "generated");
+        }
 
         const differing = () => this.#compare(other, first!, []).rows.map(({ table }) => table);
         for (const table of differing().filter((name) => origins.get(name)))
-          this.#varying.add(`${table}.${origins.get(table) === "call" ? "body" : "value"}`);
-        for (const table of differing()) if (isLate || origins.get(table)) this.#varying.add(table);
+          leaveOut(`${table}.${origins.get(table) === "call" ? "body" : "value"}`);
+        for (const table of differing()) if (isLate || origins.get(table)) leaveOut(table);
+        for (const table of this.#cacheComparison(other, [first!]).conflictingTables())
+          leaveOut(table);
       }
   }
 
-  #callsOf({ order, outcomes }: SerialRuns) {
-    const { replies, states, readKeys } = outcomes[0]!;
+  #callsOf({ order, outcomes }: SerialRuns): readonly SerialCall[] {
+    const { replies, states, readKeys, statements } = outcomes[0]!;
     return order.map((at, position) => ({
       name: this.#names[at]!,
       reply: replies[position]!,
       before: this.background.withoutJobs(states[position]!),
       after: this.background.withoutJobs(states[position + 1]!),
       readKeys: readKeys[position]!,
+      statements: statements[position] ?? [],
     }));
   }
 

@@ -5,6 +5,8 @@ import { isCompound, orNull } from "../../base/values.ts";
 export const TIMESTAMPS =
   /\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d[\d:.]*(?:Z|[+-]\d\d:?\d\d)?)?|(?<![\d.])[1-4]\d{9}(?:\d{3})?(?!\d)/g;
 
+export const hasTimestamp = (text: string): boolean => text.search(TIMESTAMPS) >= 0;
+
 export const withoutTimes = (text: string): string =>
   text.replaceAll(TIMESTAMPS, "*").replaceAll(/\d?\d:\d\d(?::[\d.]+)?/g, "*");
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { simulate } from "../../../checks/sim.ts";
-import { CORRECT } from "./services/correct.ts";
+import { CORRECT, UNDECIDED } from "./services/correct.ts";
 import { serviceWorld } from "./services/world.ts";
 
 test.each(Object.entries(CORRECT))("no alarm is raised by %s", async (name, { options, says }) => {
@@ -8,4 +8,12 @@ test.each(Object.entries(CORRECT))("no alarm is raised by %s", async (name, { op
 
   expect(report).toMatchObject({ verdict: "nothing-found", reason: null, vacuity: [] });
   expect(report.assumptions.join()).toContain(says ?? "or at redis or api.test");
+  expect(report.assumptions.join()).not.toContain("could not be compared");
+});
+
+test.each(Object.entries(UNDECIDED))("a question stays open with %s", async (name, { says }) => {
+  const report = await simulate(serviceWorld(name), { runs: 10 });
+
+  expect(report).toMatchObject({ verdict: "nothing-found", reason: null, vacuity: [] });
+  expect(report.assumptions.join()).toContain(says);
 });

@@ -64,7 +64,7 @@ describe("requests at once", () => {
     expect(report).toMatchObject({ verdict: "nothing-found", reason: null, warnings: [] });
     expect(report.races!.trials.map((trial) => trial.runs)).toEqual([each, each, each]);
     expect(report.assumptions).toContain(
-      "the values of items.meta.took, members.hash, users.at and users.hash do not matter",
+      "the exact times and random values in items.meta.took, members.hash, users.at and users.hash do not matter",
     );
   });
 

@@ -11,6 +11,7 @@ type Tables = Record<string, object[]>;
 const REQUESTS = { a: () => {}, b: () => {} };
 
 const outcomeOf = (tables: Tables, body?: unknown) => ({
+  seed: 1,
   replies: [{ status: 200, body }, { status: 200 }],
   states: [[], [], flattenRows(Object.entries(tables), [])],
   keys: new Map([["orders.id", { hasSequence: true, parent: null }]]),
@@ -67,7 +68,7 @@ test("the stable values and the nulls of a volatile column are compared", () => 
   });
   const orders = ordersOf([tables("dark", "x"), tables("dark", "y")]);
 
-  expect([...orders.ignored]).toEqual(["settings.value"]);
+  expect([...orders.ignored]).toEqual([["settings.value", "generated"]]);
   expect(orders.violationIn(outcomeOf(tables("dark", "z")))).toBeNull();
   expect(orders.violationIn(outcomeOf(tables("light", "z")))).not.toBeNull();
   expect(orders.violationIn(outcomeOf(tables("dark", null)))).not.toBeNull();

@@ -3,6 +3,8 @@ import type { RedisWords } from "./link.ts";
 
 export class KeyUses {
   readonly read = new Set<string>();
+  /** The keys that a command has written outside of a script. */
+  readonly written = new Set<string>();
   /** The keys that were incremented or decremented. */
   readonly counters = new Set<string>();
   /** Is called for each write of a key in `read`. */
@@ -15,6 +17,7 @@ export class KeyUses {
   record([name = "", key = "", ...rest]: RedisWords, flags: ReadonlySet<string> | undefined): void {
     if (flags?.has("readonly"))
       for (const read of /^mget$/i.test(name) ? [key, ...rest] : [key]) this.read.add(read);
+    if (flags?.has("write")) this.written.add(key);
     if (flags?.has("write") && this.read.has(key)) this.onRewrite?.();
     if (/^h?(?:in|de)cr/i.test(name)) this.counters.add(key);
   }

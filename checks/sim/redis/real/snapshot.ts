@@ -43,7 +43,11 @@ export interface RedisKeySnapshot {
   readonly key: string;
   readonly type: string;
   readonly expires: boolean;
+  /** The virtual ms until the key expires, or Infinity. */
+  readonly ttl: number;
   readonly isCounter: boolean;
+  /** Whether only scripts have written the key. */
+  readonly isScripted: boolean;
   /** The values. In a hash, fields alternate with values; in a sorted set, members with scores. */
   readonly items: readonly string[];
 }
@@ -71,7 +75,9 @@ export const snapshotRedis = async (host: ServerHost): Promise<readonly RedisKey
       key: decode(key),
       type,
       expires: expiry !== "-1",
+      ttl: expiry === "-1" ? Infinity : Number(expiry) - EXPIRY_SHIFT - now,
       isCounter: keyUses.counters.has(key),
+      isScripted: !keyUses.written.has(key),
       items,
     };
   });

@@ -4,6 +4,7 @@ import {
   account,
   add,
   after,
+  cachedCount,
   call,
   chargeThenClaim,
   claim,
@@ -14,6 +15,7 @@ import {
   log,
   optimisticAdd,
   racyOnce,
+  readAndWrite,
   redirect,
   redis,
   RETRY,
@@ -21,6 +23,7 @@ import {
   set,
   sleep,
   sql,
+  versionedCount,
 } from "./toolkit.ts";
 
 const KEY = { headers: { "idempotency-key": "k1" } };
@@ -29,24 +32,22 @@ let rate: string | undefined;
 let token: string | undefined;
 const unsent: string[] = [];
 
-const cacheAside =
-  (key: string, ...expiry: string[]) =>
-  async (who: string) => {
-    if (who === "b") return add().then(() => redis("DEL", key));
-    return (await redis("GET", key)) ?? redis("SET", key, (await account()).n, ...expiry);
-  };
+/** Fills an entry unless a writer has revoked the reader's lease by deleting the key. */
+const leasedCount = async () => {
+  const lease = randomUUID();
+  if (!(await redis("SET", "account:1", lease, "NX", "EX", 60))) return;
+  const fill = `if redis.call("get", KEYS[1]) == ARGV[1] then redis.call("setex", KEYS[1], 60, ARGV[2]) end return 0`;
+  await redis("EVAL", fill, 1, "account:1", lease, (await account()).n);
+};
+
+const TAKE_TOKEN = `local at = tonumber(redis.call("hget", KEYS[1], "at") or 0)
+  local left = math.min(9, (redis.call("hget", KEYS[1], "left") or 9) + (ARGV[1] - at) / 5000) - 1
+  redis.call("hset", KEYS[1], "left", left, "at", ARGV[1]) return redis.call("expire", KEYS[1], 60)`;
 
 const OUTSIDE_CALLS: Record<string, Service> = {
   "a charge after an atomic claim": {
     handle: async () => (await claim()) && call("/charges"),
     says: "no request is retried",
-  },
-  "a late count that expires unseen": {
-    handle: (who) =>
-      log(who).then(() =>
-        after(10_000, () => redis("INCR", "n").then(() => redis("EXPIRE", "n", "30"))),
-      ),
-    says: "the later work on redis:n",
   },
   "a charge with an idempotency key": {
     handle: racyOnce(() => call("/charges", {}, KEY)),
@@ -128,9 +129,6 @@ const OUTSIDE_CALLS: Record<string, Service> = {
       await add();
     },
   },
-  "sampled calls": {
-    handle: (who) => add().then(async () => Math.random() < 0.3 && call("/events", { who })),
-  },
 };
 
 const REDIS: Record<string, Service> = {
@@ -150,11 +148,64 @@ const REDIS: Record<string, Service> = {
         },
       ),
   },
-  "a cache that expires": { handle: cacheAside("account:1", "EX", "60"), says: "redis:account:*" },
-  "a cache that is only invalidated": { handle: cacheAside("account:1") },
-  "a cache that is written through": {
-    handle: (who) => crosswise(who, add, ({ n }) => redis("SET", "balance", n, "EX", 60)),
+  "a cache that only expires": {
+    handle: readAndWrite(() => cachedCount("account:1", "EX", "60"), add),
   },
+  "a cache that is filled under a lease": {
+    handle: readAndWrite(leasedCount, () => add().then(() => redis("DEL", "account:1"))),
+  },
+  "a cache with a version in its keys": {
+    handle: readAndWrite(versionedCount, () => add().then(() => redis("INCR", "version"))),
+  },
+  "a cache with a random version in its keys": {
+    start: () => redis("SET", "version", randomUUID()),
+    handle: readAndWrite(versionedCount, () =>
+      add().then(() => redis("SET", "version", randomUUID())),
+    ),
+  },
+  "a cache with a version in its entries": {
+    handle: readAndWrite(
+      async () => {
+        const version = `v${await redis("GET", "version")}/`;
+        if ((await redis("GET", "cache:n"))?.startsWith(version)) return;
+        await sleep(30);
+        await redis("SET", "cache:n", version + (await account()).n);
+      },
+      () => add().then(() => redis("INCR", "version")),
+    ),
+  },
+  "a cache of new rows": {
+    handle: (who) =>
+      crosswise(
+        who,
+        () => insert("orders", who),
+        async (id) => {
+          await redis("SET", `order:${id}`, JSON.stringify({ id, who, at: new Date() }), "EX", 60);
+          await set("notes", who);
+        },
+      ),
+  },
+  "keys that expire between serial requests": {
+    handle: (who) => redis("SET", `seen:${who}`, 1, "EX", 5).then(() => set("notes", who)),
+  },
+  "a cache that a refused request fills": {
+    handle: async (who) => {
+      if (!(await redis("GET", `name:${who}`))) await redis("SET", `name:${who}`, who, "EX", 60);
+      return (await optimisticAdd()) ?? { status: 409 };
+    },
+  },
+  "a cache that a retry fills": {
+    handle: async () => {
+      await cachedCount("account:1", "EX", "60");
+      if (await claim()) await redis("DEL", "account:1");
+    },
+    options: RETRY,
+  },
+  "a token bucket": {
+    handle: () => redis("EVAL", TAKE_TOKEN.replaceAll("\n", " "), 1, "ip", Date.now()).then(add),
+    says: "redis:ip only keeps track of requests",
+  },
+  "a service that only counts": { handle: () => redis("INCR", "hits") },
   "a cache with statistics": {
     handle: async (who) => {
       if (await redis("GET", "page")) await redis("INCR", "stats:hits");
@@ -216,8 +267,11 @@ const REPLIES: Record<string, Service> = {
   "a redirect to the new row": {
     handle: async (who) => redirect(`/orders/${await insert("orders", who)}?t=${randomUUID()}`),
   },
+  "a redirect to a random page": {
+    handle: () => add().then(() => redirect(`/p/${randomUUID().replaceAll(/\d/g, "x")}`)),
+  },
   "a sign-up that leads to the login page": {
-    handle: (who) => insert("seats", who).then(() => redirect("/login")),
+    handle: (who) => insert("users", who).then(() => redirect("/login")),
   },
   "failed logins that are counted": {
     handle: () => add().then(() => graphqlError("UNAUTHENTICATED")),
@@ -236,7 +290,10 @@ const VALUES: Record<string, Service> = {
   },
   "salted hashes": {
     handle: () =>
-      log(`scrypt:${randomBytes(8).toString("hex")}:${randomBytes(20).toString("base64")}`),
+      insert(
+        "users",
+        `scrypt:${randomBytes(8).toString("hex")}:${randomBytes(20).toString("base64")}`,
+      ),
   },
   "an invoice number": {
     handle: (who) =>
@@ -268,7 +325,9 @@ const VALUES: Record<string, Service> = {
         (id) => set("notes", `order ${id} of ${who} at ${Date.now()}`),
       ),
   },
-  "a rare event": { handle: (who) => log(Math.random() < 0.1 ? `${who}, sampled` : who) },
+  "a rare event": {
+    handle: (who) => insert("seats", Math.random() < 0.1 ? `${who}, sampled` : who),
+  },
 };
 
 const BACKGROUND: Record<string, Service> = {
@@ -302,6 +361,41 @@ const BACKGROUND: Record<string, Service> = {
   "a job that fails minutes later": {
     start: () => void sleep(200_000).then(() => sql("SELECT FROM nowhere")),
     handle: add,
+  },
+};
+
+/** Services in which the comparison has to leave out something that could hide a race. */
+export const UNDECIDED: Record<string, Service> = {
+  "a late count that expires unseen": {
+    handle: (who) =>
+      log(who).then(() =>
+        after(10_000, () => redis("INCR", "n").then(() => redis("EXPIRE", "n", "30"))),
+      ),
+    says: "the later work on redis:n",
+  },
+  "sampled calls": {
+    handle: (who) => add().then(async () => Math.random() < 0.3 && call("/events", { who })),
+    says: "no race shows in api.test/events",
+  },
+  "a balance that grows by a random amount": {
+    handle: async () => set("n", (await account()).n + Math.ceil(Math.random() * 1e6)),
+    says: "no race shows in accounts.n",
+  },
+  "a deadline that moves by a random time": {
+    handle: async () =>
+      set("until", Number((await account()).until ?? Date.now()) + Math.ceil(Math.random() * 1e9)),
+    says: "no race shows in accounts.until",
+  },
+  "an entry that only a serial order with other data leaves": {
+    handle: (who) =>
+      who === "a"
+        ? crosswise(
+            who,
+            () => set("notes", who),
+            () => redis("SET", "notes", who, "EX", 60),
+          )
+        : set("notes", who).then(() => redis("DEL", "notes")),
+    says: "no race shows in redis:notes",
   },
 };
 

@@ -4,6 +4,7 @@ import {
   account,
   add,
   after,
+  cachedCount,
   call,
   chargeThenClaim,
   claim,
@@ -15,6 +16,7 @@ import {
   optimisticAdd,
   racyAdd,
   racyOnce,
+  readAndWrite,
   redirect,
   redis,
   RETRY,
@@ -22,12 +24,19 @@ import {
   set,
   sleep,
   sql,
+  versionedCount,
 } from "./toolkit.ts";
 
 const racyCount =
   (...expiry: string[]) =>
   async () =>
     redis("SET", "n", Number(await redis("GET", "n")) + 1, ...expiry);
+const cacheAside = (key: string, ...expiry: string[]) =>
+  readAndWrite(
+    () => cachedCount(key, ...expiry),
+    () => add().then(() => redis("DEL", key)),
+  );
+const startSession = () => redis("SET", `sess:${randomUUID()}`, "{}", "EX", 600);
 let latest = 0;
 const stack: number[] = [];
 
@@ -133,6 +142,57 @@ export const RACY: Record<string, Service> = {
     says: "2 values",
   },
 
+  "a stale cache that expires": {
+    handle: cacheAside("account:1", "EX", "60"),
+    says: '"0" in redis:account:*',
+  },
+  "a stale cache that is only invalidated": {
+    handle: cacheAside("account:1"),
+    says: "redis:account:*",
+  },
+  "a stale cache that is named so": { handle: cacheAside("cache:n"), says: "redis:cache:n" },
+  "a stale cache of exchange rates": {
+    handle: cacheAside("rate:eur", "EX", "5"),
+    says: "redis:rate:eur",
+  },
+  "a cache that is written through out of order": {
+    handle: (who) => crosswise(who, add, ({ n }) => redis("SET", "balance", n, "EX", 60)),
+    says: 'value = "1" in redis:balance',
+  },
+  "a cache whose version changes too early": {
+    handle: readAndWrite(versionedCount, () =>
+      redis("INCR", "version")
+        .then(() => sleep(30))
+        .then(add),
+    ),
+    says: '"0" in redis:account:*',
+  },
+  "a cache whose random version changes too early": {
+    start: () => redis("SET", "version", randomUUID()),
+    handle: readAndWrite(versionedCount, () =>
+      redis("SET", "version", randomUUID())
+        .then(() => sleep(30))
+        .then(add),
+    ),
+    says: "redis:account:*",
+  },
+  "a cache with a revoked token": {
+    start: () => set("notes", randomUUID()),
+    handle: readAndWrite(
+      async () =>
+        (await redis("GET", "token")) ?? redis("SET", "token", (await account()).notes, "EX", 60),
+      () => set("notes", randomUUID()).then(() => redis("DEL", "token")),
+    ),
+    says: "redis:token",
+  },
+  "a stock that expires, and that a refused request takes": {
+    handle: async () => {
+      await redis("DECR", "stock").then(() => redis("EXPIRE", "stock", 600));
+      return (await optimisticAdd()) ?? { status: 409 };
+    },
+    says: "redis:stock",
+  },
+
   "a code that GraphQL redeems twice": {
     handle: racyOnce(() => {}, graphqlError("USED")),
     says: "got 200 and 200",
@@ -222,6 +282,35 @@ export const UNTESTABLE: Record<string, Service> = {
   },
   "a login page for all": {
     handle: (who) => log(who).then(() => redirect("/login")),
+    says: "turned away",
+  },
+  "a login page for all, with a table of visitors": {
+    handle: (who) => insert("seats", who).then(() => redirect("/login")),
+    says: "turned away",
+  },
+  "an identity provider for all": {
+    handle: (who) =>
+      log(who)
+        .then(account)
+        .then(() => redirect("https://id.test/sso?state=1")),
+    says: "turned away",
+  },
+  "the home page for all": {
+    handle: (who) =>
+      log(who)
+        .then(startSession)
+        .then(() => redirect("/")),
+    says: "turned away",
+  },
+  "a login form with 200 for all": {
+    handle: (who) =>
+      log(who)
+        .then(account)
+        .then(() => ({ body: '<input type="password">' })),
+    says: "turned away",
+  },
+  "200 for all, with only a log and a count": {
+    handle: (who) => log(who).then(() => redis("INCR", "requests")),
     says: "turned away",
   },
   "401 for all": { handle: (who) => log(who).then(() => ({ status: 401 })), says: "turned away" },

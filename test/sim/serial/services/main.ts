@@ -1,10 +1,12 @@
 /** Serves the service that the variable SERVICE names. */
 import { createServer, type ServerResponse } from "node:http";
 import type { ServiceReply } from "../../../../checks/sim.ts";
-import { CORRECT } from "./correct.ts";
+import { CORRECT, UNDECIDED } from "./correct.ts";
 import { RACY, UNTESTABLE } from "./faulty.ts";
 
-const { start, handle } = { ...CORRECT, ...RACY, ...UNTESTABLE }[process.env["SERVICE"]!]!;
+const { start, handle } = { ...CORRECT, ...UNDECIDED, ...RACY, ...UNTESTABLE }[
+  process.env["SERVICE"]!
+]!;
 
 const serve = async (who: string, response: ServerResponse) => {
   const { status = 200, body = {}, headers } = ((await handle(who)) ?? {}) as ServiceReply;

@@ -81,6 +81,18 @@ export const redis = async (...words: (string | number)[]): Promise<string | nul
   return reply.startsWith("$-1") ? null : reply.trim().replace(/^\$\d+\r\n|^./, "");
 };
 
+/** Returns the entry at `key`, which it first fills with the account's `n` if it is missing. */
+export const cachedCount = async (key: string, ...expiry: string[]) =>
+  (await redis("GET", key)) ?? redis("SET", key, (await account()).n, ...expiry);
+
+/** Lets `a` read and `b` write. */
+export const readAndWrite = (read: () => unknown, write: () => unknown) => (who: string) =>
+  who === "a" ? read() : write();
+
+/** Like `cachedCount`, but the key has a version. */
+export const versionedCount = async () =>
+  cachedCount(`account:${(await redis("GET", "version")) ?? 0}`, "EX", "600");
+
 export const redirect = (location: string) => ({ status: 302, headers: { location } });
 export const graphqlError = (code: string) => ({
   status: 200,

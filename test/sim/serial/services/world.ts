@@ -5,6 +5,7 @@ const schema = `
     notes text DEFAULT '', until bigint, seen timestamptz);
   CREATE TABLE orders (id serial PRIMARY KEY, who text);
   CREATE TABLE seats (id serial PRIMARY KEY, who text);
+  CREATE TABLE users (id serial PRIMARY KEY, who text);
   CREATE TABLE log (id serial PRIMARY KEY, who text, entity text, entity_id int);
   INSERT INTO accounts (id) VALUES (1), (2)`;
 

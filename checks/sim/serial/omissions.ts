@@ -1,0 +1,63 @@
+/** Says why a part of the state is not compared, and finds the volatile values that can hide a race. */
+import { bareValue, columnValuesOf, type FlatRow, rowsNotIn } from "./cells.ts";
+import { type GeneratedColumns, isNamedLikeId, type MaskedCell, maskRows } from "./generated.ts";
+import type { SerialCall } from "./refusals.ts";
+import { hasTimestamp, wordTest } from "./texts.ts";
+
+/**
+ * - `generated`: times and random values, of which all that is steady is compared.
+ * - `tally`: a record of requests in Redis, such as a rate limiter.
+ * - `endless`: the table of late work that was not seen to end.
+ * - `unknown`: anything else. It can hide a race.
+ */
+export type Omission = "generated" | "tally" | "endless" | "unknown";
+
+/** Recognises the numbers that are measured or drawn, and not computed from other data. */
+const isMeasuredName = wordTest(`took duration elapsed latency delay ttl ms millisecond second
+  minute hour time timestamp ts at window nonce code otp pin token seed salt random lock pid`);
+
+const isQuantity = ({ cells }: FlatRow, cell: MaskedCell): boolean => {
+  const field = cells.find(({ name }) => name === "field")?.json ?? "";
+  return (
+    /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/.test(bareValue(cell)) &&
+    !hasTimestamp(cell.json) &&
+    !isNamedLikeId(cell.column) &&
+    !isMeasuredName(`${cell.column} ${field}`)
+  );
+};
+
+/**
+ * Finds the volatile columns in which a lost update would go unseen: quantities that a request
+ * writes, such as a balance that grows by a random amount, and unsteady times that each request moves.
+ */
+export const findUnpredictable = (
+  calls: readonly SerialCall[],
+  generated: GeneratedColumns,
+  unsteady: ReadonlySet<string>,
+): readonly string[] => {
+  const changes = calls.map(({ before, after }) => {
+    const old = columnValuesOf(before);
+    const now = columnValuesOf(after);
+    const written = maskRows({ rows: rowsNotIn(after, before), before: old }, generated).flatMap(
+      (row) =>
+        row.cells
+          .filter((cell) => cell.isIgnored && !old.get(cell.column)?.has(bareValue(cell)))
+          .map((cell) => ({ row, cell })),
+    );
+    const isReplaced = (column: string): boolean =>
+      [...(old.get(column)?.keys() ?? [])].some((value) => !now.get(column)?.has(value));
+    return { written, isReplaced };
+  });
+
+  const moves = (column: string) =>
+    changes.filter(({ written }) => written.some(({ cell }) => cell.column === column));
+  const isMoved = (column: string): boolean =>
+    moves(column).length === calls.length && moves(column).some((at) => at.isReplaced(column));
+  return changes
+    .flatMap(({ written }) => written)
+    .filter(
+      ({ row, cell }) =>
+        isQuantity(row, cell) || (unsteady.has(cell.column) && isMoved(cell.column)),
+    )
+    .map(({ cell }) => cell.column);
+};
