@@ -370,6 +370,15 @@ const ASSUMPTIONS = {
   "ignored-columns": bound(
     ({ columns }: Texts<"columns">) => `the values of ${listed(columns)} do not matter`,
   ),
+  "generated-values": bound(
+    ({ columns }: Texts<"columns">) =>
+      `the exact times and random values in ${listed(columns)} do not matter`,
+  ),
+  "request-tally": bound(({ part }: Text<"part">) => `${part} only keeps track of requests`),
+  "uncompared-values": open(({ part }: Text<"part">) => [
+    `no race shows in ${part}, which could not be compared with the serial orders`,
+    `if none can, give w.races the option ignore: [${JSON.stringify(part)}]`,
+  ]),
   "renamed-ids": detail(() => "rows that differ only in generated ids are interchangeable"),
   "conflict-statuses": bound(
     ({ statuses }: Texts<"statuses">) =>
