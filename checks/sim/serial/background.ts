@@ -10,6 +10,9 @@ import { withoutTimes } from "./texts.ts";
 
 type Rows = readonly FlatRow[];
 
+/** The ms for which a key must outlive the wait for late work, since a serial run reads it later. */
+const EXPIRY_MARGIN = 30_000;
+
 export interface WatchedRun {
   /** The rows at the end of the set-up. */
   readonly initial: Rows;
@@ -121,7 +124,7 @@ export class BackgroundWork {
   readonly imminent = new Set<string>();
   /**
    * The tables whose late work cannot be compared. Either values other than timestamps still change
-   * at the end of the watched run, or the table stands for Redis keys that have expired by then.
+   * at the end of the watched run, or the table stands for Redis keys that expire before they are read.
    */
   readonly endless = new Set<string>();
   /** The tables and columns in which the writes of jobs are left out. */
@@ -138,6 +141,7 @@ export class BackgroundWork {
     );
     this.jobParts = [...new Set(this.#writes.map(({ table, column }) => column ?? table))];
 
+    const lateKeys: { later: WatchedRun["later"]; tables: ReadonlySet<string> }[] = [];
     for (const { settled, later } of patient) {
       const times = [...later.keys()].filter((ms) => idle.every((run) => run.later.has(ms)));
       const states = [settled, ...times.map((ms) => later.get(ms)!)].map((rows) =>
@@ -158,10 +162,18 @@ export class BackgroundWork {
         if (last >= 0) this.wait = Math.max(this.wait, times[last + 1]!);
       }
 
-      const lasting = new Set(states.at(-1)!.map(({ table }) => table));
-      for (const { table, redis } of states.flat())
-        if (redis?.expires && !lasting.has(table) && untimed.flat().includes(table))
-          this.endless.add(table);
+      const expiring = states
+        .flat()
+        .filter(({ table, redis }) => redis?.expires && untimed.flat().includes(table));
+      lateKeys.push({ later, tables: new Set(expiring.map(({ table }) => table)) });
+    }
+
+    for (const { later, tables } of lateKeys) {
+      const lasting = (later.get(this.wait) ?? []).filter(
+        ({ redis }) => redis !== undefined && redis.ttl > EXPIRY_MARGIN,
+      );
+      for (const table of tables)
+        if (!lasting.some((row) => row.table === table)) this.endless.add(table);
     }
   }
 

@@ -14,12 +14,14 @@ export type Omission = "generated" | "tally" | "endless" | "unknown";
 
 /** Recognises the numbers that are measured or drawn, and not computed from other data. */
 const isMeasuredName = wordTest(`took duration elapsed latency delay ttl ms millisecond second
-  minute hour time timestamp ts at window nonce code otp pin token seed salt random lock pid`);
+  minute hour time timestamp ts at window nonce code otp pin token seed salt random lock pid number ref`);
 
-const isQuantity = ({ cells }: FlatRow, cell: MaskedCell): boolean => {
+const isQuantity = ({ cells, redis }: FlatRow, cell: MaskedCell): boolean => {
   const field = cells.find(({ name }) => name === "field")?.json ?? "";
+  // Redis keeps numbers as text, and so does the reader of tables if a double would round them.
+  const value = redis || cell.json.includes(".") ? bareValue(cell) : cell.json;
   return (
-    /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/.test(bareValue(cell)) &&
+    /^-?\d+(?:\.\d+)?(?:e-\d+)?$/.test(value) &&
     !hasTimestamp(cell.json) &&
     !isNamedLikeId(cell.column) &&
     !isMeasuredName(`${cell.column} ${field}`)

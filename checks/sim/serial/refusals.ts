@@ -29,15 +29,17 @@ export interface SerialCall {
 /** Recognises the tables that an application writes even for a request that it turns away. */
 const isRequestLog = wordTest("log audit session sess visit hit metric limit throttle");
 
-/** Those of them that hardly any application keeps for their own sake. */
-const isMiddlewareName = wordTest(`log audit session sess csrf limit limiter throttle rl
-  ^(?:redis-)?(?:http-|api-)?request`);
+/** Recognises a record that an application appends to for each request. */
+const isAccessLog = wordTest("log audit page-view ^(?:redis-)?(?:http-|api-)?request");
+const isGuardName = wordTest("session sess csrf limit limiter throttle rl");
+const isMiddlewareName = (table: string): boolean => isAccessLog(table) || isGuardName(table);
 /** Recognises what a sign-up, a logout or a new password changes, which lead to the login page. */
 const isAccountName = wordTest(`user account member customer profile credential password identity
   identities invite invitation registration sign-up verification reset person people`);
 /** Recognises more pages than `effectiveStatus` does, since a wrong guess here hides no race. */
-const isGatePage = wordTest(`log-on sign-on auth authenticate oauth2? sso saml oidc openid idp
-  next return-(?:to|url) redirect-(?:to|ur[il]) callback-url continue`);
+const isGatePage = wordTest("log-on sign-on auth authenticate oauth2? sso saml oidc openid idp");
+/** Matches the parameter with which a login page leads back, as in `/?next=/cart`. */
+const RETURN_PARAMETER = /[?&](?:next|continue|(?:return|redirect|callback)[_-]?(?:to|ur[il]))=/i;
 const asksToLogIn = wordTest(`type-password please-(?:log|sign)-in (?:log|sign)-in-required
   (?:title|h1)-(?:log|sign)-in not-(?:logged|signed)-in (?:un|not-)auth(?:orized|enticated)`);
 
@@ -47,7 +49,9 @@ export const isData = ({ table, redis }: FlatRow): boolean =>
 /** Whether a request is redirected to log in, and has changed no account. */
 const isSentToLogin = ({ reply, before, after }: SerialCall): boolean =>
   reply.location !== undefined &&
-  (effectiveStatus(reply) === 401 || isGatePage(reply.location)) &&
+  (effectiveStatus(reply) === 401 ||
+    isGatePage(reply.location) ||
+    RETURN_PARAMETER.test(reply.location)) &&
   !changedRows(before, after, withoutTimes).some(
     (row) => isData(row) && (effectiveStatus(reply) !== 401 || isAccountName(row.table)),
   );
@@ -77,12 +81,15 @@ const isRefusedInVain = (call: SerialCall): boolean =>
 
 /**
  * Whether a request shows no sign of having got past the middleware, whatever its status: it has
- * changed no data, and it has either got a login form or used only logs, sessions and rate limiters.
+ * got a login form and changed no data, or written only logs, or used only those, sessions and
+ * rate limiters.
  */
 const staysInMiddleware = ({ reply, before, after, statements }: SerialCall): boolean => {
   const changes = changedRows(before, after, withoutTimes);
   if (typeof reply.body === "string" && asksToLogIn(reply.body))
     return !changes.some((row) => isData(row) && !countsRequests(row));
+  const isLogged = ({ origin, table }: FlatRow): boolean => !origin && isAccessLog(table);
+  if (changes.length > 0 && changes.every(isLogged)) return rowsNotIn(before, after).length === 0;
 
   const used = statements.flatMap(({ footprint }) =>
     footprint === "commit" || footprint === UNKNOWN_FOOTPRINT

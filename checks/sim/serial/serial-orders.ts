@@ -112,7 +112,7 @@ export class SerialOrders {
   readonly #redis: RedisUsage;
   readonly #overwritten: ReadonlySet<string>;
   readonly #readers: CacheReaders;
-  /** The tables that some comparison has taken for caches. */
+  /** The tables and columns that some comparison has taken for caches. */
   readonly #caches = new Set<string>();
   /** The tables and columns that are left out because they vary without any race. */
   readonly #varying = new Set<string>();
@@ -364,9 +364,9 @@ export class SerialOrders {
     });
 
     const incidental = this.#redisParts(actual, serial).filter(({ table }) => table !== cache);
-    for (const { table, role } of incidental)
-      if (role === "cache") this.#caches.add(table);
-      else if (!this.ignored.has(table)) this.ignored.set(table, "tally");
+    for (const { part, role } of incidental)
+      if (role === "cache") this.#caches.add(part);
+      else if (!this.ignored.has(part)) this.ignored.set(part, "tally");
     const omitted = [...this.#varying, ...incidental.map(({ part }) => part)];
     const select = (row: MaskedRow): MaskedRow | [] => {
       const { table, cells } = row;

@@ -8,12 +8,14 @@ test.each(Object.entries(CORRECT))("no alarm is raised by %s", async (name, { op
 
   expect(report).toMatchObject({ verdict: "nothing-found", reason: null, vacuity: [] });
   expect(report.assumptions.join()).toContain(says ?? "or at redis or api.test");
-  expect(report.assumptions.join()).not.toContain("could not be compared");
+  expect(report.refused).toBeUndefined();
 });
 
 test.each(Object.entries(UNDECIDED))("a question stays open with %s", async (name, { says }) => {
   const report = await simulate(serviceWorld(name), { runs: 10 });
 
   expect(report).toMatchObject({ verdict: "nothing-found", reason: null, vacuity: [] });
-  expect(report.assumptions.join()).toContain(says);
+  expect(report.refused).toContainEqual(
+    expect.objectContaining({ conclusion: "incomplete", text: expect.stringContaining(says!) }),
+  );
 });

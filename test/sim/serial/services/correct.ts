@@ -273,10 +273,6 @@ const REPLIES: Record<string, Service> = {
   "a sign-up that leads to the login page": {
     handle: (who) => insert("users", who).then(() => redirect("/login")),
   },
-  "failed logins that are counted": {
-    handle: () => add().then(() => graphqlError("UNAUTHENTICATED")),
-    says: "a is meant to be refused",
-  },
 };
 
 const VALUES: Record<string, Service> = {
@@ -333,7 +329,7 @@ const VALUES: Record<string, Service> = {
 const BACKGROUND: Record<string, Service> = {
   "late work": { handle: (who) => log(who).then(() => after(10_000, add)) },
   "a cache that is warmed late": {
-    handle: () => add().then(({ n }) => after(10_000, () => redis("SET", "page", n, "EX", 30))),
+    handle: () => add().then(() => after(10_000, () => cachedCount("page", "EX", "300"))),
   },
   "a late e-mail": { handle: (who) => log(who).then(() => after(8000, () => call("/emails"))) },
   "a reservation that expires": {
@@ -372,6 +368,10 @@ export const UNDECIDED: Record<string, Service> = {
         after(10_000, () => redis("INCR", "n").then(() => redis("EXPIRE", "n", "30"))),
       ),
     says: "the later work on redis:n",
+  },
+  "failed logins that are counted": {
+    handle: () => add().then(() => graphqlError("UNAUTHENTICATED")),
+    says: "a is meant to be refused",
   },
   "sampled calls": {
     handle: (who) => add().then(async () => Math.random() < 0.3 && call("/events", { who })),

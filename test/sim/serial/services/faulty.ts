@@ -245,7 +245,7 @@ export const RACY: Record<string, Service> = {
     says: "n = 1",
   },
   "a late count that expires": {
-    handle: (who) => log(who).then(() => after(10_000, racyCount("EX", "3600"))),
+    handle: (who) => log(who).then(() => after(10_000, racyCount("EX", "300"))),
     says: "redis:n",
   },
   "a double e-mail after five minutes": {
@@ -311,6 +311,13 @@ export const UNTESTABLE: Record<string, Service> = {
   },
   "200 for all, with only a log and a count": {
     handle: (who) => log(who).then(() => redis("INCR", "requests")),
+    says: "turned away",
+  },
+  "a neutral page for all, after a look at the account": {
+    handle: (who) =>
+      log(who)
+        .then(account)
+        .then(() => redirect("/welcome")),
     says: "turned away",
   },
   "401 for all": { handle: (who) => log(who).then(() => ({ status: 401 })), says: "turned away" },
