@@ -8,7 +8,7 @@ export const FRAMING_LABELS = { lastChunk: "end of body", tlsHello: "TLS hello" 
 
 /** Says how to make `w.races` accept a difference in these outside calls or Redis keys. */
 export const ignoreAdvice = (names: readonly string[]): string =>
-  "if this is harmless, like a read or a cache, give w.races the option " +
+  "if this is harmless, like a repeated read, give w.races the option " +
   `ignore: [${names.map((name) => JSON.stringify(name)).join(", ")}]`;
 
 /** The words before an assumption that keeps a world from passing. */

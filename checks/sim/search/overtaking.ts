@@ -19,6 +19,9 @@ const isHeadStart = ({ site }: Branch): boolean => site.startsWith("send ");
 const isToServer = (site: string, servers: readonly string[]): boolean =>
   site.startsWith("net ") && servers.some((name) => site.endsWith(`>${name}`));
 
+const isFromServer = (site: string, servers: readonly string[]): boolean =>
+  servers.some((name) => site.startsWith(`net ${name}>`));
+
 const longestDelay = ({ menus }: Subject): string => `${Math.max(1, ...menus.delays)}`;
 
 /** Two groups of indices into `branches`: a statement is slow, or a request has a head start. */
@@ -62,12 +65,17 @@ export const overtakingStrategy = (
   return headStart === undefined ? null : overtakeAfter(headStart, subject, servers);
 };
 
-/** Returns the strategy for one run: it sends a request late, and delays the next statement. */
+/**
+ * Returns the strategy for one run: it sends a request late, and delays the next statement.
+ * @param holdsReply whether to delay the next reply of a server instead.
+ */
 export const overtakeAfter = (
   headStart: Pick<Deviation, "site" | "value">,
   subject: Subject,
   servers: readonly string[],
+  holdsReply = false,
 ): ((run: () => Run) => ChoiceStrategy) => {
+  const isHeld = holdsReply ? isFromServer : isToServer;
   let sentAt = Infinity;
   return (run) =>
     ({ name }) => {
@@ -75,7 +83,7 @@ export const overtakeAfter = (
         sentAt = run().now + Number(headStart.value);
         return headStart.value;
       }
-      if (run().now < sentAt || !isToServer(name, servers)) return null;
+      if (run().now < sentAt || !isHeld(name, servers)) return null;
       sentAt = Infinity;
       return longestDelay(subject);
     };

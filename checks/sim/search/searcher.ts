@@ -334,6 +334,7 @@ export class WorldSearcher {
                 { site: sendingSite(overtaking.late), value: `${overtaking.delay}` },
                 subject,
                 servers,
+                overtaking.holdsReply,
               );
         yield play(this.#jobSubject, { seed }, strategyOf);
       }

@@ -11,6 +11,8 @@ import { footprintsConflict, type SqlFootprint } from "../postgres/footprints.ts
 
 /** Stands for a command of Redis that writes a key which the request has read. */
 export const REDIS_REWRITE: SqlFootprint = { reads: [], writes: [] };
+/** Stands for any other command of Redis that writes a key. */
+export const REDIS_WRITE: SqlFootprint = { reads: [], writes: [] };
 
 export interface TimedStatement {
   /** The ms from the sending of its request to its execution. */
@@ -23,6 +25,8 @@ interface LateRequest {
   /** The index of the late request in its pair. */
   readonly late: number;
   readonly delay: number;
+  /** Whether the reply to a statement waits instead. */
+  readonly holdsReply?: true;
 }
 
 /** Delays a statement of one request's late work, so that the other request can overtake it. */
@@ -69,9 +73,20 @@ export const findPairConflicts = (
         .filter(isRedisRewrite)
         .map(({ time }) => ({ late: 1 - at, delay: Math.floor(time - LATENCY) })),
     );
+  // Requests often share one connection to Redis, on which no command overtakes another. A cache
+  // then gets a stale value only if the database's reply is slow.
+  const beforeRedis = conflicting.flatMap((statements, at) => {
+    const writes = orders[at]![0]!.filter(isRedisWrite);
+    const sources = writes.flatMap(
+      (write) => statements.findLast(({ time }) => time < write.time) ?? [],
+    );
+    return [...new Set(sources)].map(
+      ({ time }) => ({ late: 1 - at, delay: Math.floor(time), holdsReply: true }) as const,
+    );
+  });
   return {
     isIndependent: conflicting.every(({ length }) => length === 0),
-    overtakings: [...candidates.toSorted((a, b) => a.rank - b.rank), ...inRedis],
+    overtakings: [...candidates.toSorted((a, b) => a.rank - b.rank), ...inRedis, ...beforeRedis],
   };
 };
 
@@ -85,10 +100,12 @@ export const withLateOvertakings = (
   statements: Statements,
 ): PairConflicts => {
   // A write that follows a read is likelier to lose an update than the blind write of a job.
-  const updates = statements.filter(
-    (statement, at) =>
-      isRedisRewrite(statement) || (isWrite(statement) && at > 0 && !isWrite(statements[at - 1]!)),
-  );
+  const updates = statements
+    .filter(({ footprint }) => footprint !== REDIS_WRITE)
+    .filter(
+      (statement, at, all) =>
+        isRedisRewrite(statement) || (isWrite(statement) && at > 0 && !isWrite(all[at - 1]!)),
+    );
   const holds = [...new Set([...updates, ...statements.filter(isWrite)])].flatMap(({ time }) =>
     [0, 1].map((skipped) => ({ from: time - 1.5 * LATENCY, skipped })),
   );
@@ -102,6 +119,9 @@ export const withLateOvertakings = (
 };
 
 const isRedisRewrite = ({ footprint }: TimedStatement): boolean => footprint === REDIS_REWRITE;
+
+const isRedisWrite = (statement: TimedStatement): boolean =>
+  isRedisRewrite(statement) || statement.footprint === REDIS_WRITE;
 
 const isWrite = ({ footprint }: TimedStatement): boolean =>
   footprint !== "commit" && footprint.writes.length > 0;

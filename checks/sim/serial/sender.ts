@@ -11,7 +11,7 @@ import { advanceSequences } from "../postgres/sequences.ts";
 import { redisLocksteps, takeReadKeys } from "../redis/real/snapshot.ts";
 import type { WatchedRun } from "./background.ts";
 import type { FlatRow } from "./cells.ts";
-import { REDIS_REWRITE, type TimedStatement } from "./conflicts.ts";
+import { REDIS_REWRITE, REDIS_WRITE, type TimedStatement } from "./conflicts.ts";
 import type { RaceOptions, RaceRequest } from "./options.ts";
 import { isIndefinite, type RaceReply } from "./replies.ts";
 import { type ComparedServers, StateReader } from "./state-reader.ts";
@@ -245,8 +245,11 @@ export class RaceSender {
         statements.push({ time: run.now - start, footprint });
       });
     for (const host of this.#servers.redisServers)
-      redisLocksteps.get(host)!.keyUses.onRewrite = () => {
-        statements.push({ time: run.now - start, footprint: REDIS_REWRITE });
+      redisLocksteps.get(host)!.keyUses.onWrite = (wasRead) => {
+        statements.push({
+          time: run.now - start,
+          footprint: wasRead ? REDIS_REWRITE : REDIS_WRITE,
+        });
       };
     return statements;
   }

@@ -7,8 +7,8 @@ export class KeyUses {
   readonly written = new Set<string>();
   /** The keys that were incremented or decremented. */
   readonly counters = new Set<string>();
-  /** Is called for each write of a key in `read`. */
-  onRewrite: (() => void) | null = null;
+  /** Is called for each write, with whether its key is in `read`. */
+  onWrite: ((wasRead: boolean) => void) | null = null;
 
   /**
    * Notes which keys a command reads or writes.
@@ -17,8 +17,10 @@ export class KeyUses {
   record([name = "", key = "", ...rest]: RedisWords, flags: ReadonlySet<string> | undefined): void {
     if (flags?.has("readonly"))
       for (const read of /^mget$/i.test(name) ? [key, ...rest] : [key]) this.read.add(read);
-    if (flags?.has("write")) this.written.add(key);
-    if (flags?.has("write") && this.read.has(key)) this.onRewrite?.();
+    if (flags?.has("write")) {
+      this.written.add(key);
+      this.onWrite?.(this.read.has(key));
+    }
     if (/^h?(?:in|de)cr/i.test(name)) this.counters.add(key);
   }
 }

@@ -37,6 +37,10 @@ const cacheAside = (key: string, ...expiry: string[]) =>
     () => add().then(() => redis("DEL", key)),
   );
 const startSession = () => redis("SET", `sess:${randomUUID()}`, "{}", "EX", 600);
+let pipeline: Promise<unknown> = Promise.resolve();
+/** Sends the commands of all requests in one order, as a shared connection does. */
+const inOrder: typeof redis = (...words) =>
+  (pipeline = pipeline.then(() => redis(...words))) as ReturnType<typeof redis>;
 let latest = 0;
 const stack: number[] = [];
 
@@ -158,6 +162,18 @@ export const RACY: Record<string, Service> = {
   "a cache that is written through out of order": {
     handle: (who) => crosswise(who, add, ({ n }) => redis("SET", "balance", n, "EX", 60)),
     says: 'value = "1" in redis:balance',
+  },
+  "a stale cache on a shared connection": {
+    start: () => redis("PING"),
+    handle: readAndWrite(
+      async () => (await inOrder("GET", "n")) ?? inOrder("SET", "n", (await account()).n, "EX", 60),
+      () => add().then(() => inOrder("DEL", "n")),
+    ),
+    says: '"0" in redis:n',
+  },
+  "a cache that is written through on a shared connection": {
+    handle: () => add().then(({ n }) => inOrder("SET", "n", n, "EX", 60)),
+    says: '"1" in redis:n',
   },
   "a cache whose version changes too early": {
     handle: readAndWrite(versionedCount, () =>
