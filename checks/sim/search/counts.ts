@@ -121,6 +121,8 @@ export const emptyCounts = () => ({
   /** The columns in which `w.races` has ignored values, and those in which it has renamed ids. */
   ignored: new Set<string>(),
   renamed: new Set<string>(),
+  /** The part of `ignored` that holds times and random values. */
+  generated: new Set<string>(),
   /** With the option `failures`, violations are counted here by their keys, and not `found`. */
   failures: new Map<string, CountedFailure>(),
   found: null as Finding | null,
@@ -253,7 +255,10 @@ const addRace = (totals: RunCounts, { schedule: { trial }, race, run }: RunResul
   if (!race.orders.isTurnedAway) totals.admitted++;
   for (const assumption of assumptionsOfJudgement(race, run))
     totals.assumptions.set(worldCaveatText(assumption), assumption);
-  for (const column of race.ignored) totals.ignored.add(column);
+  for (const [part, omission] of race.ignored) {
+    totals.ignored.add(part);
+    if (omission === "generated") totals.generated.add(part);
+  }
   for (const column of race.orders.renamed) totals.renamed.add(column);
 };
 
@@ -269,6 +274,7 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
     "restarted",
     "activeNodes",
     "ignored",
+    "generated",
     "renamed",
   ] as const)
     for (const name of counts[key]) totals[key].add(name);
