@@ -7,6 +7,7 @@ import { RoundKnowledge } from "../semantics/adversary/knowledge.ts";
 import type { StrategyMessage } from "../semantics/adversary/strategy.ts";
 import { messageEvent, NONE, roundEvent } from "../semantics/network/events.ts";
 import { minRounds, MAX_ROUNDS, RoundRun } from "../semantics/rounds/run.ts";
+import { actsLater } from "../semantics/rounds/waiting.ts";
 import { roundTraceOf } from "../semantics/traces/round-counterexample.ts";
 import type { Comparer } from "./comparer.ts";
 import { Lockstep, type RunStart } from "./lockstep.ts";
@@ -76,9 +77,17 @@ export class LockstepRounds extends Lockstep<LinkLie> {
       // A round in which no rule fires normally ends the run. But a traitor may be holding a
       // message back for a later round, so play at least as many rounds as the longest run without
       // traitors has.
-      if (!this.#anyRuleFired && this.#round >= minRounds(instance)) break;
+      if (!this.#anyRuleFired && this.#round >= minRounds(instance) && !this.#actsLater()) break;
     }
     return this;
+  }
+
+  #actsLater(): boolean {
+    const { instance, steps } = this.memos;
+    return instance.nodes.some((node) => {
+      const state = steps.state(node.index, this.byNode[node.index]!.local);
+      return !this.start.traitors.includes(node.index) && actsLater(node, state, this.#round - 1);
+    });
   }
 
   trace(turns: number): Counterexample {

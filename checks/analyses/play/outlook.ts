@@ -214,7 +214,7 @@ const packRun = (
   start: readonly number[],
 ): readonly CostedMove[] => {
   const { instance, envelopes, steps, cells, turns } = tables;
-  const { traitors } = run.strategy;
+  const { traitors, waitsUntil = 0 } = run.strategy;
   const replay = new RoundRun(instance, run.strategy, envelopes).run(0);
 
   // To tell lies from truthful messages, the engine lets each traitor also run the protocol
@@ -231,7 +231,7 @@ const packRun = (
   const moves = [...shadowTurns(start)];
   for (let count = 1; count <= run.turns.length; count++) {
     const columns = moves.at(-1)?.columns ?? start;
-    const { node, after, sends } = replay.run(count).turns.at(-1)!;
+    const { node, round, after, sends } = replay.run(count).turns.at(-1)!;
     const { next } = replay;
     const local = steps.internState(node, after);
     // The engine's list of a step's sent messages also has an entry for each signature that
@@ -240,22 +240,24 @@ const packRun = (
     const effect = sorted([...sends, ...tables.learning.from(new Set(traitors), sends)]);
     const results = turns.of(instance.nodes[node]!, columns[node]!);
 
-    const matching = movesIn(tables, columns)
+    const candidates = movesIn(tables, columns)
       .filter(
         (move) =>
           cells[node]!.local(move.columns[node]!) === local &&
           sorted(results[move.number]!.sends.filter((envelope) => !envelopes.isTurn(envelope))) ===
             effect,
       )
-      .map((move) => [move, ...shadowTurns(move.columns)])
-      .find((candidate) => {
+      .map((move) => [move, ...shadowTurns(move.columns)]);
+    // The token is the engine's special message that lets the next node act. It also records
+    // whether another round follows, which the interpreter decides only after the round.
+    const passingOn = (continues: boolean) =>
+      candidates.find((candidate) => {
         const { columns: end } = candidate.at(-1)!;
         if (next === null) return movesIn(tables, end).length === 0;
-        // The token is the engine's special message that lets the next node act. It also records
-        // whether a rule has fired in the round.
-        const token = envelopes.internTurn(next.node, next.round, next.anyRuleFired);
-        return inbox(end, next.node).includes(token);
+        return inbox(end, next.node).includes(envelopes.internTurn(next.node, next.round, continues));
       });
+    const continues = next?.anyRuleFired === true || round < waitsUntil;
+    const matching = passingOn(continues) ?? passingOn(!continues);
     if (matching === undefined) throw new Error(`turn ${count} does not reproduce in the engine`);
     moves.push(...matching);
   }

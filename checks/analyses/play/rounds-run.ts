@@ -51,9 +51,12 @@ export class RoundsRun implements PlayedRun {
   readonly isOutside: boolean;
   /**
    * The underlying run, positioned at the node's turn that the player's next move takes. Turns in
-   * which nothing can happen have already been skipped.
+   * which nothing can happen have already been skipped, and so have the rounds through which the
+   * traitors can wait.
    */
   readonly run: RoundRun;
+  /** The run on which properties are evaluated: as `run`, but it ends where the traitors could wait. */
+  readonly #withoutWaiting: RoundRun;
   readonly #properties: readonly CheckedProperty[];
   /**
    * The number of turns (steps of one node in one round) up to the player's last move. The later
@@ -71,7 +74,15 @@ export class RoundsRun implements PlayedRun {
     this.#properties = properties;
     this.#played = played;
 
-    const { run, offers } = skipIdleTurns(new RoundRun(instance, strategy).run(played));
+    const advance = (chosen: Strategy, turns: number) =>
+      skipIdleTurns(new RoundRun(instance, chosen).run(turns));
+    const first = advance(strategy, played);
+    const waitsUntil = first.run.awaitableRound;
+    const { run, offers } =
+      waitsUntil === null
+        ? first
+        : advance({ ...first.run.strategy, waitsUntil }, first.run.turns.length);
+    this.#withoutWaiting = first.run;
     this.run = run;
     this.#offers = offers;
     this.isOutside = isOutside(run.snapshot);
@@ -110,7 +121,7 @@ export class RoundsRun implements PlayedRun {
   }
 
   checkProperty(property: CheckedProperty): Counterexample | null | undefined {
-    const { instance, strategy, snapshot, turns } = this.run;
+    const { instance, strategy, snapshot, turns } = this.#withoutWaiting;
     if (propertyScope(property) === "run") {
       const selection = { property, properties: this.#properties };
       return roundLivenessTrace(instance, { strategy, turns: turns.length }, selection);

@@ -11,7 +11,9 @@
  * only adds runs, and an invariant of the abstraction is an invariant of the model.
  */
 import { getOrCreate } from "../../base/collections.ts";
-import { minRounds } from "../../semantics/rounds/run.ts";
+import type { Node } from "../../model/instance.ts";
+import type { TurnContext } from "../rounds/inbox-reader.ts";
+import { Lookahead, type Prospect } from "../rounds/lookahead.ts";
 import type { Start } from "../states/starts.ts";
 import { type Tables, traitorsInState } from "../states/tables.ts";
 import { AbstractTurns, type JoinedTurn } from "./abstract-turns.ts";
@@ -57,10 +59,12 @@ export interface AbstractVisit {
 export class AbstractRounds {
   readonly #tables: Tables;
   readonly #turns: AbstractTurns;
+  readonly #lookahead: Lookahead;
 
   constructor(tables: Tables) {
     this.#tables = tables;
     this.#turns = new AbstractTurns(tables);
+    this.#lookahead = new Lookahead(tables);
   }
 
   /**
@@ -93,7 +97,7 @@ export class AbstractRounds {
    * abstract states of the following round. Yields the state after each node's step.
    */
   *play(state: JoinedState, round: number, next: AbstractLevel): Generator<AbstractVisit> {
-    const { instance, envelopes } = this.#tables;
+    const { instance, envelopes, cells } = this.#tables;
     const traitors = traitorsInState(this.#tables, state.columns);
     const known = [
       ...new Set(Array.from(state.known, (signature) => envelopes.knownBy(signature, round))),
@@ -104,21 +108,26 @@ export class AbstractRounds {
 
     // The nodes' steps in one round are independent, since their messages arrive only in the next
     // round. So the possible results of each step are computed once.
-    const choices = instance.nodes
-      .filter(({ index }) => !traitors.has(index))
-      .map((node) => {
-        const usableAtNode = usable.filter(
-          (signature) => envelopes.receiver(signature) === node.index,
-        );
-        const context = { node, traitors, round, known: usableAtNode };
-        return this.#turns.resultsOf(context, state.columns[node.index]!, state.links[node.index]!);
-      });
+    const loyal = instance.nodes.filter(({ index }) => !traitors.has(index));
+    const contextOf = (node: Node, signatures: readonly number[]): TurnContext => {
+      const atNode = signatures.filter((signature) => envelopes.receiver(signature) === node.index);
+      return { node, traitors, round, known: atNode };
+    };
+    const choices = loyal.map((node) => {
+      const { index } = node;
+      return this.#turns.resultsOf(contextOf(node, usable), state.columns[index]!, state.links[index]!);
+    });
+    const prospectOf = (node: Node): Prospect =>
+      this.#lookahead.of(contextOf(node, known), cells[node.index]!.local(state.columns[node.index]!));
 
-    const mayEnd = traitors.size === 0 || round + 1 >= minRounds(instance);
+    const mayEnd = !this.#lookahead.isTooEarly({ traitors, round });
     for (const { columns, turns } of sequencesOf(choices, state.columns, [])) {
       const isLast = turns.length === choices.length;
-      const isFinal = isLast && mayEnd && !turns.some(({ anyRuleFired }) => anyRuleFired);
-      if (isLast && !isFinal) join(this.#getOrCreateState(next, columns), turns, known);
+      const isQuiet = isLast && mayEnd && !turns.some(({ anyRuleFired }) => anyRuleFired);
+      const prospects = isQuiet ? loyal.map(prospectOf) : [];
+      const isFinal = isQuiet && !prospects.includes("acts");
+      if (isLast && (!isFinal || prospects.includes("listens")))
+        join(this.#getOrCreateState(next, columns), turns, known);
       yield { columns, isFinal };
     }
   }

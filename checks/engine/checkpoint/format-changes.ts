@@ -76,6 +76,8 @@ export const whyOutdated = (log: CheckpointLog, instance: Instance): string | nu
     return "a store's faults now take fewer steps";
   if ((log.format ?? Infinity) < 5 && instance.inRounds && instance.traitors > 0)
     return "a traitor can now repeat and reorder its messages of a round";
+  if ((log.format ?? Infinity) < 6 && instance.inRounds)
+    return "a run can now go on after a round in which no rule fires";
   return hasUncorrectedStore(log, instance) ? "the store's semantics have been corrected" : null;
 };
 

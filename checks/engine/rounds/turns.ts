@@ -4,12 +4,15 @@
  *
  * The enabled actions thus depend on one node's state and inbox only, and the independent receivers
  * of a round are explored in a single order.
+ *
+ * The token also says whether another round follows: a rule has fired, a node will act later, or the
+ * traitors wait for a node that will listen later (`lookahead.ts`).
  */
 import { getOrCreate } from "../../base/collections.ts";
 import type { Node } from "../../model/instance.ts";
-import { minRounds } from "../../semantics/rounds/run.ts";
-import { draftKey } from "./drafts.ts";
+import { type Draft, draftKey } from "./drafts.ts";
 import { InboxReader, type ReadingSources, type TurnInput } from "./inbox-reader.ts";
+import { Lookahead, type Prospect } from "./lookahead.ts";
 
 /** One possible result of a node's step in a synchronous round. */
 export interface TurnOutcome {
@@ -30,6 +33,8 @@ export interface TurnOutcome {
   readonly said: readonly number[];
   /** Whether only a message of a traitor gives this result. Set only if `alwaysPossible` needs it. */
   readonly needsTraitors: boolean;
+  /** Whether the traitors keep the run going although the round is quiet, to speak in a later one. */
+  readonly waits: boolean;
   /**
    * How much this step of a synchronous round adds to a trace's length. Each received message
    * counts 1, and so does each message that a traitor should have sent but did not.
@@ -45,6 +50,7 @@ export class Turns {
    */
   readonly counting: boolean;
   readonly #reader: InboxReader;
+  readonly #lookahead: Lookahead;
   readonly #sources: ReadingSources;
   /** For each set of traitors, the nodes that take a step in each synchronous round, in order. */
   readonly #turnOrders: readonly (readonly number[])[];
@@ -57,6 +63,7 @@ export class Turns {
     const { instance, coalitions, counting } = sources;
     this.counting = counting;
     this.#reader = new InboxReader(sources);
+    this.#lookahead = new Lookahead(sources);
     this.#sources = sources;
     this.#findsSilentOutcomes =
       !counting &&
@@ -106,8 +113,8 @@ export class Turns {
     );
     const silent = this.#findsSilentOutcomes ? this.#reader.read(input, true).map(draftKey) : null;
 
-    return this.#reader.read(input).map((draft) => {
-      const nextToken = this.#nextToken(node.index, coalition, round, draft.anyRuleFired);
+    const outcomeOf = (draft: Draft, continues: boolean): TurnOutcome => {
+      const nextToken = this.#nextToken(input, coalition, continues);
       return {
         node: node.index,
         next: table.intern(draft.local, nextInbox, true, coalition),
@@ -115,10 +122,32 @@ export class Turns {
         fires: draft.fires,
         said: draft.said,
         needsTraitors: silent !== null && !silent.includes(draftKey(draft)),
+        waits: false,
         events: draft.lieCount.events,
         lies: draft.lieCount.lies,
       };
-    });
+    };
+
+    const drafts = this.#reader.read(input);
+    const quiet = drafts.filter(({ anyRuleFired }) => !anyRuleFired);
+    const prospect = quiet.length === 0 ? "rests" : this.#prospectOf(input, cell);
+    const outcomes = drafts.map((draft) =>
+      outcomeOf(draft, draft.anyRuleFired || prospect === "acts"),
+    );
+    if (prospect !== "listens") return outcomes;
+
+    // Waiting comes last, so that the other results keep the numbers that stored paths give them.
+    const waiting = { waits: true, needsTraitors: silent !== null };
+    return [...outcomes, ...quiet.map((draft) => ({ ...outcomeOf(draft, true), ...waiting }))];
+  }
+
+  #prospectOf(input: TurnInput, cell: number): Prospect {
+    const { node, traitors, local } = input;
+    if (traitors.has(node.index) || this.#lookahead.isTooEarly(input)) return "rests";
+
+    const table = this.#sources.cells[node.index]!;
+    const known = [...table.inboxes.known(table.inbox(cell))];
+    return this.#lookahead.of({ ...input, known }, local);
   }
 
   /** Returns what a node reads in its turn; null unless the node is the next to act. */
@@ -149,23 +178,17 @@ export class Turns {
 
   /**
    * Returns the token: the special message that lets the next node take its step in a synchronous
-   * round. Returns null if the run ends, which it does after a round in which no rule fired. But
-   * traitors can cause such a round by withholding messages, so a run with traitors lasts at least
-   * as many rounds as a fault-free run.
+   * round. Returns null if the run ends.
+   * @param continues whether this or an earlier turn of the round calls for another round.
    */
-  #nextToken(
-    index: number,
-    coalition: number,
-    round: number,
-    anyRuleFired: boolean,
-  ): number | null {
-    const { envelopes, instance, coalitions } = this.#sources;
+  #nextToken(input: TurnInput, coalition: number, continues: boolean): number | null {
+    const { envelopes } = this.#sources;
+    const { node, round } = input;
     const turnOrder = this.#turnOrders[coalition]!;
-    const next = turnOrder[turnOrder.indexOf(index) + 1];
-    if (next !== undefined) return envelopes.internTurn(next, round, anyRuleFired);
+    const next = turnOrder[turnOrder.indexOf(node.index) + 1];
+    if (next !== undefined) return envelopes.internTurn(next, round, continues);
 
-    const continues =
-      anyRuleFired || (coalitions[coalition]!.size > 0 && round + 1 < minRounds(instance));
-    return continues ? envelopes.internTurn(turnOrder[0]!, round + 1, false) : null;
+    const hasNextRound = continues || this.#lookahead.isTooEarly(input);
+    return hasNextRound ? envelopes.internTurn(turnOrder[0]!, round + 1, false) : null;
   }
 }

@@ -88,14 +88,16 @@ export const strategyOf = (
 ): StrategyPrefix => {
   const { instance, turns } = tables;
   let state = columns;
+  let waitsUntil = 0;
   const said = actions.flatMap(({ node, subject }) => {
     const turn = turns.of(instance.nodes[node]!, state[node]!)[subject]!;
+    if (turn.waits) waitsUntil = turns.inputOf(instance.nodes[node]!, state[node]!)!.round + 1;
     state = afterTurn(tables, state, turn);
     return turn.said.map((envelope) => strategyMessageOf(tables.envelopes, envelope));
   });
 
   const prefix = {
-    strategy: { traitors, outcomes, said, isInOrder: true as const },
+    strategy: { traitors, outcomes, said, isInOrder: true as const, waitsUntil },
     turns: actions.filter(({ node }) => !traitors.includes(node)).length,
   };
   // Which messages are lies depends on the traitors' initial states. A search that counts lies has

@@ -15,7 +15,7 @@ import type { Block } from "../../results/checkpoints.ts";
  * in `checks/engine/checkpoint/format-changes.ts`, so that older checkpoints of models with that
  * feature are not restored.
  */
-export const CHECKPOINT_FORMAT = 5;
+export const CHECKPOINT_FORMAT = 6;
 /** The supported format versions. They share the block layout and the length of the first line. */
 const READABLE = /^[1-5]$/;
 

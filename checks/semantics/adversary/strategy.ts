@@ -21,6 +21,8 @@ export interface Strategy {
    * messages of loyal nodes, to place them among the others.
    */
   readonly isInOrder?: true;
+  /** The traitors keep the run going until this round, through rounds in which no rule fires. */
+  readonly waitsUntil?: number;
 }
 
 /**

@@ -18,9 +18,11 @@ import {
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import { RoundKnowledge } from "../adversary/knowledge.ts";
+import { forgeriesBy } from "../adversary/signing.ts";
 import type { StrategyMessage, Strategy } from "../adversary/strategy.ts";
 import { EnvelopeTable } from "../network/envelopes.ts";
 import { findLies, type JudgedMessage } from "./lies.ts";
+import { actsLater, nextListeningRound } from "./waiting.ts";
 
 export class RoundRun {
   readonly instance: Instance;
@@ -32,7 +34,7 @@ export class RoundRun {
    * omitted. Several false versions of one expected message count as one lie.
    */
   lies = 0;
-  /** Whether the run is over: a round has passed in which no rule fired. */
+  /** Whether the run is over: a round has passed in which no rule fired, and nobody waits. */
   hasEnded = false;
   /**
    * The state of every node; for a Byzantine node, that of an honest copy that receives the same
@@ -117,6 +119,25 @@ export class RoundRun {
     };
   }
 
+  /**
+   * For a run that has ended, the first round for which the traitors could have waited, since a loyal
+   * node listens to them in it; null if there is none.
+   */
+  get awaitableRound(): number | null {
+    const { instance, strategy, states, round } = this;
+    if (!this.hasEnded || this.#traitors.size === 0) return null;
+
+    const collected = this.#signatures.by(round);
+    const rounds = this.#loyal.flatMap((node) => {
+      const forgeries = forgeriesBy(this.#traitors, collected, instance, node);
+      return strategy.traitors.map((traitor) =>
+        nextListeningRound(node, states[node.index]!, round - 1, instance.nodes[traitor]!, forgeries),
+      );
+    });
+    const first = Math.min(...rounds);
+    return first < Infinity ? first : null;
+  }
+
   /** A snapshot of the current state for evaluating properties; later steps do not change it. */
   get snapshot(): Snapshot {
     const { hasEnded } = this;
@@ -158,11 +179,19 @@ export class RoundRun {
   }
 
   /**
-   * Whether a round in which no rule fired may end the run. A traitor that is silent in one round
-   * may still send in the next, up to the length of a run without traitors.
+   * Whether a round in which no rule fired ends the run. It does not while the traitors wait, which
+   * they do at least for the length of a run without traitors, or if a node will act later.
    */
   #mayEnd(): boolean {
-    return this.#traitors.size === 0 || this.round + 1 >= minRounds(this.instance);
+    const { instance, strategy, round, states } = this;
+    const isWaiting =
+      this.#traitors.size > 0 &&
+      (round < (strategy.waitsUntil ?? 0) || round + 1 < minRounds(instance));
+    return !isWaiting && !this.#loyal.some((node) => actsLater(node, states[node.index]!, round));
+  }
+
+  get #loyal(): readonly Node[] {
+    return this.instance.nodes.filter(({ index }) => !this.#traitors.has(index));
   }
 
   /**

@@ -102,6 +102,7 @@ const replayTurns = (
     outcomes,
     said,
     isInOrder: true as const,
+    waitsUntil: steps.at(-1)?.round ?? 0,
   }));
 
   const turns = steps.length;

@@ -64,8 +64,9 @@ export const withRecordedRun = <T>(
   const said = steps.flatMap((step, index) =>
     atStep(index + 1, () => traitorMessagesIn(instance, traitors, step)),
   );
+  const waitsUntil = steps.at(-1)?.round ?? 0;
   const runFrom = (outcomes: Strategy["outcomes"]): RoundRun =>
-    new RoundRun(instance, { traitors, outcomes, said, isInOrder: true });
+    new RoundRun(instance, { traitors, outcomes, said, isInOrder: true, waitsUntil });
 
   // A node may have several ways to start in its saved state, each sending different messages. So
   // there may be several combinations to try.
