@@ -1,7 +1,8 @@
 /**
  * Checks a recursive protocol, such as oral messages, by combining the outcomes of its recursive
  * calls instead of visiting states. That decides the model's declared `recursion`. Only the
- * catalogue's rules are known to follow it, so for any other rules a pass is a sample.
+ * catalogue's rules are known to follow it, so for any other rules a pass is a sample: they are
+ * tested at the given size, and searched at the smallest.
  */
 import { host } from "../../base/host/host.ts";
 import type { Composition } from "../../engine/composition/compose.ts";
@@ -104,16 +105,25 @@ const holdAgainstRules = async (
   if (worst === null && (isDecided || stopped !== null)) return resultOf(task, ledger, composition);
 
   const { testRecursion } = await import("./rounds/test-recursion.ts");
-  const test = await testRecursion(task, composition, {
-    difference: worst && UNFOLLOWED,
-    isKnown,
-    simulated,
-  });
+  const premises = { difference: worst && UNFOLLOWED, isKnown, simulated };
+  const test = await testRecursion(task, composition, premises);
   if (test.violation !== null) return resultOfSimulation(task, composition, test.violation);
   if (test.stopped !== null)
     return resultOf(task, openLedger(task), { ...composition, stopped: test.stopped });
   if (test.difference !== null)
     return resultOf(task, ledgerOfDifference(task, composition, test.difference), composition);
+
+  const { searchSmallestSize } = await import("./smallest-recursion.ts");
+  const small = await searchSmallestSize(task, simulated);
+  if (small !== null) {
+    // The small run is none of this scenario, but it shows random traitors how much to repeat.
+    const difference = `they violate ${small.property}, as ${small.flags} shows`;
+    const guided = { ...premises, difference, burst: small.burst };
+    const { violation } = await testRecursion(task, composition, guided);
+    return violation === null
+      ? resultOf(task, ledgerOfDifference(task, composition, difference), composition)
+      : resultOfSimulation(task, composition, violation);
+  }
 
   const sampled = recorded.record(["composition"], evidenceOfSample(test.exercised));
   const ofRules = isKnown ? OF_CATALOGUE : test.needsFixedOrder ? [] : [ORDER];

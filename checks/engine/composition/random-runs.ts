@@ -19,13 +19,18 @@ export const costOfRun = (instance: Instance): number => {
   return lieutenants.length * messagesPerLieutenant(lieutenants.length, relays) ** 2;
 };
 
-/** Yields the violation in each of endlessly many random runs, or null. @throws InvalidModel */
+/**
+ * Yields the violation in each of endlessly many random runs, or null.
+ * @param burst how often a traitor repeats a report, if a few times are known not to suffice.
+ * @throws InvalidModel
+ */
 export function* randomViolations(
   instance: Instance,
   properties: readonly CheckedProperty[],
+  burst?: number,
 ): Generator<RoundViolation | null> {
   const random = new Random(1);
-  const traitors = new RandomTraitors(instance, random);
+  const traitors = new RandomTraitors(instance, random, burst);
   for (;;) yield findViolation(instance, drawStrategy(traitors, random), properties);
 }
 

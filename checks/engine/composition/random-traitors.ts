@@ -46,8 +46,11 @@ export class RandomTraitors {
   readonly instance: Instance;
   readonly roles: Roles;
   readonly #random: Random;
+  readonly #burst: number | undefined;
 
-  constructor(instance: Instance, random: Random) {
+  /** @param burst how often a traitor repeats a report; by default up to three times. */
+  constructor(instance: Instance, random: Random, burst?: number) {
+    this.#burst = burst;
     this.instance = instance;
     this.roles = rolesOf(instance);
     this.#random = random;
@@ -115,7 +118,7 @@ export class RandomTraitors {
     const inRound = (delay: number) => ({ ...message, round: message.round + delay });
     return [
       ...(does("silence") ? [] : [does("delay") ? inRound(1) : message]),
-      ...(does("repeat") ? range(1 + random.below(3)).map(() => message) : []),
+      ...(does("repeat") ? range(this.#burst ?? 1 + random.below(3)).map(() => message) : []),
       ...(does("conflict") ? [random.pick(report.messages)!] : []),
       ...(does("late") ? [inRound(1 + random.below(this.roles.relays + 1))] : []),
       ...(does("early") ? [inRound(-1)] : []),

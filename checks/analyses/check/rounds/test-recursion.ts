@@ -45,6 +45,8 @@ interface Premises {
   readonly isKnown: boolean;
   /** The properties for which the simulation is the only evidence. */
   readonly simulated: readonly CheckedProperty[];
+  /** How often a random traitor repeats a report, if a counterexample at another size suggests it. */
+  readonly burst?: number;
 }
 
 export const testRecursion = async (
@@ -84,7 +86,7 @@ export const testRecursion = async (
       property.decides && isViolation(property) && property.definition.kind !== "alwaysPossible",
   );
   const found = await findFirst(
-    randomViolations(instance, sought),
+    randomViolations(instance, sought, premises.burst),
     runsFor(isInDoubt ? "differing" : "agreeing"),
   );
   if (found === null || found instanceof InvalidModel) {
