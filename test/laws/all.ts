@@ -15,6 +15,7 @@ import { OF_PROOFS } from "./of-proofs.ts";
 import { OF_REDUCTIONS } from "./of-reductions.ts";
 import { OF_REFINEMENT } from "./of-refinement.ts";
 import { OF_REPORTS } from "./of-reports.ts";
+import { OF_ROUNDS } from "./of-rounds.ts";
 import { OF_RUNS } from "./of-runs.ts";
 import { OF_SPELLING } from "./of-spelling.ts";
 import { OF_THREADS } from "./of-threads.ts";
@@ -35,6 +36,7 @@ export const LAWS: readonly Law[] = [
   ...OF_LANGUAGE,
   ...OF_COMMANDS,
   ...OF_TRAITORS,
+  ...OF_ROUNDS,
   ...OF_ADVERSARY,
   ...OF_CLIENTS,
   ...OF_TIME,

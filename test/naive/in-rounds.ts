@@ -85,6 +85,38 @@ const turnsOf = (system: System, state: State, unread: readonly Message[], work:
     .map((last) => after(last, system.fire(node, last.local, "Round", { round })));
 };
 
+const LAST_AWAITED_ROUND = 60;
+
+type Call = (node: NodeId, local: object, round: number) => readonly ReturnType<System["fire"]>[];
+
+/** Whether a call has an effect on a loyal node, in the round that a state begins or a later one. */
+const hasEffectFrom = ({ waiting, locals, round: first }: State, call: Call): boolean =>
+  waiting.some((node) => {
+    const local = locals[node]!;
+    for (let round = first; round <= LAST_AWAITED_ROUND; round++)
+      for (const effect of call(node, local, round))
+        if (effect !== null && (effect.sent.length > 0 || keyOf(effect.local) !== keyOf(local)))
+          return true;
+    return false;
+  });
+
+const actsLater = (system: System, state: State): boolean =>
+  hasEffectFrom(state, (node, local, round) => [system.fire(node, local, "Round", { round })]);
+
+const listensLater = (system: System, state: State): boolean => {
+  const { waiting, locals, known } = state;
+  const traitors = system.everyone.filter((node) => !(node in locals));
+  const menus = new Map(
+    waiting.map((node) => [
+      node,
+      traitors.flatMap((traitor) => system.forgeries(traitor, node, locals, known)),
+    ]),
+  );
+  return hasEffectFrom(state, (node, local, round) =>
+    menus.get(node)!.map((message) => system.deliver(message, local, { round })),
+  );
+};
+
 const explore = (
   system: System,
   coalitions: readonly (readonly NodeId[])[],
@@ -112,15 +144,17 @@ const explore = (
     const key = keyOf([node, state.locals[node], unread, round, known, Object.keys(state.locals)]);
     if (!turns.has(key)) turns.set(key, turnsOf(system, state, unread, work));
 
-    return turns.get(key)!.map(({ local, sent, needsTraitor, ...turn }) => {
+    return turns.get(key)!.flatMap(({ local, sent, needsTraitor, ...turn }) => {
       const locals = { ...state.locals, [node]: local };
       const outbox = bagOf([...state.outbox, ...sent]);
       const hasFired = state.hasFired || turn.hasFired;
-      const startsRound = waiting.length === 0 && (hasFired || round + 1 < minRounds);
-      const next = startsRound
-        ? begin(round + 1, locals, outbox, system.learn(known, inbox, locals))
-        : { locals, round, waiting, inbox, outbox, hasFired, known };
-      return { state: next, needsTraitor };
+      const here = { state: { locals, round, waiting, inbox, outbox, hasFired, known }, needsTraitor };
+      if (waiting.length > 0) return [here];
+
+      const next = begin(round + 1, locals, outbox, system.learn(known, inbox, locals));
+      if (hasFired || round + 1 < minRounds || actsLater(system, next))
+        return [{ state: next, needsTraitor }];
+      return listensLater(system, next) ? [here, { state: next, needsTraitor: true }] : [here];
     });
   };
 

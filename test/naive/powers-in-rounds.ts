@@ -118,12 +118,12 @@ const ENDS: readonly Power[] = [
     ...lingering(2),
     status: "violated",
   },
-  { claim: "a traitor cannot wait any longer", ...lingering(3), status: "holds" },
   {
-    claim: "a traitor's message that changes nothing does not prolong a run",
-    ...lingering(3, (local) => change(local, {})),
-    status: "holds",
+    claim: "a traitor waits beyond the run without traitors, for a round in which a rule listens",
+    ...lingering(3),
+    status: "violated",
   },
+  { claim: "a traitor gains nothing by waiting if no rule listens", ...lingering(4), status: "holds" },
   {
     claim: "a traitor prolongs a run by changing a state",
     ...lingering(3, keepsFirst),

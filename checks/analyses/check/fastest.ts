@@ -9,9 +9,8 @@ import { expectSymmetric, generatorsOf } from "../../model/instance/permutations
 import { validateScenario } from "../../model/validation/validate.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
-import { assumedBy } from "./caveats.ts";
 import { fasterThanDefault } from "./method.ts";
-import { type CheckSettings, observersOfRepetition } from "./options.ts";
+import type { CheckSettings } from "./options.ts";
 import type { CheckPlan } from "./plan.ts";
 import type { InstanceResult } from "./result.ts";
 import { expectsViolation } from "./search.ts";
@@ -25,28 +24,6 @@ export const planFastest = (plan: CheckPlan): CheckPlan => {
   const symmetric = withSymmetry(plan.instance);
   if (symmetric === null) return { ...plan, options };
   return { ...plan, options: { ...options, hasAddedSymmetry: true }, instance: symmetric };
-};
-
-/**
- * Plans a second check that verifies the model's symmetry on all inputs, because `fastest` must add
- * no assumption to a verdict. Returns null unless `fastest` has turned on symmetry reduction, and
- * the first result lists symmetry as an assumption.
- *
- * The first check may verify just a sample of inputs. That suffices if it finds a violation, which
- * is real even in an asymmetric model. The second check is still cheaper than giving up symmetry:
- * it stores far fewer states, and needs no more calls of the model's functions.
- */
-export const planSymmetryVerification = (
-  plan: CheckPlan,
-  result: InstanceResult,
-): CheckPlan | null => {
-  const assumesSymmetry = assumedBy(result).some(({ kind }) => kind === "symmetry");
-  if (plan.options.hasAddedSymmetry !== true || !assumesSymmetry) return null;
-
-  // The second check must start from scratch. Resuming from the first check's checkpoints would
-  // skip rule inputs on which symmetry was never verified.
-  const observers = observersOfRepetition(plan.observers);
-  return { ...plan, observers, options: { ...plan.options, verifiesSymmetry: true } };
 };
 
 /** Lists the speed-ups that a result was obtained with, for the report's field `fastest`. */

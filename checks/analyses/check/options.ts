@@ -20,10 +20,10 @@ import type { PortfolioTuning } from "./portfolio/tuning.ts";
 /** The options of `check`, with further options that only the checker and its tests may set. */
 export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOptions, "onSlice"> {
   /**
-   * Verifies symmetry on all inputs. Unlike `verifyReductions`, this leaves the verification of the
-   * other reductions unchanged.
+   * Multiplies the limits of the verification of symmetry. Unlike `verifyReductions`, this leaves the
+   * verification of the other reductions unchanged.
    */
-  readonly verifiesSymmetry?: true;
+  readonly symmetryFactor?: number;
   /** Set if the option `fastest`, not the scenario, has switched symmetry on. */
   readonly hasAddedSymmetry?: true;
   /**
@@ -114,7 +114,7 @@ const SETTINGS = [
     "anyLies",
   ] as const),
   ...(["method", "reduce", "fastest", "versions", "maxStrategies", "probeProperties"] as const),
-  ...(["verifyReductions", "verifiesSymmetry", "hasAddedSymmetry"] as const),
+  ...(["verifyReductions", "symmetryFactor", "hasAddedSymmetry"] as const),
   ...(["maxUncappedStates", "request", "tuning"] as const),
 ] as const;
 

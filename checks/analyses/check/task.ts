@@ -79,8 +79,8 @@ export const tablesWithout = (
 
   const { symmetry } = tables;
   if (symmetry !== null)
-    symmetry.verification.isExhaustive =
-      options.verifiesSymmetry ?? options.verifyReductions === true;
+    symmetry.verification.factor =
+      options.verifyReductions === true ? Infinity : (options.symmetryFactor ?? 1);
   return options.versions === "normalised" ? withNormalisedVersions(tables, properties) : tables;
 };
 

@@ -81,7 +81,7 @@ export const verifyEquivariance = (sources: Sources, symmetry: Symmetry): void =
   const maxExact = verification.isGroupSmall ? MAX_EXACT : MAX_EXACT_IN_LARGE_GROUP;
   let isVerifying = false;
   const verify = (name: UnverifiedCall["name"], commutes: UnverifiedCall["commutes"]): void => {
-    if (++verification.work.inputs > maxExact && !verification.isExhaustive) {
+    if (++verification.work.inputs > maxExact * verification.factor) {
       verification.sampled.add("rules");
       if (isVerifying || ++verification.work.skipped % SAMPLING_INTERVAL > 0) return;
     }

@@ -36,8 +36,8 @@ export class VerificationBudget implements Journalled {
    * the state share a callback.
    */
   readonly evaluations: ((entry: MemoEntry) => void)[] = [];
-  /** Set to verify symmetry on all inputs, however many there are. */
-  isExhaustive = false;
+  /** Multiplies the limits on work. With `Infinity`, symmetry is verified on all inputs. */
+  factor = 1;
   /**
    * Contains "rules" or "properties" if their symmetry was verified on only a sample of inputs. The
    * verdict must then say so.
@@ -64,10 +64,10 @@ export class VerificationBudget implements Journalled {
    * @param size the number of renamed variants of this input so far.
    */
   tryCharge(subject: SymmetrySubject, size: number, work = 1): boolean {
-    if (this.isExhaustive || this.isGroupSmall || size < SMALL_ORBIT) return true;
+    if (this.factor === Infinity || this.isGroupSmall || size < SMALL_ORBIT) return true;
 
     this.work[subject] += work;
-    if (this.work[subject] <= MAX_WORK) return true;
+    if (this.work[subject] <= this.factor * MAX_WORK) return true;
 
     this.sampled.add(subject);
     return false;
@@ -82,7 +82,7 @@ export class VerificationBudget implements Journalled {
   runJournalled(evaluate: () => number, entry: () => MemoEntry): number {
     const before = this.work.properties;
     const result = evaluate();
-    if (before < this.work.properties && before <= MAX_WORK) this.onEntry?.(entry());
+    if (before < this.work.properties && before <= this.factor * MAX_WORK) this.onEntry?.(entry());
     return result;
   }
 

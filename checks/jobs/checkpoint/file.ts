@@ -17,7 +17,7 @@ import type { Block } from "../../results/checkpoints.ts";
  */
 export const CHECKPOINT_FORMAT = 6;
 /** The supported format versions. They share the block layout and the length of the first line. */
-const READABLE = /^[1-5]$/;
+const READABLE = /^[1-6]$/;
 
 const FIRST_LINE = Buffer.from(`strategos checkpoint, format ${CHECKPOINT_FORMAT}\n`);
 const ANY_FIRST_LINE = /^strategos checkpoint, format (\d+)\n/;

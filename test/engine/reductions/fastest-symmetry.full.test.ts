@@ -45,10 +45,10 @@ it("completes the verification, instead of searching without symmetry", async ()
 it("does not pass a property whose asymmetry lies beyond the limit", async () => {
   const counters = countersAvoiding([2, 2, 0, 2, 1, 2, 2, 0, 2, 2, 1, 2, 2]);
 
-  const sampled = await check(counters, { scenario: "symmetric" });
+  const declared = await check(counters, { ...options, fastest: false, scenario: "symmetric" });
   const fastest = await check(counters, options);
 
-  expect(sampled.assumptions).toEqual([expect.stringMatching(/properties are symmetric/)]);
+  expect(declared).toMatchObject({ verdict: "budget-exceeded", fallbacks: [{ reduction: "symmetric" }] });
   expect(fastest).toMatchObject({ verdict: "budget-exceeded", stopped: "states", fastest: [] });
 });
 

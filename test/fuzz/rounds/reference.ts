@@ -6,7 +6,7 @@ import { arenaOf, nameOf, see, type Arena } from "./arena.ts";
 import { isCheaper, type Cost, type MessageKind } from "./lies.ts";
 import { readingsOf, type Limits } from "./turns.ts";
 import { after, loyalTo, nextRound, startsOf, type World } from "./worlds.ts";
-import { isOver, roundsWithoutTraitors } from "./termination.ts";
+import { canWait, isOver, roundsWithoutTraitors } from "./termination.ts";
 
 export interface ReferenceResult {
   readonly coalitions: number;
@@ -97,12 +97,12 @@ const arrive = (search: Enumeration, world: World): boolean => {
 const explore = (search: Enumeration, world: World, state: string): boolean => {
   const [at, ...waiting] = world.waiting;
   if (at === undefined) {
-    if (!isOver(world, search.minRounds))
+    if (!isOver(search.arena, world, search.minRounds))
       return explore(search, nextRound(search.arena, world), state);
     search.findings.ended.add(state);
     recordCosts(search, world, state, ["atQuiescence"]);
     search.findings.rounds = Math.max(search.findings.rounds, world.round + 1);
-    return true;
+    return !canWait(search.arena, world) || explore(search, nextRound(search.arena, world), state);
   }
   const turn = { ...world, at, state: world.states[at]! };
   const readings = readingsOf(search.arena, turn, search.limits);

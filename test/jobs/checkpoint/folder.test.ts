@@ -73,8 +73,8 @@ describe("checkpoints of format 1", () => {
     [`${FIRST} is damaged`, (folder) => flipBit(join(folder, FIRST))],
     [`${FIRST} is missing`, (folder) => rmSync(join(folder, FIRST))],
     [
-      "it has format 6, and this strategos reads 1 to 5",
-      (folder) => edit(join(folder, SECOND), (bytes) => bytes.write("6", bytes.indexOf("1\n"))),
+      "it has format 7, and this strategos reads 1 to 6",
+      (folder) => edit(join(folder, SECOND), (bytes) => bytes.write("7", bytes.indexOf("1\n"))),
     ],
     ["it was written without --continue", () => {}, { options: { "--continue": "" } }],
   ])("are refused, and left as they are, if %s", async (reason, change, settings) => {

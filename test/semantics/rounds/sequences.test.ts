@@ -101,10 +101,11 @@ describe("what was stored before traitors could repeat themselves", () => {
   it("replaces a checkpoint of format 4, whose states may lack successors", () => {
     const outdated = (format: number, model: Model) =>
       whyOutdated({ format } as CheckpointLog, instanceOf(model, {})) !== null;
-    expect([outdated(4, REPEATED), outdated(5, REPEATED), outdated(4, calls(OVERTAKEN))]).toEqual([
-      true,
-      false,
-      false,
-    ]);
+    expect([outdated(4, REPEATED), outdated(6, REPEATED)]).toEqual([true, false]);
+  });
+
+  it("replaces a checkpoint of format 5 too, whose runs end at their first quiet round", () => {
+    const log = { format: 5 } as CheckpointLog;
+    expect(whyOutdated(log, instanceOf(calls(OVERTAKEN), {}))).toMatch(/no rule fires/);
   });
 });

@@ -32,6 +32,11 @@ import { type VotePair, VoteSimulation } from "./vote-simulation.ts";
  */
 const MIN_WORK = 2 ** 17;
 const TRANSITIONS_PER_WORK = 16;
+/**
+ * A verification that has explored most of the pairs that it knows is likely to finish soon, and
+ * gets this many times the work. In one that is far from its end, most pairs are still open.
+ */
+const FACTOR_NEAR_END = 8;
 
 interface VerificationDepth {
   /**
@@ -113,10 +118,11 @@ export const verifyCountedVotes = async (
   const maxWork = isExhaustive
     ? Infinity
     : Math.max(MIN_WORK, (orbit * fullTransitions) / TRANSITIONS_PER_WORK);
-  for (;;) {
+  for (let explored = 0; ; explored++) {
     const votes = buckets.findIndex((bucket) => bucket?.length > 0);
     if (votes < 0) return true;
-    if (simulations.reduce((sum, { work }) => sum + work, 0) > maxWork) return false;
+    const allowed = 2 * explored > seen.size ? FACTOR_NEAR_END * maxWork : maxWork;
+    if (simulations.reduce((sum, { work }) => sum + work, 0) > allowed) return false;
     if (await isOver()) throw new Interrupted("verifying counted votes");
 
     const { at, pair } = buckets[votes]!.pop()!;
