@@ -13,7 +13,7 @@ import { namedDuration, timeUnitsText, resolveDelayAndBudgets } from "../../mode
 import { unreduced } from "../../model/reductions.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import { print } from "../../model/schema/print.ts";
-import { REDUCTIONS } from "../../results/constants.ts";
+import { LAST_AWAITED_ROUND, REDUCTIONS } from "../../results/constants.ts";
 import type { Fallback } from "../../results/report.ts";
 import { confinementText } from "./adversary-text.ts";
 import { allowsFaults, faultBudgetsText } from "./fault-budgets-text.ts";
@@ -176,6 +176,7 @@ const clausesOf = (given: Bounds, isOfPass = false): readonly string[] => {
     bounds.inboxOrder === "any" && "inboxes in any order",
     bounds.inboxOrder === "fixed" && "inboxes in the fixed order",
     ...(network === "rounds" ? [] : faultsText(bounds, isOfPass)),
+    network === "rounds" && isOfPass && `no waiting beyond round ${LAST_AWAITED_ROUND}`,
     ...CONNECTION_PHRASES.map(
       ([key, what]) => roles[key] && `${what} ${roles[key].join(", ") || "no role"}`,
     ),
