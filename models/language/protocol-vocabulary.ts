@@ -63,8 +63,8 @@ export interface Vocabulary {
   /**
    * Runs the protocol in synchronous rounds, from 0 on. Each round delivers the messages sent in
    * the one before, then every node takes its `Round` event. A round in which no rule fires is the
-   * last. Messages carry their round, since a late message is a detectable lie in a synchronous
-   * system.
+   * last, unless one can still fire by round 60. Messages carry their round, since a late message is
+   * a detectable lie in a synchronous system.
    */
   readonly synchronous?: true;
 }

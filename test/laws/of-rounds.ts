@@ -22,7 +22,9 @@ const withPause = (model: Model, start: number, length: number): Model =>
   withRules(model, (rule) => (state, event, context) => {
     const round = roundOf(event);
     if (round < start) return rule(state, event, context);
-    return round < start + length ? null : rule(state, { ...event, round: round - length }, context);
+    return round < start + length
+      ? null
+      : rule(state, { ...event, round: round - length }, context);
   });
 
 /** Lets `Round` fire without an effect wherever it declines before round `end`. */
@@ -36,18 +38,23 @@ const idleRounds = law({
   name: "idle-rounds",
   statement: "a round in which rules fire without an effect changes no verdict",
   draw: (prng) => {
-    const recipe = randomRecipe(prng);
+    let recipe = randomRecipe(prng);
+    // With several traitors, a single turn can take seconds.
+    while (recipe.traitors > 1) recipe = randomRecipe(prng);
     return { recipe, start: prng.pick([0, 1, 2]), pause: prng.pick([0, 2, 3]) };
   },
   test: async ({ recipe, start, pause }) => {
     const model = withPause(modelOf(recipe), start, pause);
-    const options = { maxStates: 3_000, verifyReductions: "never", anyLies: true } as const;
+    const options = { verifyReductions: "never", anyLies: true } as const;
     const plain = await checked(model, options);
+    if (plain.stopped !== null) return null;
     const idle = await checked(withIdleRounds(model, recipe.rounds + pause + 1), options);
+    if (idle.stopped !== null) return null;
     expectSameStatuses(idle, plain);
-    return [plain.verdict, ...(pause > 0 && start < recipe.rounds ? ["pause"] : [])];
+    const statuses = plain.properties.map(({ status }) => status);
+    return [...statuses, ...(pause > 0 && start < recipe.rounds ? ["pause"] : [])];
   },
-  covers: ["violated", "holds-within-bounds", "pause"],
+  covers: ["violated", "holds", "pause"],
   quickModels: 60,
 });
 

@@ -94,7 +94,9 @@ export const signatureModelOf = (spec: SignatureSpec, asBug: boolean): Model => 
       : { vote: { view, value, by: self } };
     return [become({}, to(nodes.relay, tag, payload))];
   };
-  const count = (node: Any, { vote, view = vote.view }: Any) => {
+  const count = (node: Any, message: Any) => {
+    const { vote, view = vote.view } = message;
+    if (scenario === "rounds" && message.round > 2) return null;
     if (node.accepted || view !== forbidden[1] || vote.value !== forbidden[2]) return null;
     const all = shown === "singly" ? add(node.votes, vote) : node.votes;
     const signers = { singly: all.size, named: vote.by?.size, threshold: needed }[shown];

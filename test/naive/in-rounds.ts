@@ -148,7 +148,10 @@ const explore = (
       const locals = { ...state.locals, [node]: local };
       const outbox = bagOf([...state.outbox, ...sent]);
       const hasFired = state.hasFired || turn.hasFired;
-      const here = { state: { locals, round, waiting, inbox, outbox, hasFired, known }, needsTraitor };
+      const here = {
+        state: { locals, round, waiting, inbox, outbox, hasFired, known },
+        needsTraitor,
+      };
       if (waiting.length > 0) return [here];
 
       const next = begin(round + 1, locals, outbox, system.learn(known, inbox, locals));

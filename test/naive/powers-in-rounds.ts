@@ -123,7 +123,11 @@ const ENDS: readonly Power[] = [
     ...lingering(3),
     status: "violated",
   },
-  { claim: "a traitor gains nothing by waiting if no rule listens", ...lingering(4), status: "holds" },
+  {
+    claim: "a traitor gains nothing by waiting if no rule listens",
+    ...lingering(4),
+    status: "holds",
+  },
   {
     claim: "a traitor prolongs a run by changing a state",
     ...lingering(3, keepsFirst),

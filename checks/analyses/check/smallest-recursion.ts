@@ -66,7 +66,9 @@ export const searchSmallestSize = async (
   }
 
   const changed = Object.entries(instance.parameters)
-    .filter(([name, value]) => typeof value === "number" && value !== task.instance.parameters[name])
+    .filter(
+      ([name, value]) => typeof value === "number" && value !== task.instance.parameters[name],
+    )
     .map(([name, value]) => `--param ${name}=${String(value)}`);
   const flags = [...changed, "--method search"].join(" ");
   return { property: property.name, flags, burst: burstIn(trace) };

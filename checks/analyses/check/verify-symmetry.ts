@@ -27,7 +27,8 @@ export const planSymmetryVerification = (
 ): CheckPlan | null => {
   const { hasAddedSymmetry, verifyReductions } = plan.options;
   if (!assumedBy(result).some(({ kind }) => kind === "symmetry")) return null;
-  if (!hasAddedSymmetry && (verifyReductions === "never" || result.method !== "search")) return null;
+  if (!hasAddedSymmetry && (verifyReductions === "never" || result.method !== "search"))
+    return null;
 
   const symmetryFactor = hasAddedSymmetry
     ? Infinity

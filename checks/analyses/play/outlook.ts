@@ -254,7 +254,9 @@ const packRun = (
       candidates.find((candidate) => {
         const { columns: end } = candidate.at(-1)!;
         if (next === null) return movesIn(tables, end).length === 0;
-        return inbox(end, next.node).includes(envelopes.internTurn(next.node, next.round, continues));
+        return inbox(end, next.node).includes(
+          envelopes.internTurn(next.node, next.round, continues),
+        );
       });
     const continues = next?.anyRuleFired === true || round < waitsUntil;
     const matching = passingOn(continues) ?? passingOn(!continues);

@@ -115,10 +115,17 @@ export class AbstractRounds {
     };
     const choices = loyal.map((node) => {
       const { index } = node;
-      return this.#turns.resultsOf(contextOf(node, usable), state.columns[index]!, state.links[index]!);
+      return this.#turns.resultsOf(
+        contextOf(node, usable),
+        state.columns[index]!,
+        state.links[index]!,
+      );
     });
     const prospectOf = (node: Node): Prospect =>
-      this.#lookahead.of(contextOf(node, known), cells[node.index]!.local(state.columns[node.index]!));
+      this.#lookahead.of(
+        contextOf(node, known),
+        cells[node.index]!.local(state.columns[node.index]!),
+      );
 
     const mayEnd = !this.#lookahead.isTooEarly({ traitors, round });
     for (const { columns, turns } of sequencesOf(choices, state.columns, [])) {

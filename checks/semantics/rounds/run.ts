@@ -131,7 +131,13 @@ export class RoundRun {
     const rounds = this.#loyal.flatMap((node) => {
       const forgeries = forgeriesBy(this.#traitors, collected, instance, node);
       return strategy.traitors.map((traitor) =>
-        nextListeningRound(node, states[node.index]!, round - 1, instance.nodes[traitor]!, forgeries),
+        nextListeningRound(
+          node,
+          states[node.index]!,
+          round - 1,
+          instance.nodes[traitor]!,
+          forgeries,
+        ),
       );
     });
     const first = Math.min(...rounds);

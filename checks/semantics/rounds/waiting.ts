@@ -51,7 +51,8 @@ const firstEffect = (
       event.round = round;
       const outcome = rule(state, event, context);
       if (outcome === null) continue;
-      if (outcome.sends.some(({ to }) => to.length > 0) || !equal(outcome.state, state)) return true;
+      if (outcome.sends.some(({ to }) => to.length > 0) || !equal(outcome.state, state))
+        return true;
     }
     return false;
   };

@@ -48,7 +48,10 @@ it("does not pass a property whose asymmetry lies beyond the limit", async () =>
   const declared = await check(counters, { ...options, fastest: false, scenario: "symmetric" });
   const fastest = await check(counters, options);
 
-  expect(declared).toMatchObject({ verdict: "budget-exceeded", fallbacks: [{ reduction: "symmetric" }] });
+  expect(declared).toMatchObject({
+    verdict: "budget-exceeded",
+    fallbacks: [{ reduction: "symmetric" }],
+  });
   expect(fastest).toMatchObject({ verdict: "budget-exceeded", stopped: "states", fastest: [] });
 });
 

@@ -79,7 +79,7 @@ function* strategiesOf(instance: Instance, rounds: readonly number[]): Generator
       ),
     );
     for (const sent of combinations(byLink))
-      yield { traitors, outcomes, said: sent.flat(), isInOrder: true };
+      yield { traitors, outcomes, said: sent.flat(), isInOrder: true, waitsUntil: rounds.at(-1)! };
   }
 }
 
@@ -228,13 +228,20 @@ describe("every outcome has the minimal cost that exhaustive enumeration of stra
 });
 
 describe("a rule that fires prolongs a synchronous run, even if the round's net effect is nil", () => {
-  it("so a traitor can toggle a switch on and off to reach the next round", async () => {
+  it("so toggling a switch on and off leads to another round, although no rule listens in it", async () => {
+    const deaf = { ...switches.rules["switch"], Note: () => null };
+    const { states } = await check({ ...switches, rules: { ...switches.rules, switch: deaf } });
+    // Each of the two treacherous clerks has two states that only toggling reaches.
+    expect(states).toBe(15 + 2 * 2);
+  });
+
+  it("but a traitor that can wait for a rule need not toggle", async () => {
     const { verdict, counterexample } = await check(switches);
     expect(verdict).toBe("violated");
-    expect(counterexample).toMatchObject({ lies: 3, length: 3, minimal: true });
+    expect(counterexample).toMatchObject({ lies: 1, length: 1, minimal: true });
     const said = counterexample!.steps.flatMap(({ round, reads }) =>
       reads.map(({ message }) => `${round} ${message!.tag}`),
     );
-    expect(said).toEqual(["0 Up", "0 Down", "1 Note"]);
+    expect(said).toEqual(["1 Note"]);
   });
 });

@@ -48,7 +48,8 @@ const errorFrom = (
     return `trace: ${world.length} messages are read, not ${trace.length}`;
   const violated = arena.model.properties[property]!;
   const { kind, observation } = violated;
-  if (kind === "atQuiescence" && !isOver(arena, world, minRounds)) return "trace: the run has not ended";
+  if (kind === "atQuiescence" && !isOver(arena, world, minRounds))
+    return "trace: the run has not ended";
   const loyal = loyalTo(arena, world.coalition);
   const isViolated =
     violated.holds(see(arena, loyal, observation, world.states)) === (kind === "sometimes");
@@ -58,7 +59,8 @@ const errorFrom = (
 /** Replays one node's step in a synchronous round. Returns the next state, or why it is invalid. */
 const follow = (arena: Arena, before: World, step: Step, minRounds: number): World | string => {
   const world = before.waiting.length > 0 ? before : nextRound(arena, before);
-  if (isOver(arena, before, minRounds) && !canWait(arena, before)) return "the run had already ended";
+  if (isOver(arena, before, minRounds) && !canWait(arena, before))
+    return "the run had already ended";
   const [at, ...waiting] = world.waiting;
   if (at === undefined || arena.nodes[at]!.self !== step.node) return "wrong node";
   if (step.action !== "turn" || step.round !== world.round) return "wrong round";

@@ -126,7 +126,8 @@ describe("the parameter that counts traitors", () => {
 });
 
 describe("a traitor's menu of possible messages", () => {
-  const first = (before: readonly object[]) => before.length === 0;
+  const first = (before: readonly object[], _: number, round: number) =>
+    round <= 2 && before.length === 0;
 
   it("is reduced to choices with different effects", async () => {
     const properties = { twice: seen(["speaker2:0", "speaker2:1"], []) };
