@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { Game } from "../../../checks/analyses/play/game.ts";
 import { searchOutlook } from "../../../checks/analyses/play/outlook.ts";
 import { check, replay, simulate } from "../../../checks/index.ts";
+import { scopeOf } from "../../../checks/reports/check/bounds-text.ts";
 import { LAST_AWAITED_ROUND } from "../../../checks/results/constants.ts";
 import {
   always,
@@ -100,6 +101,11 @@ describe.each(["search", "abstraction"] as const)("with the method %s", (method)
 it("a search has no state after the quiet round unless a rule listens by the last awaited round", async () => {
   const report = await check(door({ listensIn: LAST_AWAITED_ROUND + 1 }));
   expect([report.verdict, report.states]).toEqual(["holds-within-bounds", 5]);
+});
+
+it("a pass names the last awaited round among its bounds", () => {
+  const { boundsOfPass } = scopeOf(door({}), { scenario: "one" });
+  expect(boundsOfPass).toContain("no waiting beyond round 60");
 });
 
 it("a simulated traitor waits", async () => {
