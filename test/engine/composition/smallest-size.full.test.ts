@@ -18,15 +18,16 @@ const MAILBOX = 24;
 const withMailbox = (): Model => {
   const { vocabulary, initial, recursion } = catalogue;
   const role = vocabulary.roles["lieutenant"]!;
-  const { fields } = role.state as S.Struct<S.Struct.Fields>;
+  const { fields } = role.state as unknown as S.Struct<S.Struct.Fields>;
   const state = S.Struct({ ...fields, read: int(0, MAILBOX) });
-  const emptied = (node: object) => ({ ...node, read: 0 });
+  const emptied = (node: object): object => ({ ...node, read: 0 });
 
   const lieutenant: Record<string, Rule> = {
     Report: (node, message, context) => {
       const { read, decision } = node as { read: number; decision: string | null };
       if (read === MAILBOX || decision !== null) return null;
-      return become({ ...(Report(node, message, context)?.state ?? node), read: read + 1 });
+      const next: object = { ...(Report(node, message, context)?.state ?? node), read: read + 1 };
+      return become(next);
     },
     Round: (node, event, context) => {
       const outcome = Round(node, event, context);
