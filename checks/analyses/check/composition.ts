@@ -114,7 +114,8 @@ const holdAgainstRules = async (
     return resultOf(task, ledgerOfDifference(task, composition, test.difference), composition);
 
   const { searchSmallestSize } = await import("./smallest-recursion.ts");
-  const small = await searchSmallestSize(task, simulated);
+  const mayPass = !undecided.some(({ property }) => property.decides);
+  const small = mayPass ? await searchSmallestSize(task, simulated) : null;
   if (small !== null) {
     // The small run is none of this scenario, but it shows random traitors how much to repeat.
     const difference = `they violate ${small.property}, as ${small.flags} shows`;
