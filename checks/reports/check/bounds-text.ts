@@ -14,7 +14,7 @@ import { unreduced } from "../../model/reductions.ts";
 import { sendsMixedCertificate } from "../../model/schema/counted-certificates.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import { print } from "../../model/schema/print.ts";
-import { REDUCTIONS } from "../../results/constants.ts";
+import { LAST_AWAITED_ROUND, REDUCTIONS } from "../../results/constants.ts";
 import type { Fallback } from "../../results/report.ts";
 import { confinementText } from "./adversary-text.ts";
 import { allowsFaults, faultBudgetsText } from "./fault-budgets-text.ts";
@@ -188,6 +188,7 @@ const clausesOf = (given: Bounds, isOfPass = false): readonly string[] => {
     bounds.inboxOrder === "any" && "inboxes in any order",
     bounds.inboxOrder === "fixed" && "inboxes in the fixed order",
     ...(network === "rounds" ? [] : faultsText(bounds, isOfPass)),
+    network === "rounds" && isOfPass && `no waiting beyond round ${LAST_AWAITED_ROUND}`,
     ...CONNECTION_PHRASES.map(
       ([key, what]) => roles[key] && `${what} ${roles[key].join(", ") || "no role"}`,
     ),
