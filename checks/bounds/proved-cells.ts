@@ -18,6 +18,7 @@ import { withAssumptions } from "../results/assumptions.ts";
 import type { Cell } from "../results/bounds-report.ts";
 import type { FaultSize, ProveOptions, PropertyProof } from "../results/prove-report.ts";
 import type { CheckReport } from "../results/report.ts";
+import { warningFields } from "../results/warnings.ts";
 import { FALSE, type Formula } from "../proofs/solver/formula.ts";
 import { checkReportOf, reportAt } from "../proofs/prove/check-report.ts";
 import { openConfigurationAbstraction } from "../proofs/prove/configuration-abstraction.ts";
@@ -92,10 +93,10 @@ export const createCellProver = async (model: Model, options: ProveOptions) => {
       report: { ...reportAt(session.family, size), verdict: "budget-exceeded", stopped, skipped },
     };
     const isPass = report.verdict === "holds-within-bounds";
-    const warnings = isPass ? await session.findWarningsAt(size) : report.warnings;
+    const warnings = isPass && warningFields(await session.findWarningsAt(size));
     const seconds = host.now() - startTime;
     startTime += seconds;
-    return { report: { ...report, seconds, warnings }, ...(fields && { fields }) };
+    return { report: { ...report, seconds, ...warnings }, ...(fields && { fields }) };
   };
 };
 

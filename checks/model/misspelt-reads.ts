@@ -1,14 +1,13 @@
 /**
  * Detects misspelt field names that a model reads from its parameters, nodes or context, such as
- * `parameters.balots`. Such a read yields undefined, so comparisons fail silently. It gives a
- * warning rather than an error, since a function that several models share may read names that
- * only some of them define.
+ * `parameters.balots`. Such a read yields undefined, so comparisons fail silently. The read does
+ * not throw, so a violation is still reported, but a pass becomes an error.
  */
 import { throwLocation } from "../base/host/host.ts";
 import { misspelt, nearestOf } from "../base/names.ts";
 import { listed } from "../base/text.ts";
 import { isHiddenField } from "../results/hidden-fields.ts";
-import { modelWarning, modelWarningText } from "../results/warnings.ts";
+import { type ModelWarning, modelWarning, modelWarningText } from "../results/warnings.ts";
 
 /**
  * The misspelt field names that each model instance has read. The key is the Proxy prototype that
@@ -25,6 +24,13 @@ const contextPrototypes = new WeakMap<Set<string>, object>();
 /** The misspelt field accesses recorded so far for the model instance with these parameters. */
 export const misspeltReadsOf = (parameters: object): Set<string> =>
   readsByPrototype.get(Object.getPrototypeOf(parameters) as object) ?? new Set();
+
+/** The same as warnings. They are kept as texts, which is how checkpoints store them. */
+export const misspeltReadWarningsOf = (parameters: object): readonly ModelWarning[] =>
+  Array.from(misspeltReadsOf(parameters), (whole) => {
+    const at = whole.lastIndexOf("; ");
+    return { kind: "misspelt-read", text: whole.slice(0, at), remedy: whole.slice(at) };
+  });
 
 /**
  * Gives the parameters a Proxy prototype that records misspelt names. Reads of own properties cost

@@ -20,7 +20,8 @@ export const warn = (
     origin === null || typeof origin === "string" ? origin : (locateRules([origin])[0] ?? null);
   const warnings = getOrCreate(WARNINGS, parameters as object, () => new Map());
   const located = { ...warning, place };
-  warnings.set(modelWarningText(located), located);
+  const text = modelWarningText(located);
+  if (warning.kind !== "restored" || !warnings.has(text)) warnings.set(text, located);
 };
 
 /** The warnings recorded so far for the model instance with these parameters. */

@@ -152,15 +152,15 @@ export const conclusionOfCell = ({ verdict, expected, interrupted }: Cell): Conc
  * @param isExpected whether the result is what the model expects: either no violation, or a
  * violation of the expected property.
  */
-export const conclusionOfSimulation = (
-  { verdict, properties, notChecked }: SimulateReport,
-  isExpected: boolean,
-): Conclusion => {
-  const conclusion = conclusionOf(verdict);
+export const conclusionOfSimulation = (report: SimulateReport, isExpected: boolean): Conclusion => {
+  const conclusion = conclusionOf(report.verdict);
   if (conclusion === "invalid" || conclusion === "incomplete") return conclusion;
-  if (properties.length === 0 && notChecked.length > 0) return "vacuous";
-  return isExpected ? "passed" : "failed";
+  if (hasCheckedNothing(report)) return "vacuous";
+  return isExpected ? conclusionWithRefusals("passed", report.refused) : "failed";
 };
+
+export const hasCheckedNothing = ({ properties, notChecked }: SimulateReport): boolean =>
+  properties.length === 0 && notChecked.length > 0;
 
 /**
  * Returns the conclusion of a conformance test of several scenarios. An adapter may implement a role

@@ -1,8 +1,97 @@
 /** The caveats that come from a report's warnings and notes, as opposed to its assumptions. */
-import type { Caveat } from "./caveats.ts";
+import { listed } from "../base/text.ts";
+import { type Caveat, type CaveatKind, mistake, open } from "./caveats.ts";
+import { type AnyVerdict, conclusionOf } from "./conclusion.ts";
+import { ACCEPTABLE_NOTES, caveatsOfNotes } from "./notes.ts";
 import type { CheckReport } from "./report.ts";
+import type { Readings } from "./rounding-report.ts";
+import type { SimulateReport } from "./simulate-report.ts";
+import { ACCEPTABLE_WARNINGS, caveatOfWarning } from "./warnings.ts";
+
+const ROUNDING_REMEDY = "write floor or ceil to say which you mean";
+
+/** What a proof or a simulation can find, besides the warnings and notes of a check. */
+const FINDINGS = {
+  "ambiguous-formula": mistake(() => ({
+    text: "integer division gives another result",
+    remedy: ROUNDING_REMEDY,
+  })),
+  rounding: open(() => ({
+    text: "the result with integer division is unknown",
+    remedy: ROUNDING_REMEDY,
+  })),
+  "unmet-witness": open((names) => ({
+    text: `no schedule has met the property ${listed(names, "or")}`,
+    remedy: "try more --runs or --steps, or list a witness that no run can meet in outOfReach",
+  })),
+  "unsampled-property": open((names) => ({
+    text: `no schedule has tested ${listed(names, "or")}`,
+    remedy: "try more --steps, use check, or select the other properties with --property",
+  })),
+} satisfies Record<
+  string,
+  CaveatKind<(names: readonly string[]) => Pick<Caveat, "text" | "remedy">>
+>;
+
+const findingOf = (kind: keyof typeof FINDINGS, names: readonly string[] = []): Caveat => ({
+  kind,
+  class: FINDINGS[kind].class,
+  ...FINDINGS[kind].word(names),
+});
 
 /** The kinds of warning and note that a scenario may list in `accepts`. */
-export const ACCEPTABLE_FINDINGS: readonly string[] = [];
+export const ACCEPTABLE_FINDINGS: readonly string[] = [
+  ...new Set([
+    ...ACCEPTABLE_WARNINGS,
+    ...ACCEPTABLE_NOTES,
+    ...Object.entries(FINDINGS).flatMap(([kind, entry]) => (entry.class === "mistake" ? [] : kind)),
+  ]),
+];
 
-export const caveatsOfFindings = (_report: Partial<CheckReport>): readonly Caveat[] => [];
+/** The fields that reports of `check`, `simulate` and `prove` have for their findings. */
+interface Findings extends Partial<Pick<CheckReport, "bug" | "mutant" | "warned" | "unexercised">> {
+  readonly verdict: AnyVerdict;
+  readonly rounding?: Readings;
+}
+
+/**
+ * Only a pass of the model's own rules has such caveats. A declared bug or a mutant may well discard
+ * a message, and is judged by its verdict alone.
+ */
+const isOwnPass = ({ verdict, bug = null, mutant }: Findings): boolean =>
+  conclusionOf(verdict) === "passed" && bug === null && mutant === undefined;
+
+export const caveatsOfFindings = (report: Findings): readonly Caveat[] => {
+  if (!isOwnPass(report)) return [];
+
+  const { warned = [], unexercised = [], rounding } = report;
+  // A proof decides both readings of a formula, which answers the warning of its cross-check.
+  const warnings = warned.filter(({ kind }) => kind !== "rounding" || rounding === undefined);
+  return [
+    ...warnings.map(caveatOfWarning),
+    // The other notes are bounds, which an ending words for its kind of report.
+    ...caveatsOfNotes(unexercised.filter(({ kind }) => ACCEPTABLE_NOTES.includes(kind))),
+    ...(rounding === undefined ? [] : caveatsOfReadings(rounding)),
+  ];
+};
+
+/** A formula with two readings is harmless only if both are known to give the same result. */
+const caveatsOfReadings = ({ exact, integer }: Readings): readonly Caveat[] => {
+  if (integer.verdict === "unknown") return [findingOf("rounding")];
+  const agree = integer.verdict === exact.verdict && integer.bound === exact.bound;
+  return agree ? [] : [findingOf("ambiguous-formula")];
+};
+
+/** Returns the caveats of a simulation whose schedules have missed a witness, or not tested a property. */
+export const caveatsOfSchedules = (report: SimulateReport): readonly Caveat[] => {
+  if (!isOwnPass(report)) return [];
+
+  const unmet = report.coverage.witnesses.flatMap(({ property, runs }) => (runs > 0 ? [] : property));
+  const untested = report.notChecked.flatMap(({ name, reason }) =>
+    reason === "other-expected" ? [] : name,
+  );
+  return [
+    ...(unmet.length > 0 ? [findingOf("unmet-witness", unmet)] : []),
+    ...(untested.length > 0 ? [findingOf("unsampled-property", untested)] : []),
+  ];
+};

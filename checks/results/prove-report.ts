@@ -117,7 +117,7 @@ const propertyProofFields = {
   ),
   allRounds: optional(
     AllRounds,
-    "Whether a proved invariant also holds in any number of rounds. It never affects the verdict.",
+    "Whether an invariant that is proved for the given rounds holds in any number of rounds.",
   ),
 };
 /** The result of `prove` for one property. */
@@ -188,6 +188,10 @@ const familyFields = {
     Texts,
     "Probable errors in the model, which a search at a small size has found.",
   ),
+  /** The entries of `warnings` as data. Absent if there are none. */
+  warned: reportFields.warned,
+  /** The caveats that keep the verdict from passing. A report with this field is no pass. */
+  refused: reportFields.refused,
   leftOut: optional(
     Texts,
     "The properties that the model's proof leaves out, which are not proved.",

@@ -4,6 +4,7 @@
  */
 import { Schema as S } from "@effect/schema";
 import { count, type Decoded, described, recordOf, struct, Text, Texts } from "./fields.ts";
+import { RefusedSchema } from "./report.ts";
 import { roundingFields } from "./rounding-report.ts";
 
 const NodeRanges = S.Array(S.Struct({ first: count, last: count })).annotations({
@@ -51,6 +52,7 @@ export const quorumsReportFields = {
   claims: S.Array(struct<QuorumClaim>(claimFields)),
   seconds: S.NonNegative,
   ...roundingFields,
+  refused: RefusedSchema,
 };
 /** The result of `prove --quorums`. */
 export interface QuorumsReport extends Decoded<typeof quorumsReportFields> {}

@@ -22,6 +22,9 @@ import {
   type ReportSubject,
   subjectFields,
   AssumedSchema,
+  RefusedSchema,
+  WarnedSchema,
+  reportFields,
 } from "./report.ts";
 import { CounterexampleSchema } from "./trace.ts";
 
@@ -32,7 +35,7 @@ import { CounterexampleSchema } from "./trace.ts";
  */
 export interface SimulateOptions extends Pick<
   CheckOptions,
-  "scenario" | "bug" | "parameters" | "properties" | "timeout" | "maxMemory" | "signal"
+  "scenario" | "bug" | "parameters" | "properties" | "probeProperties" | "timeout" | "maxMemory" | "signal"
 > {
   /**
    * Whether to guide the simulation by novelty: random runs continue from rare states that earlier
@@ -145,6 +148,15 @@ export const simulateReportFields = {
   assumed: AssumedSchema,
   /** Probable errors in the model, which may be why no violation was found. Absent if none. */
   warnings: optional(Texts, "Probable errors in the model, which may be why nothing was found."),
+  /** The entries of `warnings` as data. Absent if there are none. */
+  warned: WarnedSchema,
+  /** In a pass, the properties that are missing, or seem unable to fail. Absent if there are none. */
+  unexercised: reportFields.unexercised,
+  /**
+   * The caveats that keep the verdict from passing, such as a witness that no schedule has met. A
+   * report with this field is no pass, whatever its verdict.
+   */
+  refused: RefusedSchema,
   /** The settings of the random runs, and how many were made. */
   random: S.Struct({
     seed: count,

@@ -156,9 +156,7 @@ const noteText = ({ kind, name, of }: Unexercised): string => [kind, name, of].j
 const lostWarnings = (result: Claims, plain: CheckReport): readonly string[] => {
   if (result.verdict !== PASS || plain.verdict !== PASS || result.warnings === undefined) return [];
 
-  // Counted votes are not queued, so `obsolete` does have an effect on them.
   const warnings = plain.warnings
-    .filter((text) => !text.endsWith("network keeps obsolete messages"))
     .filter((text) => !(result.hasIntegerDivision && text.includes("With integer division")))
     // The manual says that composition does not examine a goal in the initial states.
     .filter((text) => !(result.method === "composition" && text.includes("every initial state")));

@@ -89,12 +89,6 @@ export const LEMMAS: readonly Mutant[] = [
     replace: "[]",
   },
   {
-    name: "lemmas-hide-an-unverified-obsolete",
-    ...inCheck("lemma-check", REPORTS),
-    find: "if (this.#builder.skipsObsolete)",
-    replace: "if (false)",
-  },
-  {
     name: "lemmas-pass-with-an-unused-budget",
     ...inCheck("findings", REPORTS),
     find: "runs.tables.environment.spent.has(obligation.pool!)",

@@ -39,6 +39,7 @@ type ResultFields = Omit<
   | "holdingAssumptions"
   | "assumed"
   | "warnings"
+  | "warned"
 > & { readonly warnings: readonly ModelWarning[] };
 
 export interface FoundViolation {

@@ -20,13 +20,15 @@ export const unofferedOutcomeWarningsOf = (
 
     const meant = misspelt(label, labels);
     const hint = labels.length === 0 ? "it never chose" : `it offered ${labels.join(", ")}`;
-    return modelWarning(
+    const warning = modelWarning(
       "unoffered-outcome",
       tag,
       label,
       scope,
       meant === null ? hint : `did you mean ${meant}?`,
     );
+    // Unless the label looks misspelt, another size or a rarer run may offer the outcome.
+    return meant === null ? { ...warning, isUncertain: true } : warning;
   });
 
 /** Lists the labels that the rules for an event have returned so far, in alphabetical order. */

@@ -1,4 +1,4 @@
-/** Collects a check's warnings about the model, and finds declarations that have no effect. */
+/** Collects a check's warnings about the model. */
 import type { InvalidModel } from "../../base/errors.ts";
 import { locateProperty } from "../../base/host/host.ts";
 import { View } from "../../engine/evaluation/view.ts";
@@ -6,42 +6,38 @@ import { isSettledInitially } from "../../engine/liveness/formula.ts";
 import { NO_CONTEXT } from "../../model/apply.ts";
 import type { Instance } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
-import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { KINDS } from "../../model/kinds.ts";
-import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
+import { misspeltReadWarningsOf } from "../../model/misspelt-reads.ts";
 import { modelWarningsOf, warn } from "../../model/warnings.ts";
 import type { CheckReport } from "../../results/report.ts";
-import { type ModelWarning, modelWarning, modelWarningText } from "../../results/warnings.ts";
+import { type ModelWarning, modelWarning, modelWarningText, warningFields } from "../../results/warnings.ts";
 import { emptyRolesOfError, emptyRolesOfViolation } from "./empty-roles.ts";
 import type { InstanceResult } from "./result.ts";
 import type { LivenessOutcome } from "./search-evidence.ts";
 
-/** Collects all warnings. Call it last, since running the model's functions can add warnings. */
-export const collectWarnings = (
-  instance: Instance,
-  result: InstanceResult,
-): Pick<CheckReport, "misread" | "warnings"> => {
-  warnOfIgnoredObsolete(instance);
-  warnOfHiddenFields(instance);
+type WarningFields = Pick<CheckReport, "misread" | "warnings" | "warned">;
 
-  const misread = [...misspeltReadsOf(instance.parameters)];
-  const others = [
-    ...modelWarningsOf(instance.parameters),
-    ...extraArgumentsOf(instance),
+/** Collects all warnings. Call it last, since running the model's functions can add warnings. */
+export const collectWarnings = (instance: Instance, result: InstanceResult): WarningFields =>
+  fieldsWith(instance, [
+    ...standingWarningsOf(instance),
     ...emptyRolesOfViolation(instance, result),
     ...result.warnings,
-  ];
-  return { misread, warnings: [...misread, ...others.map(modelWarningText)] };
-};
+  ]);
 
 /** Collects the warnings that may explain an error of the model. */
-export const warningsOfError = (
-  instance: Instance,
-  error: InvalidModel,
-): Pick<CheckReport, "misread" | "warnings"> => {
-  const misread = [...misspeltReadsOf(instance.parameters)];
-  const others = [...extraArgumentsOf(instance), ...emptyRolesOfError(instance, error)];
-  return { misread, warnings: [...misread, ...others.map(modelWarningText)] };
+export const warningsOfError = (instance: Instance, error: InvalidModel): WarningFields =>
+  fieldsWith(instance, [...extraArgumentsOf(instance), ...emptyRolesOfError(instance, error)]);
+
+/** Lists the warnings about the model's declarations, and those that its calls have recorded so far. */
+export const standingWarningsOf = (instance: Instance): readonly ModelWarning[] => {
+  warnOfHiddenFields(instance);
+  return [...modelWarningsOf(instance.parameters), ...extraArgumentsOf(instance)];
+};
+
+const fieldsWith = ({ parameters }: Instance, others: readonly ModelWarning[]): WarningFields => {
+  const misread = misspeltReadWarningsOf(parameters);
+  return { misread: misread.map(modelWarningText), ...warningFields([...misread, ...others]) };
 };
 
 /** Warns about predicates that declare more arguments than they get, which are then undefined. */
@@ -60,32 +56,6 @@ const extraArgumentsOf = ({ model }: Instance): readonly ModelWarning[] =>
       { ...modelWarning("extra-argument", name, NO_CONTEXT), place: locateProperty(model, name) },
     ];
   });
-
-/**
- * Warns about an `obsolete` predicate with no effect: FIFO channels never drop obsolete messages.
- */
-const warnOfIgnoredObsolete = ({ model, bug, nodes, parameters }: Instance): void => {
-  const obsolete = { ...model.obsolete, ...bug?.obsolete };
-  for (const { role, receives } of nodes) {
-    const declared = obsolete[role] ?? {};
-    const parts =
-      typeof declared === "function"
-        ? [{ name: role, predicate: declared, about: receives }]
-        : receives.map((message) => ({
-            name: message.name,
-            predicate: declared[message.tag],
-            about: [message],
-          }));
-
-    for (const { name, predicate, about } of parts)
-      if (
-        predicate !== undefined &&
-        about.length > 0 &&
-        about.every(({ network }) => isInOrder(network))
-      )
-        warn(parameters, predicate, modelWarning("obsolete-ignored", name));
-  }
-};
 
 /** Warns about message fields named `from` or `round`, which the engine overwrites on delivery. */
 const warnOfHiddenFields = ({ model, inRounds, parameters }: Instance): void => {

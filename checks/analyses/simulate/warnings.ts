@@ -7,14 +7,19 @@ import { Random } from "../../base/random.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import { fairOutcomesOf } from "../../model/fair-outcomes.ts";
 import type { Instance } from "../../model/instance.ts";
-import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
-import { modelWarningsOf } from "../../model/warnings.ts";
+import { misspeltReadWarningsOf } from "../../model/misspelt-reads.ts";
+import { propertiesOf } from "../../model/properties/checked-property.ts";
+import { writtenModelOf } from "../../model/store-clients.ts";
 import { type Assumption, assume } from "../../results/assumptions.ts";
-import { type ModelWarning, modelWarningText } from "../../results/warnings.ts";
+import type { Unexercised } from "../../results/report.ts";
+import type { SimulateOptions } from "../../results/simulate-report.ts";
+import type { ModelWarning } from "../../results/warnings.ts";
 import { discardedValuesOf } from "../check/unexercised/discarded.ts";
 import { restartWarningsOf } from "../check/unexercised/faults.ts";
+import { isUnfailing, missingProperties, weakProperties } from "../check/unexercised/properties.ts";
 import { sampledCalls } from "../check/unexercised/rule-calls.ts";
 import { unofferedOutcomeWarningsOf } from "../check/unoffered-outcomes.ts";
+import { standingWarningsOf } from "../check/warnings.ts";
 import { drawSchedule } from "./draw.ts";
 import { PathWalker } from "./walker.ts";
 
@@ -26,10 +31,16 @@ const RUNS_PER_SCHEDULE = 10;
 const MAX_SCHEDULES = 50;
 const MAX_STEPS = 100;
 
-interface Simulated {
+interface Simulated extends Pick<SimulateOptions, "properties" | "probeProperties"> {
   readonly seed: number;
   readonly runs: number;
   readonly steps: number;
+}
+
+interface SimulationCaveats {
+  readonly warnings: readonly ModelWarning[];
+  readonly assumptions: readonly Assumption[];
+  readonly unexercised?: readonly Unexercised[];
 }
 
 /**
@@ -43,29 +54,45 @@ export const simulationCaveatsOf = (
   simulated: Simulated,
   isPass: boolean,
   isOver: () => boolean,
-): { readonly warnings: readonly string[]; readonly assumptions: readonly Assumption[] } => {
+): SimulationCaveats => {
   if (!isPass && fairOutcomesOf(instance.model, instance.scenario).length === 0)
     return { warnings: [], assumptions: [] };
 
   const tables = sampleSchedules(instance, simulated, isOver);
   const ofFairness = isOver() ? [] : unofferedOutcomeWarningsOf(tables, "a sample of schedules");
-  if (!isPass) return { warnings: ofFairness.map(modelWarningText), assumptions: [] };
+  if (!isPass) return { warnings: ofFairness, assumptions: [] };
 
   const { warnings } = discardedValuesOf(tables, sampledCalls(tables));
   const found = [
-    ...modelWarningsOf(instance.parameters),
+    ...standingWarningsOf(instance),
     ...restartWarningsOf(tables),
     ...warnings.map((warning): ModelWarning => ({ ...warning, seenIn: "sample" })),
     ...ofFairness,
   ];
   return {
-    warnings: [...misspeltReadsOf(instance.parameters), ...found.map(modelWarningText)],
+    warnings: [...misspeltReadWarningsOf(instance.parameters), ...found],
+    unexercised: notesOnProperties(tables, simulated, isOver),
     // A simulation never raises the bound on the copies of a message, as a check does.
     assumptions:
       tables.copies.findings.has("merged") || tables.copies.mayHideRuns
         ? [assume("few-copies")]
         : [],
   };
+};
+
+/** Notes the properties that a model lacks, and those that seem unable to fail. */
+const notesOnProperties = (
+  tables: Tables,
+  { properties: chosen, probeProperties = false }: Simulated,
+  isOver: () => boolean,
+): readonly Unexercised[] => {
+  const { instance } = tables;
+  const properties = propertiesOf(instance, chosen, false);
+  const weak = probeProperties ? weakProperties(tables, properties, () => !isOver()) : [];
+  return [
+    ...weak.filter(isUnfailing),
+    ...(chosen === undefined ? missingProperties(writtenModelOf(instance.model), properties) : []),
+  ];
 };
 
 /** Runs the extra schedules, and returns the tables that have memoised their steps. */

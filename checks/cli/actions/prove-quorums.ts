@@ -7,7 +7,7 @@ import { proveQuorums } from "../../proofs/quorums/quorums.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { quorumsEnding } from "../../reports/quorums/quorums-ending.ts";
 import { quorumsText } from "../../reports/quorums/quorums-text.ts";
-import { conclusionOf } from "../../results/conclusion.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 
@@ -24,7 +24,7 @@ export const runProveQuorums = async (name: string, flags: Flags<"prove">): Prom
     });
 
     return {
-      conclusion: conclusionOf(report.verdict),
+      conclusion: conclusionOfReport(report),
       document: report,
       text: () => quorumsText(report),
       ending: () => quorumsEnding(report, commandLine("check", name)),

@@ -26,7 +26,6 @@ import {
   type Assignment,
   choiceWords,
   type Choices,
-  replayCommands,
 } from "../../reports/render/command-lines.ts";
 import { conclusionOf, conclusionWithRefusals } from "../../results/conclusion.ts";
 import type { FaultSize, ProveReport, ResilienceReport } from "../../results/prove-report.ts";
@@ -87,8 +86,7 @@ export const runProve = async (name: string, flags: Flags<"prove">): Promise<Exi
             name,
             isReplayable
               ? nextAfterViolation([rerunCommand], saved)
-              : (nextAfterLateViolation(name, model, flags, report) ??
-                  nextAfterSuspicion(name, model, flags, report)),
+              : nextAfterSuspicion(name, model, flags, report),
             isSizeAllowed,
           ),
           strictness.refused,
@@ -193,31 +191,6 @@ const failureCommandsOf = (
     );
     return proveCommandOf(name, narrowedFlags(model, flags, failure.name, failure.size, ofRounds));
   });
-
-/** Gives the commands that show the violations in more rounds than a proof covers, if there are any. */
-const nextAfterLateViolation = (
-  name: string,
-  model: Model,
-  flags: ProofFlags,
-  { properties }: ProveReport,
-) => {
-  const lines = properties.flatMap(({ name: property, allRounds }) => {
-    if (allRounds?.status !== "violated") return [];
-    const { size, parameter, rounds, violation } = allRounds;
-    if (violation.method !== "proof" && violation.counterexample?.path)
-      return replayCommands(
-        name,
-        [violation.counterexample],
-        violationWords(model, flags, violation),
-      );
-    return proveCommandOf(
-      name,
-      narrowedFlags(model, flags, property, size, [[parameter, String(rounds)]]),
-    );
-  });
-  const text = "correct the rules; this shows the violation:";
-  return lines.length === 0 ? undefined : { text, lines };
-};
 
 /** Gives the commands that check the sizes at which an undecided proof suspects a violation. */
 const nextAfterSuspicion = (name: string, model: Model, flags: ProofFlags, report: ProveReport) => {

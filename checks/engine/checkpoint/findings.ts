@@ -5,7 +5,7 @@
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
 import { modelWarningsOf, warn } from "../../model/warnings.ts";
-import { modelWarning, modelWarningText } from "../../results/warnings.ts";
+import { type ModelWarning, modelWarning } from "../../results/warnings.ts";
 import type { EncodedKind } from "../../semantics/actions.ts";
 import type { CheckingSearch } from "../search/checking-search.ts";
 
@@ -40,7 +40,8 @@ export interface Findings {
   readonly work: Readonly<Record<"rules" | "properties" | "inputs" | "skipped", number>> | null;
   readonly widths: readonly (readonly [rule: string, number])[];
   readonly sets: Readonly<Record<string, readonly unknown[]>>;
-  readonly warnings: readonly string[];
+  /** Older formats have only the text of a warning. */
+  readonly warnings: readonly (ModelWarning | string)[];
   readonly sawQuiescence: boolean;
   readonly dependsOnInbox: boolean;
   readonly hasDropped: boolean;
@@ -71,7 +72,7 @@ export const findingsOf = (search: CheckingSearch, properties: Properties): Find
     },
     widths: [...tables.adversary.widths],
     sets: Object.fromEntries(setsOf(search, properties).map(([name, set]) => [name, [...set]])),
-    warnings: modelWarningsOf(tables.instance.parameters).map(modelWarningText),
+    warnings: modelWarningsOf(tables.instance.parameters),
     sawQuiescence: monitor.sawQuiescence,
     dependsOnInbox: tables.observed.dependsOnInbox,
     hasDropped: tables.obsolete.hasDropped,
@@ -113,8 +114,10 @@ export const restoreFindings = (
   for (const [rule, width] of findings.widths) tables.adversary.widths.set(rule, width);
   for (const [name, set] of setsOf(search, properties))
     for (const member of findings.sets[name] ?? []) set.add(member);
-  for (const text of findings.warnings)
-    warn(tables.instance.parameters, null, modelWarning("restored", text));
+  for (const saved of findings.warnings) {
+    const warning = typeof saved === "string" ? modelWarning("restored", saved) : saved;
+    warn(tables.instance.parameters, warning.place ?? null, warning);
+  }
 
   monitor.sawQuiescence = findings.sawQuiescence;
   tables.observed.dependsOnInbox = findings.dependsOnInbox;

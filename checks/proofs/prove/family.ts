@@ -39,7 +39,7 @@ import {
 } from "../../model/instance/thresholds.ts";
 import { REDUCTIONS } from "../../results/constants.ts";
 import type { FamilyOptions, FaultSize, ProveReport } from "../../results/prove-report.ts";
-import { modelWarningText } from "../../results/warnings.ts";
+import type { ModelWarning } from "../../results/warnings.ts";
 import { type DomainClause, isMinimumOf, minimumClause, variablesIn } from "../solver/domain.ts";
 import { and, eq, type Formula, ge, isTrue } from "../solver/formula.ts";
 import { populationOf } from "../../analyses/suite/node-count.ts";
@@ -273,9 +273,9 @@ export class Family {
   }
 
   /** Returns the warnings about integer division that a check at this size would give. */
-  roundingWarningsAt(size: FaultSize): readonly string[] {
+  roundingWarningsAt(size: FaultSize): readonly ModelWarning[] {
     const given = { ...this.#given, ...this.overridesAt(size) };
-    return roundingWarningsOf(this.model, given, this.parametersAt(size)).map(modelWarningText);
+    return roundingWarningsOf(this.model, given, this.parametersAt(size));
   }
 
   /** Instantiates the model at a size, even if the schema of its parameters rejects that size. */

@@ -2,7 +2,7 @@
  * The last phase of `prove`: tries to extend each proved invariant to any number of rounds. Where the
  * induction fails, it looks briefly for a violation in more rounds than were asked for.
  *
- * Invariant: the phase only adds to a finished report. Nothing that stops it changes the verdict.
+ * Invariant: only a replayed violation changes the verdict, and nothing that stops the phase does.
  * Only the ledger of `all-rounds/evidence.ts` grants the claim.
  */
 import type { Confirmation } from "../../analyses/check/evidence/ledger.ts";
@@ -12,7 +12,6 @@ import { host } from "../../base/host/host.ts";
 import { cancellationAt, Pacer } from "../../base/pacer.ts";
 import { Stuck, unlessStuck } from "../../model/stuck.ts";
 import type { AllRoundsProof, PropertyProof, ProveReport } from "../../results/prove-report.ts";
-import { modelWarning, modelWarningText } from "../../results/warnings.ts";
 import { Solver, Undecided } from "../solver/solver.ts";
 import type { AbstractionTools } from "./abstraction.ts";
 import type { AllRoundsResult } from "./all-rounds/all-rounds.ts";
@@ -20,7 +19,7 @@ import { provesAllRounds } from "./all-rounds/evidence.ts";
 import { findLateViolation, simulateMoreRounds } from "./late-violation.ts";
 import { withProofDeadline } from "./proof-session.ts";
 import type { Prover, ProverOptions } from "./prover.ts";
-import { type AssumedSizes, faultSizeText } from "./sizes.ts";
+import { type AssumedSizes, bySystemSize } from "./sizes.ts";
 
 /** Without a `timeout`, the phase gets the longer of `seconds` and `factor` times the time so far. */
 const DEFAULT_SHARE = { seconds: 90, factor: 10 };
@@ -66,14 +65,16 @@ export const extendToAllRounds = async (
     const result = results.get(property.name);
     const allRounds =
       result?.status === "failed" ? await phase.refute(property.name, result) : result;
-    properties.push({ ...property, ...(allRounds && { allRounds }) });
+    properties.push(allRounds ? withAllRounds(property, allRounds) : property);
   }
 
-  const warnings = [...properties.flatMap(lateWarningsOf), ...(report.warnings ?? [])];
+  const [first] = properties
+    .flatMap(({ allRounds }) => (allRounds?.status === "violated" ? [allRounds] : []))
+    .toSorted(bySystemSize);
   return {
     ...report,
     properties,
-    ...(warnings.length > 0 && { warnings }),
+    ...(first && { verdict: "violated", violation: first.violation }),
     queries: report.queries + phase.queries,
   };
 };
@@ -97,13 +98,10 @@ const confirmReachedRounds = ({
     : { technique: "boundedProof", answer: "no-run" };
 };
 
-const lateWarningsOf = ({ name, allRounds }: PropertyProof): readonly string[] => {
-  if (allRounds?.status !== "violated") return [];
-  const { parameter, rounds, size } = allRounds;
-  return [
-    modelWarningText(modelWarning("violated-later", name, parameter, rounds, faultSizeText(size))),
-  ];
-};
+const withAllRounds = (property: PropertyProof, allRounds: AllRoundsProof): PropertyProof =>
+  allRounds.status === "violated"
+    ? { ...property, status: "violated", sizes: [allRounds.size], reason: allRounds.reason, allRounds }
+    : { ...property, allRounds };
 
 class MoreRounds {
   readonly deadline: Deadline;

@@ -21,7 +21,7 @@ import type {
   PropertyProof,
 } from "../../results/prove-report.ts";
 import type { CheckReport } from "../../results/report.ts";
-import { modelWarning, modelWarningText } from "../../results/warnings.ts";
+import { type ModelWarning, modelWarning, warningFields } from "../../results/warnings.ts";
 import { type Narrowing, findDomainNarrowing } from "../solver/domain.ts";
 import { and, type Formula, TRUE } from "../solver/formula.ts";
 import { type Ambiguity, findAmbiguity, type ReadingFormulas } from "../solver/readings.ts";
@@ -293,7 +293,7 @@ export class ProofSession {
    * Returns the warnings of a pass at one size. The solver finds none, so they come from the search
    * that has cross-checked it, or, if the model fails at that size, from a search at this one.
    */
-  async findWarningsAt(size: FaultSize): Promise<readonly string[]> {
+  async findWarningsAt(size: FaultSize): Promise<readonly ModelWarning[]> {
     const crossChecked = this.#searchesInside.at(-1);
     const verdict = crossChecked?.report.verdict;
     if (verdict !== "holds-within-bounds" && verdict !== "budget-exceeded") {
@@ -305,13 +305,12 @@ export class ProofSession {
     }
 
     // The warnings about integer division state the values at one size.
-    const ofOtherSize = crossChecked ? this.family.roundingWarningsAt(crossChecked.size) : [];
-    const others = this.#warnings.filter((text) => !ofOtherSize.includes(text));
+    const others = this.#warnings.filter(({ kind }) => kind !== "rounding");
     return [...this.family.roundingWarningsAt(size), ...others];
   }
 
   /** Repeats the warnings of the last search that cross-checks the proof. */
-  get #warnings(): readonly string[] {
+  get #warnings(): readonly ModelWarning[] {
     return this.#searchesInside.slice(-1).flatMap(warningsOf);
   }
 
@@ -341,7 +340,7 @@ export class ProofSession {
       ...extent,
       ...(steps && inactivityOf(this.family, steps, extent.rounds)),
       ...(searchedSizes.length > 0 && { searchedSizes }),
-      ...(warnings.length > 0 && { warnings }),
+      ...(warnings.length > 0 && warningFields(warnings)),
       ...(leftOut.length > 0 && { leftOut }),
       ...(this.family.countsStake && { stake: true }),
       ...(this.family.crashParameter !== undefined && { crashes: this.family.crashes! }),
@@ -445,9 +444,7 @@ const invalidModelError = ({ name }: Model, { rule, message }: InvalidModel): Us
   new UsageError(`${name} is invalid: ${rule}: ${message}`);
 
 /** Lists the warnings of a search, and as further warnings its reasons for vacuity. */
-const warningsOf = ({ size, report }: Pick<SmallSearch, "size" | "report">): readonly string[] => [
-  ...report.warnings,
-  ...report.vacuity.map((reason) =>
-    modelWarningText(modelWarning("vacuous-at-size", faultSizeText(size), reason)),
-  ),
+const warningsOf = ({ size, report }: Pick<SmallSearch, "size" | "report">): readonly ModelWarning[] => [
+  ...(report.warned ?? []),
+  ...report.vacuity.map((reason) => modelWarning("vacuous-at-size", faultSizeText(size), reason)),
 ];

@@ -42,6 +42,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { rewordUsageError, UsageError } from "../../base/errors.ts";
 import type { PropertyProof, ProveOptions, ProveReport } from "../../results/prove-report.ts";
+import { refusedFieldOfProof } from "../../results/strict.ts";
 import { narrowedText, refuseExceeded } from "../solver/domain.ts";
 import { and, type Formula, ge } from "../solver/formula.ts";
 import { decideReadings, type ReadingResult } from "../solver/readings.ts";
@@ -82,7 +83,8 @@ export const prove = (model: Model, options: ProveOptions = {}): Promise<ProveRe
 export const proveWith = async (model: Model, given: ProverOptions): Promise<ProveReport> => {
   const options = withProofDeadline(given);
   try {
-    return await proveBySolver(model, options);
+    const report = await proveBySolver(model, options);
+    return { ...report, ...refusedFieldOfProof(model, report) };
   } catch (error) {
     const isDeclaredBug = options.bug !== undefined && model.proof !== undefined;
     if (!(error instanceof OutsideFragment) || !isDeclaredBug) throw error;
@@ -114,7 +116,7 @@ const proveBySolver = async (model: Model, options: ProverOptions): Promise<Prov
     report = await extendToAllRounds(report, session.prover!, condition, options, share);
   }
 
-  const readings = await decideReadings(ambiguity, readingResultOf(result), (integer) =>
+  const readings = await decideReadings(ambiguity, readingResultOf(report), (integer) =>
     proveWithIntegerDivision(model, session.optionsFor(integer)),
   );
   return { ...report, ...readings, seconds: session.report.seconds };

@@ -14,6 +14,7 @@ import type {
   ProveOptions,
   ResilienceReport,
 } from "../../results/prove-report.ts";
+import { refusedFieldOfProof } from "../../results/strict.ts";
 import { narrowedText, refuseExceeded } from "../solver/domain.ts";
 import { and, type Formula, not } from "../solver/formula.ts";
 import { decideReadings, type ReadingResult } from "../solver/readings.ts";
@@ -67,7 +68,8 @@ export const resilienceWith = async (
     return readingResultOf(derived.result);
   });
   const violation = refutation && (await session.reportViolation(refutation));
-  return { ...session.report, ...result, ...(violation && { violation }), ...readings };
+  const report = { ...session.report, ...result, ...(violation && { violation }), ...readings };
+  return { ...report, ...refusedFieldOfProof(model, report) };
 };
 
 type ResilienceResult = Omit<ResilienceReport, keyof FamilyReport>;

@@ -13,6 +13,8 @@ import { Deadline } from "../../base/deadline.ts";
 import { plus } from "../../base/linear.ts";
 import { cancellationAt } from "../../base/pacer.ts";
 import type { QuorumClaim, QuorumFailure, QuorumsReport } from "../../results/quorums-report.ts";
+import { refusalsOf } from "../../results/caveats.ts";
+import { caveatsOfFindings } from "../../results/model-findings.ts";
 import {
   narrowedText,
   type Narrowing,
@@ -64,7 +66,7 @@ export const proveQuorums = async (
   );
 
   const { least, hasFaults, sizes } = setting;
-  return {
+  const report: QuorumsReport = {
     version: 1,
     model: model.name,
     least,
@@ -74,6 +76,7 @@ export const proveQuorums = async (
     seconds: deadline.elapsedSeconds,
     ...readings,
   };
+  return { ...report, ...refusalsOf(caveatsOfFindings(report)) };
 };
 
 type LemmaResult = Pick<QuorumsReport, "condition" | "verdict" | "reason" | "claims">;

@@ -169,7 +169,7 @@ const wordingOfProof = (report: ProveReport): Wording => {
         : []),
     ];
 
-  const { name, sizes, reason, notReplayed } = properties.find(
+  const { name, sizes, reason, notReplayed, allRounds } = properties.find(
     (property) => property.name === violation!.property,
   )!;
   const isMinimal =
@@ -177,9 +177,12 @@ const wordingOfProof = (report: ProveReport): Wording => {
     reason === null &&
     properties.every((property) => property.status !== "unknown" && property.reason === null);
   const { counterexample } = violation!;
+  const late = allRounds?.status === "violated" && nonBreaking(`${allRounds.parameter} = ${allRounds.rounds}`);
   return [
-    `${name} is violated at ${faultSizeText(sizes[0]!)}`,
+    `${name} is violated ${late ? `with ${late}, ` : ""}at ${faultSizeText(sizes[0]!)}`,
     ...nonEmptyTexts([
+      late &&
+        `It holds ${forAll(condition)}${proofExtentText(report)}; --bounded claims only that.`,
       isMinimal &&
         `No smaller size${condition === null ? "" : ` with ${nonBreaking(condition)}`} violates ${report.leftOut ? "a selected" : "a"} property${proofExtentText(report)}.`,
       report.violationWithFaults &&

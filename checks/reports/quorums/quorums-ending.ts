@@ -2,12 +2,13 @@
 import { nonEmptyTexts } from "../../base/text.ts";
 import type { QuorumsReport } from "../../results/quorums-report.ts";
 import { type Ending, extendEnding, type NextStep } from "../render/ending.ts";
+import { withRefusals } from "../render/refusals.ts";
 import { roundingCaveat, roundingParts } from "../render/rounding-text.ts";
 
 /** @param checkCommand the command that checks the model's rules. */
 export const quorumsEnding = (report: QuorumsReport, checkCommand: string): Ending => {
   const [result, next] = resultAndNext(report, checkCommand);
-  return extendEnding(
+  const ending = extendEnding(
     {
       subject: report.model,
       result: result + roundingCaveat(report),
@@ -19,6 +20,7 @@ export const quorumsEnding = (report: QuorumsReport, checkCommand: string): Endi
     roundingParts(report),
     { next },
   );
+  return withRefusals(ending, report.refused);
 };
 
 const resultAndNext = (

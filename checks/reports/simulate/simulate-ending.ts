@@ -2,15 +2,17 @@
 import { unspentBudgetText } from "../../analyses/simulate/spending.ts";
 import { counted, grouped, listed, nonEmptyTexts } from "../../base/text.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
-import { conclusionOfSimulation } from "../../results/conclusion.ts";
+import { hasCheckedNothing } from "../../results/conclusion.ts";
 import { NOT_CHECKED_REASONS } from "../../results/constants.ts";
 import type { NotChecked, SimulateReport } from "../../results/simulate-report.ts";
 import { caveatPhrases, warningParts } from "../check/caveats.ts";
 import { type StatedExpectation, withExpectation } from "../check/expectation-ending.ts";
 import { stopText } from "../check/stop-text.ts";
 import { scopeParts, subjectOfCheck } from "../check/titles.ts";
+import { unexercisedParts } from "../check/unexercised-text.ts";
 import { violationEnding } from "../check/violation-ending.ts";
 import { type Ending, extendEnding } from "../render/ending.ts";
+import { withRefusals } from "../render/refusals.ts";
 import type { SimulateTextOptions } from "./simulate-text.ts";
 
 export const simulateEnding = (report: SimulateReport, options: SimulateTextOptions): Ending => {
@@ -20,10 +22,14 @@ export const simulateEnding = (report: SimulateReport, options: SimulateTextOpti
     report.verdict === "nothing-found" ? scopeParts(report, options) : {},
     { notes: unspentNotes(report) },
     warningParts(report.warnings),
+    unexercisedParts({ ...report, adversary: null }),
     { next: { text: moreSchedulesText(report) } },
     options.beyondPass ?? {},
   );
-  return withExpectation(ending, report.verdict, expectationOf(report, options));
+  const expectation = expectationOf(report, options);
+  const isExpected = (expectation?.differences.length ?? 0) === 0;
+  const refused = isExpected && !hasCheckedNothing(report) ? report.refused : [];
+  return withRefusals(withExpectation(ending, report.verdict, expectation), refused);
 };
 
 const moreSchedulesText = ({ random: { guided, runs } }: SimulateReport): string =>
@@ -57,7 +63,7 @@ const verdictEnding = (report: SimulateReport, options: SimulateTextOptions): En
       next: { text: "let the simulation go further, or ask for fewer --runs" },
     };
 
-  if (conclusionOfSimulation(report, true) !== "vacuous")
+  if (!hasCheckedNothing(report))
     return { subject, kind: "sample", result, ...gaps };
   return {
     subject,
@@ -80,12 +86,13 @@ const expectationOf = (
   };
 };
 
-const unreachedPhrases = ({ coverage }: SimulateReport): readonly string[] => {
+const unreachedPhrases = ({ coverage, refused = [] }: SimulateReport): readonly string[] => {
+  const isStated = refused.some(({ kind }) => kind === "unmet-witness");
   const unfired = coverage.rules.filter(({ times }) => times === 0).map(({ rule }) => rule);
   const unmet = coverage.witnesses.filter(({ runs }) => runs === 0).map(({ property }) => property);
   return nonEmptyTexts([
     unfired.length > 0 && `rules that never fired: ${unfired.join(", ")}`,
-    unmet.length > 0 && `no schedule has met the property ${listed(unmet, "or")}`,
+    unmet.length > 0 && !isStated && `no schedule has met the property ${listed(unmet, "or")}`,
   ]);
 };
 

@@ -206,7 +206,7 @@ describe("a pass", () => {
     expect(unexercised).toEqual([{ kind: "unfired", name: "node.PeerDown" }]);
   });
 
-  it("warns if only a repeated message would contradict obsolete", async () => {
+  it("passes if only a repeated message would contradict obsolete, on which no proof relies", async () => {
     const Ping: Rules["Ping"] = (node) =>
       node.count < 3 ? become({ ...node, count: node.count + 1 }) : null;
     const pair: Model = {
@@ -215,7 +215,7 @@ describe("a pass", () => {
     };
     expect(await byLemmas(pair)).toMatchObject({
       verdict: "holds-within-bounds",
-      warnings: [expect.stringContaining("could not verify obsolete")],
+      warnings: [],
     });
     const { skipped } = await check(pair, { method: "lemmas", verifyReductions: true });
     expect(skipped).toMatch(/^obsolete\.node\.Ping may fail.*its rule accepts it/);

@@ -1,7 +1,8 @@
 /** Generates `docs/generated/warnings.md`. Each example is worded by the table that reports use. */
 import { fileURLToPath } from "node:url";
 import { escapeMarkdown } from "../../../checks/reports/render/markdown.ts";
-import { type ModelWarning, modelWarningText } from "../../../checks/results/warnings.ts";
+import type { CaveatClass } from "../../../checks/results/caveats.ts";
+import { caveatOfWarning, modelWarning, modelWarningText } from "../../../checks/results/warnings.ts";
 import { worldCaveatText } from "../../../checks/sim/kernel/caveats.ts";
 import { GENERATED } from "../protocol-page/page.ts";
 import { EXPLAINED_MODEL_WARNINGS } from "./model-warnings.ts";
@@ -22,18 +23,27 @@ const WEAKER_EVIDENCE =
   "If a warning rests on less than a search of all runs, such as a sample of schedules, " +
   "its text may end by saying so in parentheses.";
 
+const EFFECTS: Readonly<Record<CaveatClass, string>> = {
+  bound: "A pass stands.",
+  detail: "A pass stands.",
+  open: "It leaves a pass [open](../reference/warnings.md#warnings).",
+  vacuous: "It makes a pass [vacuous](../reference/warnings.md#warnings).",
+  refuted: "It turns a pass into a failure.",
+  mistake: "It turns a pass into an [error](../reference/warnings.md#warnings).",
+};
+
 export const warningsPage = (): string =>
   [
     "# List of warnings",
     INTRODUCTION,
     "## Models",
     WEAKER_EVIDENCE,
-    ...Object.entries(EXPLAINED_MODEL_WARNINGS).map(([kind, entry]) =>
-      section(
-        entry,
-        modelWarningText({ kind: kind as ModelWarning["kind"], about: entry.example }),
-      ),
-    ),
+    ...Object.entries(EXPLAINED_MODEL_WARNINGS).map(([name, entry]) => {
+      const kind = name as keyof typeof EXPLAINED_MODEL_WARNINGS;
+      const warning = modelWarning(kind, ...entry.example);
+      const effect = EFFECTS[caveatOfWarning(warning).class];
+      return `${section(entry, modelWarningText(warning))}\n\nIts kind is \`${kind}\`. ${effect}`;
+    }),
     "## Worlds",
     ...Object.values(EXPLAINED_WORLD_WARNINGS).map((entry) =>
       section(entry, worldCaveatText(entry.example)),

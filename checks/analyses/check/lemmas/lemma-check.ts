@@ -36,7 +36,6 @@ import {
   readsHistory,
 } from "../../../model/properties/checked-property.ts";
 import { assumptionText } from "../../../results/assumptions.ts";
-import { modelWarning } from "../../../results/warnings.ts";
 import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
 import { sampledPurity, confirmFaults } from "../caveats.ts";
 import { BUDGETS_ARE_USED, confirmUsage } from "../confirm-usage.ts";
@@ -154,11 +153,6 @@ class LemmaCheck {
     tables.obsolete.verify(null);
     for (const property of this.#open) findings.proved.add(property);
     findings.sampled = sampledPurity(tables);
-    if (this.#builder.skipsObsolete)
-      findings.notes = {
-        ...findings.notes,
-        warnings: [...findings.notes.warnings, modelWarning("obsolete-in-doubt")],
-      };
     findings.hasEndedProofs = true;
     await this.#confirm();
   }

@@ -20,7 +20,7 @@ import type { CheckTask } from "../task.ts";
 import { inactiveParts, rulesThatNeverFire } from "../unexercised/activity.ts";
 import { discardedValuesOf } from "../unexercised/discarded.ts";
 import { restartWarningsOf, sparedByFaults } from "../unexercised/faults.ts";
-import { weakProperties } from "../unexercised/properties.ts";
+import { isUnfailing, weakProperties } from "../unexercised/properties.ts";
 import { callsOfBranches, sampledCalls } from "../unexercised/rule-calls.ts";
 import { mayProbe, notesOnStepsOf, unlistedPropertiesOf } from "../unexercised/unexercised.ts";
 import { unofferedOutcomeWarningsOf } from "../unoffered-outcomes.ts";
@@ -71,7 +71,7 @@ export const collectPassNotes = (
         : entry.kind !== "constant-observation",
     ),
     ...weakProperties(runs.tables, properties, () => mayProbe(task)).filter(
-      (entry) => entry.kind === "always-true" || isCertain(entry),
+      (entry) => isUnfailing(entry) || isCertain(entry),
     ),
     ...unlistedPropertiesOf(task),
   ];
@@ -80,7 +80,7 @@ export const collectPassNotes = (
   const ofRestarts = restartWarningsOf(runs.tables);
   const warnings = [
     ...restartWarningsOf(graphs.tables).map((warning): ModelWarning =>
-      includesWarning(ofRestarts, warning) ? warning : { ...warning, seenIn: "local-graph" },
+      includesWarning(ofRestarts, warning) ? warning : { ...warning, seenIn: "local-graph", isUncertain: true },
     ),
     ...certain.warnings,
     ...unofferedOutcomeWarningsOf(runs.tables, "a sample of runs"),

@@ -36,13 +36,20 @@ const ROUNDS = [
  * Whether a safety property is never false on randomly generated states. It may throw on some of
  * them, but must return true on more than half.
  */
-export const seemsAlwaysTrue = (tables: Tables, property: CheckedProperty): boolean => {
+export const seemsAlwaysTrue = (tables: Tables, property: CheckedProperty): boolean =>
+  probe(tables, property) === "always-true";
+
+/** Whether a safety property is false on some randomly generated state. */
+export const isFalsified = (tables: Tables, property: CheckedProperty): boolean =>
+  probe(tables, property) === "falsified";
+
+const probe = (tables: Tables, property: CheckedProperty): "always-true" | "falsified" | null => {
   const { definition, name } = property;
-  if (definition.observation["history"] !== undefined) return false;
+  if (definition.observation["history"] !== undefined) return null;
   const functions = [Reflect.get(definition, "holds"), ...Object.values(definition.observation)];
   // Made-up states would mislead whoever reads what such a function logs or collects.
   if (functions.some((part) => typeof part === "function" && seemsToHaveSideEffects(part)))
-    return false;
+    return null;
 
   const random = new Random(1);
   const roles = Object.keys(definition.observation);
@@ -52,10 +59,10 @@ export const seemsAlwaysTrue = (tables: Tables, property: CheckedProperty): bool
   );
   const arity = propertyScope(property) === "step" ? 2 : 1;
 
-  return ROUNDS.every(({ locals, states }) => {
+  for (const { locals, states } of ROUNDS) {
     const size = Math.max(2, Math.ceil(locals / nodes.length));
     const pools = observedPools(tables, property, nodes, size, random);
-    if (pools === null) return false;
+    if (pools === null) return null;
 
     const drawValues = (role: string) =>
       pools
@@ -67,8 +74,10 @@ export const seemsAlwaysTrue = (tables: Tables, property: CheckedProperty): bool
     const results = callAllInTime(`property ${name}`, inputs, (seen) => definition.holds(...seen));
 
     const returned = results?.filter((result) => result !== null) ?? [];
-    return returned.length > states / 2 && returned.every(Boolean);
-  });
+    if (!returned.every(Boolean)) return "falsified";
+    if (returned.length <= states / 2) return null;
+  }
+  return "always-true";
 };
 
 /**

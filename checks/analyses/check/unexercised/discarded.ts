@@ -155,7 +155,7 @@ export const discardedValuesOf = (
   const suspects = findDiscardingSites(tables, calls, sending).toSorted((a, b) =>
     a.key.localeCompare(b.key, "en"),
   );
-  const warnings = suspects.filter(({ built }) => !built.isUsed).map(warningOf);
+  const warnings = suspects.filter(({ built }) => !built.isUsed).map((suspect) => warningOf(tables.instance.model, suspect));
 
   const received = new Set(tables.instance.nodes.flatMap(({ tagNumber }) => [...tagNumber.keys()]));
   const unaddressed = suspects
@@ -209,10 +209,24 @@ const tagsOf = ({ value }: Built): readonly string[] => {
   return [...new Set(value.sends.filter(({ to }) => to.length > 0).map(({ tag }) => tag))];
 };
 
-const warningOf = ({ rule, built }: Suspect): ModelWarning => {
+const COMMENTS = /\/\/.*|\/\*[^]*?\*\//g;
+/** A call of `to` or `become` that is a statement, or the whole body of a callback of `forEach`. */
+const DISCARDING_CALL = /(?:[{};)]|\belse\s|\.forEach\([^=]*=>)\s*(?:to|become)\(/;
+
+/**
+ * Whether a rule's own text discards a value. If not, the rule may build the value early, and use it
+ * on a branch that these runs never take.
+ */
+const discardsInText = ({ initial, rules }: Model, rule: string): boolean => {
+  const [owner = "", name = ""] = rule.split(".");
+  const written = owner === "initial" ? initial[name] : rules[owner]?.[name];
+  return typeof written === "function" && DISCARDING_CALL.test(String(written).replace(COMMENTS, ""));
+};
+
+const warningOf = (model: Model, { rule, built }: Suspect): ModelWarning => {
   const [place = null, ...callers] = built.frames!.locate();
   const caller = callers.findLast((line) => line !== place);
   const subject = caller === undefined ? rule : `${rule} (from ${caller})`;
   const kind = isSend(built.value) ? "unsent-message" : "unreturned-outcome";
-  return { ...modelWarning(kind, subject, listed(tagsOf(built))), place };
+  return { ...modelWarning(kind, subject, listed(tagsOf(built))), place, ...(!discardsInText(model, rule) && { isUncertain: true }) };
 };

@@ -15,12 +15,17 @@ import {
 } from "../../../model/properties/checked-property.ts";
 import type { Unexercised } from "../../../results/report.ts";
 import { seemsAlwaysTrue } from "./always-true.ts";
+import { scenarioThatCanViolate } from "./other-scenarios.ts";
 
 /**
  * The most local states per node that are examined to see whether a property always observes the
  * same value. If a node has more, the observation is not reported as constant.
  */
 const MAX_LOCALS = 5_000;
+
+/** Whether a note says that a property seems unable to fail in the checked scenario. */
+export const isUnfailing = ({ kind }: Unexercised): boolean =>
+  kind === "always-true" || kind === "true-here";
 
 /**
  * Lists the safety properties that may hold trivially: they seem unable to fail, or the value that
@@ -42,16 +47,25 @@ export const weakProperties = (
 
   // `forEach` expands to one property for each node. They are reported together, by declared name.
   const names = new Set(safety.map(({ name }) => declaredName(model, name)));
-  return [...names].flatMap((name): readonly Unexercised[] => {
+  const notes = [...names].flatMap((name): readonly Unexercised[] => {
     const instances = safety.filter((property) => declaredName(model, property.name) === name);
-    if (instances.every((property) => mayProbe() && seemsAlwaysTrue(tables, property)))
-      return [{ kind: "always-true", name }];
+    if (instances.every((property) => mayProbe() && seemsAlwaysTrue(tables, property))) {
+      const of = scenarioThatCanViolate(tables.instance, name, mayProbe);
+      return [of === undefined ? { kind: "always-true", name } : { kind: "true-here", name, of }];
+    }
 
     const { observation } = model.properties[name]!;
     return Object.entries(observation)
       .filter(([role, observe]) => seesOneValue(tables, role, observe as ObserveFunction))
       .map(([role]) => ({ kind: "constant-observation", name, of: role }));
   });
+
+  // A scenario in which nothing can fail tests nothing, whatever the other scenarios do.
+  const unfailing = notes.filter(isUnfailing).map(({ name }) => name);
+  const testsNothing = properties
+    .filter(isViolation)
+    .every(({ name }) => unfailing.includes(declaredName(model, name)));
+  return testsNothing ? unfailing.map((name) => ({ kind: "always-true", name })) : notes;
 };
 
 /**

@@ -66,11 +66,6 @@ export class LocalSystemBuilder {
     return (this.#calls ??= new LocalRules(this.#tables, this.#options.poll));
   }
 
-  /** Whether some graphs were built without the steps that contradict `obsolete`. */
-  get skipsObsolete(): boolean {
-    return this.#skipsObsolete;
-  }
-
   /** Stops verifying `obsolete`, which no proof relies on. Returns false if it must be verified. */
   tryToSkipObsolete(): boolean {
     this.#skipsObsolete = (this.#options.verification ?? "usual") === "usual";

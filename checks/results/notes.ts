@@ -1,0 +1,106 @@
+/**
+ * The notes on the parts of a model that a pass never exercised, such as a message that no node
+ * sends. The table gives each kind its class (see `caveats.ts`) and its text.
+ */
+import { groupedBy } from "../base/collections.ts";
+import { counted, listed } from "../base/text.ts";
+import { bound, type Caveat, type CaveatKind, vacuous } from "./caveats.ts";
+import type { Unexercised } from "./report.ts";
+
+/** The number of names to which a long list in a note is shortened. The JSON report has all. */
+const MAX_NAMES = 8;
+
+const namesText = (names: readonly string[], conjunction: string): string =>
+  names.length <= MAX_NAMES + 1
+    ? listed(names, conjunction)
+    : listed([...names.slice(0, MAX_NAMES), `${names.length - MAX_NAMES} others`], conjunction);
+
+/** Entries that one sentence lists. They have the same `kind` and, if they have `of`, the same `name`. */
+interface Group extends Unexercised {
+  readonly entries: readonly Unexercised[];
+  /** The subjects of the entries, joined by "and". */
+  readonly all: string;
+  /** The subjects of the entries, joined by "or". */
+  readonly any: string;
+  readonly hasTraitors: boolean;
+}
+
+const usageText = ({ name, most = 0 }: Unexercised): string =>
+  `${name} (it happens at most ${counted(most, "time")})`;
+
+const NOTES: Readonly<
+  Record<Unexercised["kind"], CaveatKind<(group: Group) => Pick<Caveat, "text" | "remedy">>>
+> = {
+  fault: bound(({ name, any }) => ({ text: `the fault ${name} never happens to ${any}` })),
+  "stays-down": bound(({ any }) => ({
+    text: `a crashed ${any} stays down: the scenario has no budget for restart`,
+  })),
+  "all-durable": bound(({ any }) => ({
+    text: `a restart of ${any} loses nothing: every field is durable`,
+  })),
+  "empty-role": bound(({ any }) => ({ text: `no node has the role ${any}` })),
+  unsent: bound(({ any, hasTraitors }) => ({
+    text: `no ${hasTraitors ? "loyal " : ""}node ever sends ${any}`,
+  })),
+  unfired: bound(({ any }) => ({ text: `no run fires ${any}` })),
+  "no-receiver": bound(({ name, all }) => ({
+    text: `the list of receivers of a ${name} is always empty in ${all}`,
+  })),
+  "no-effect": bound(({ all, entries }) => ({
+    text: `${all} never ${entries.length > 1 ? "have" : "has"} an effect`,
+  })),
+  constant: bound(({ all, entries }) => ({
+    text: `${all} never ${entries.length > 1 ? "change" : "changes"}`,
+  })),
+  "always-true": vacuous(({ name, all }) => ({
+    text: `${all} may be unable to fail: true even in the unreachable states that were tried`,
+    remedy: `correct ${name}, or check it with enough nodes to violate it`,
+  })),
+  "true-here": bound(({ name, of }) => ({
+    text: `${name} seems unable to fail here, but can in the scenario ${of}`,
+  })),
+  "constant-observation": bound(({ name, any }) => ({
+    text: `what ${name} observes of ${any} never changes`,
+  })),
+  unlisted: vacuous(({ name, any }) => ({
+    text: `the property at ${any} is not listed in properties, so it is not checked`,
+    remedy: `add the property at ${name} to the model's properties`,
+  })),
+  "only-witnesses": vacuous(() => ({
+    text: "no property can be violated: the model lists no invariant or liveness property",
+    remedy: "add an invariant to the model's properties, with always(...)",
+  })),
+  "unreached-limit": bound(({ name, most, entries }) => ({
+    text: `no run uses up the limit of ${namesText(entries.map(usageText), "or")}`,
+    remedy: `find the guard that prevents a further ${name}; if it is intended, lower the limit to ${most}`,
+  })),
+  "waiting-message": bound(({ name, of, all }) => ({
+    text: `the code of ${all} buffers an early ${name}, since the rule declines it with null and accepts it later`,
+    remedy: `if your code has no such buffer, let ${of}.${name} do what the code does; become(node) discards a message`,
+  })),
+};
+
+export const ACCEPTABLE_NOTES: readonly string[] = Object.entries(NOTES).flatMap(([kind, note]) =>
+  note.class === "bound" ? [] : [kind],
+);
+
+/**
+ * Words the notes, with one caveat for similar entries. For example, the entries
+ * `{kind: "fault", name: "crash", of: "server"}` and the same with `of: "client"` give "the fault
+ * crash never happens to server or client".
+ */
+export const caveatsOfNotes = (
+  unexercised: readonly Unexercised[],
+  hasTraitors = false,
+): readonly Caveat[] => {
+  const groups = groupedBy(unexercised, ({ kind, name, of }) =>
+    of === undefined ? kind : `${kind} ${name}`,
+  );
+  return [...groups.values()].map((entries) => {
+    const first = entries[0]!;
+    const subjects = entries.map(({ name, of }) => of ?? name);
+    const lists = { all: namesText(subjects, "and"), any: namesText(subjects, "or") };
+    const { class: name, word } = NOTES[first.kind];
+    return { kind: first.kind, class: name, ...word({ ...first, entries, ...lists, hasTraitors }) };
+  });
+};
