@@ -86,7 +86,9 @@ const caveatsOfReadings = ({ exact, integer }: Readings): readonly Caveat[] => {
 export const caveatsOfSchedules = (report: SimulateReport): readonly Caveat[] => {
   if (!isOwnPass(report)) return [];
 
-  const unmet = report.coverage.witnesses.flatMap(({ property, runs }) => (runs > 0 ? [] : property));
+  const unmet = report.coverage.witnesses.flatMap(({ property, runs }) =>
+    runs > 0 ? [] : property,
+  );
   const untested = report.notChecked.flatMap(({ name, reason }) =>
     reason === "other-expected" ? [] : name,
   );

@@ -35,7 +35,14 @@ import { CounterexampleSchema } from "./trace.ts";
  */
 export interface SimulateOptions extends Pick<
   CheckOptions,
-  "scenario" | "bug" | "parameters" | "properties" | "probeProperties" | "timeout" | "maxMemory" | "signal"
+  | "scenario"
+  | "bug"
+  | "parameters"
+  | "properties"
+  | "probeProperties"
+  | "timeout"
+  | "maxMemory"
+  | "signal"
 > {
   /**
    * Whether to guide the simulation by novelty: random runs continue from rare states that earlier

@@ -12,9 +12,10 @@ import {
   UNNAMED,
 } from "./assumptions.ts";
 import { acceptsLine, type Caveat, refusalsOf } from "./caveats.ts";
-import { ACCEPTABLE_FINDINGS, caveatsOfFindings } from "./model-findings.ts";
-import type { FamilyReport } from "./prove-report.ts";
+import { ACCEPTABLE_FINDINGS, caveatsOfFindings, caveatsOfSchedules } from "./model-findings.ts";
+import type { ProveReport, ResilienceReport } from "./prove-report.ts";
 import type { CheckReport, PropertyReport } from "./report.ts";
+import type { SimulateReport } from "./simulate-report.ts";
 
 const SKIPPED = "skipped-properties";
 const UNCHECKED = "unchecked-property";
@@ -49,18 +50,36 @@ export const refusedFieldOfChecks = (
 ): Refusals => {
   const name = reports[0]?.scenario;
   if (name === undefined) return {};
-  const caveats = reports.flatMap((report) => caveatsOf(report, model.scenarios[name], isStrict));
-  return refusalsInScenario(model, name, caveats);
+  const ofPasses = reports
+    .filter(({ verdict }) => verdict === "holds-within-bounds")
+    .map((report) => caveatsOf(report, model.scenarios[name], isStrict));
+  // The smallest sizes of a grid may test nothing, as long as a larger one does.
+  const counts = (caveat: Caveat): boolean =>
+    caveat.class !== "vacuous" ||
+    ofPasses.every((others) => others.some(({ kind }) => kind === caveat.kind));
+  return refusalsInScenario(model, name, ofPasses.flat().filter(counts));
 };
 
 /** Like `refusedField`, for the report of `prove` or of `bounds --for-all`. */
 export const refusedFieldOfProof = (
   model: Model,
-  report: FamilyReport & { readonly verdict: string },
-  _isStrict = false,
+  report: ProveReport | ResilienceReport,
 ): Refusals =>
   report.verdict === "proved"
-    ? refusalsInScenario(model, report.scenario, caveatsOfAssumptions(report))
+    ? refusalsInScenario(model, report.scenario, [
+        ...caveatsOfFindings(report),
+        ...caveatsOfAssumptions(report),
+      ])
+    : {};
+
+/** Like `refusedField`, for random runs of a model. */
+export const refusedFieldOfSimulation = (model: Model, report: SimulateReport): Refusals =>
+  report.verdict === "nothing-found"
+    ? refusalsInScenario(model, report.scenario, [
+        ...caveatsOfFindings(report),
+        ...caveatsOfAssumptions(report),
+        ...caveatsOfSchedules(report),
+      ])
     : {};
 
 /** Like `refusedField`, for an analysis that has only the assumptions of a pass. */

@@ -10,7 +10,12 @@ import { KINDS } from "../../model/kinds.ts";
 import { misspeltReadWarningsOf } from "../../model/misspelt-reads.ts";
 import { modelWarningsOf, warn } from "../../model/warnings.ts";
 import type { CheckReport } from "../../results/report.ts";
-import { type ModelWarning, modelWarning, modelWarningText, warningFields } from "../../results/warnings.ts";
+import {
+  type ModelWarning,
+  modelWarning,
+  modelWarningText,
+  warningFields,
+} from "../../results/warnings.ts";
 import { emptyRolesOfError, emptyRolesOfViolation } from "./empty-roles.ts";
 import type { InstanceResult } from "./result.ts";
 import type { LivenessOutcome } from "./search-evidence.ts";

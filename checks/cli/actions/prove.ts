@@ -22,15 +22,10 @@ import { withRefusals } from "../../reports/render/refusals.ts";
 import { automatonJson } from "../../reports/prove/automaton-json.ts";
 import { proveEnding, resilienceEnding } from "../../reports/prove/prove-ending.ts";
 import { proveText, resilienceText } from "../../reports/prove/prove-text.ts";
-import {
-  type Assignment,
-  choiceWords,
-  type Choices,
-} from "../../reports/render/command-lines.ts";
-import { conclusionOf, conclusionWithRefusals } from "../../results/conclusion.ts";
+import { type Assignment, choiceWords, type Choices } from "../../reports/render/command-lines.ts";
+import { conclusionOfReport } from "../../results/conclusion.ts";
 import type { FaultSize, ProveReport, ResilienceReport } from "../../results/prove-report.ts";
 import type { CheckReport } from "../../results/report.ts";
-import { refusedFieldOfProof } from "../../results/strict.ts";
 import type { Flags } from "../commands/all.ts";
 import { type CommandSession, execute, type ExitStatus } from "../execute.ts";
 import { configurationFromFlags } from "../options/given.ts";
@@ -53,8 +48,6 @@ export const runProve = async (name: string, flags: Flags<"prove">): Promise<Exi
       }),
     );
     const { violation } = report;
-    const strictness = refusedFieldOfProof(model, report, flags.strict);
-    const document = { ...report, ...strictness };
 
     // The solver may find a violation at a size that the model's parameter schema does not allow.
     // Such a violation is printed, but gets no trace files, since `replay` could not load them.
@@ -76,8 +69,8 @@ export const runProve = async (name: string, flags: Flags<"prove">): Promise<Exi
     };
 
     return {
-      conclusion: conclusionWithRefusals(conclusionOf(report.verdict), strictness.refused),
-      document: withModule(document, loaded),
+      conclusion: conclusionOfReport(report),
+      document: withModule(report, loaded),
       text: () => proveText(report, flags.verbose === true),
       ending: (saved) =>
         withRefusals(
@@ -89,11 +82,11 @@ export const runProve = async (name: string, flags: Flags<"prove">): Promise<Exi
               : nextAfterSuspicion(name, model, flags, report),
             isSizeAllowed,
           ),
-          strictness.refused,
+          report.refused,
         ),
       files: (folder) => ({
         schema: "prove",
-        document: withModule(document, loaded, folder),
+        document: withModule(report, loaded, folder),
         texts: { ...texts, ...NO_TRACE_FILES, ...traceTextsIn(folder) },
       }),
     };
@@ -114,16 +107,15 @@ export const runForAll = async (name: string, flags: Flags<"bounds">): Promise<E
   const { model } = await loadModel(name);
   return execute(flags, "resilience", async (session) => {
     const { report, texts } = await runProver(session, { name, model, flags }, resilienceWith);
-    const strictness = refusedFieldOfProof(model, report, flags.strict);
     return {
-      conclusion: conclusionWithRefusals(conclusionOf(report.verdict), strictness.refused),
-      document: { ...report, ...strictness },
+      conclusion: conclusionOfReport(report),
+      document: report,
       text: () => resilienceText(report, flags.verbose === true),
       ending: () => {
         const lines = failureCommandsOf(name, model, flags, report);
         const text = "correct the resilience or the thresholds; this shows the violation:";
         const next = lines.length === 0 ? undefined : { text, lines };
-        return withRefusals(resilienceEnding(report, name, next), strictness.refused);
+        return withRefusals(resilienceEnding(report, name, next), report.refused);
       },
       files: () => ({ schema: "resilience", texts }),
     };

@@ -100,7 +100,13 @@ const confirmReachedRounds = ({
 
 const withAllRounds = (property: PropertyProof, allRounds: AllRoundsProof): PropertyProof =>
   allRounds.status === "violated"
-    ? { ...property, status: "violated", sizes: [allRounds.size], reason: allRounds.reason, allRounds }
+    ? {
+        ...property,
+        status: "violated",
+        sizes: [allRounds.size],
+        reason: allRounds.reason,
+        allRounds,
+      }
     : { ...property, allRounds };
 
 class MoreRounds {

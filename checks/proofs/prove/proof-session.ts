@@ -444,7 +444,10 @@ const invalidModelError = ({ name }: Model, { rule, message }: InvalidModel): Us
   new UsageError(`${name} is invalid: ${rule}: ${message}`);
 
 /** Lists the warnings of a search, and as further warnings its reasons for vacuity. */
-const warningsOf = ({ size, report }: Pick<SmallSearch, "size" | "report">): readonly ModelWarning[] => [
+const warningsOf = ({
+  size,
+  report,
+}: Pick<SmallSearch, "size" | "report">): readonly ModelWarning[] => [
   ...(report.warned ?? []),
   ...report.vacuity.map((reason) => modelWarning("vacuous-at-size", faultSizeText(size), reason)),
 ];

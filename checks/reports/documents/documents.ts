@@ -45,8 +45,6 @@ const fileFields = {
   module: S.optional(described(S.String, "The file of the model, if it is not in the catalogue.")),
 };
 
-const refusedField = { refused: RefusedSchema };
-
 /** Builds the schema of a JSON document: a report's fields, plus `$schema` and `conclusion`. */
 export const documentOf = <Fields extends S.Struct.Fields>(fields: Fields) =>
   S.Struct({ ...schemaField, ...fields, ...conclusionField });
@@ -68,9 +66,9 @@ export const WitnessDocument = documentOf(witnessReportFields);
 export const AllDocument = S.Struct({ ...checkAllReportFields, ...conclusionField });
 
 export const BoundsDocument = documentOf(boundsReportFields);
-export const ProveDocument = documentOf({ ...fileFields, ...proveReportFields, ...refusedField });
+export const ProveDocument = documentOf({ ...fileFields, ...proveReportFields });
 /** JSON output of `bounds --for-all`. */
-export const ResilienceDocument = documentOf({ ...resilienceReportFields, ...refusedField });
+export const ResilienceDocument = documentOf(resilienceReportFields);
 export const ScenesDocument = documentOf(scenesReportFields);
 export const CoverDocument = documentOf(coverReportFields);
 export const QuorumsDocument = documentOf(quorumsReportFields);
@@ -126,7 +124,7 @@ export const InitDocument = S.Struct({
 export const CompareDocument = versioned({
   protocols: S.Array(ComparedSchema),
   assumptions: caveatFields.assumptions,
-  ...refusedField,
+  refused: RefusedSchema,
   unchecked: Unchecked,
   sideBySide: optional(SideBySideSchema),
 });
@@ -134,7 +132,7 @@ export const CompareDocument = versioned({
 /** JSON output of `split-brain`. */
 export const SplitBrainDocument = versioned({
   assumptions: caveatFields.assumptions,
-  ...refusedField,
+  refused: RefusedSchema,
   unchecked: Unchecked,
   elections: S.Array(ElectionSchema),
 });

@@ -177,7 +177,8 @@ const wordingOfProof = (report: ProveReport): Wording => {
     reason === null &&
     properties.every((property) => property.status !== "unknown" && property.reason === null);
   const { counterexample } = violation!;
-  const late = allRounds?.status === "violated" && nonBreaking(`${allRounds.parameter} = ${allRounds.rounds}`);
+  const late =
+    allRounds?.status === "violated" && nonBreaking(`${allRounds.parameter} = ${allRounds.rounds}`);
   return [
     `${name} is violated ${late ? `with ${late}, ` : ""}at ${faultSizeText(sizes[0]!)}`,
     ...nonEmptyTexts([

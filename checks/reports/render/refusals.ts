@@ -18,6 +18,8 @@ export const withRefusals = (ending: Ending, refused: readonly RefusedCaveat[] =
     assumed: (ending.assumed ?? []).filter(
       (said) => !refused.some(({ text }) => text.endsWith(said)),
     ),
+    // A warning begins with the text of its refusal. Only the first refusal's remedy is in `next`.
+    warnings: (ending.warnings ?? []).filter((said) => !said.startsWith(first.text)),
     next: first.remedy === "" ? undefined : { text: first.remedy },
   };
 };

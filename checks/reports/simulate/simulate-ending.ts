@@ -63,8 +63,7 @@ const verdictEnding = (report: SimulateReport, options: SimulateTextOptions): En
       next: { text: "let the simulation go further, or ask for fewer --runs" },
     };
 
-  if (!hasCheckedNothing(report))
-    return { subject, kind: "sample", result, ...gaps };
+  if (!hasCheckedNothing(report)) return { subject, kind: "sample", result, ...gaps };
   return {
     subject,
     result: "these schedules could check no property",

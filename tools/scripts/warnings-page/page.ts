@@ -2,7 +2,11 @@
 import { fileURLToPath } from "node:url";
 import { escapeMarkdown } from "../../../checks/reports/render/markdown.ts";
 import type { CaveatClass } from "../../../checks/results/caveats.ts";
-import { caveatOfWarning, modelWarning, modelWarningText } from "../../../checks/results/warnings.ts";
+import {
+  caveatOfWarning,
+  modelWarning,
+  modelWarningText,
+} from "../../../checks/results/warnings.ts";
 import { worldCaveatText } from "../../../checks/sim/kernel/caveats.ts";
 import { GENERATED } from "../protocol-page/page.ts";
 import { EXPLAINED_MODEL_WARNINGS } from "./model-warnings.ts";

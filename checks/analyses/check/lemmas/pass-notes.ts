@@ -80,7 +80,9 @@ export const collectPassNotes = (
   const ofRestarts = restartWarningsOf(runs.tables);
   const warnings = [
     ...restartWarningsOf(graphs.tables).map((warning): ModelWarning =>
-      includesWarning(ofRestarts, warning) ? warning : { ...warning, seenIn: "local-graph", isUncertain: true },
+      includesWarning(ofRestarts, warning)
+        ? warning
+        : { ...warning, seenIn: "local-graph", isUncertain: true },
     ),
     ...certain.warnings,
     ...unofferedOutcomeWarningsOf(runs.tables, "a sample of runs"),

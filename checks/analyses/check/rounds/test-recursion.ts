@@ -103,7 +103,11 @@ export const testRecursion = async (
       const pending = await findFirst(randomViolations(instance, [trivial]), runsFor("agreeing"));
       if (pending === null && stopped === null) {
         const warning = modelWarning("true-when-triggered", property.name);
-        warnAtProperty(instance, property.name, { ...warning, seenIn: "sample", isUncertain: true });
+        warnAtProperty(instance, property.name, {
+          ...warning,
+          seenIn: "sample",
+          isUncertain: true,
+        });
       }
     }
     const known = difference ?? textOf(found);

@@ -155,7 +155,9 @@ export const discardedValuesOf = (
   const suspects = findDiscardingSites(tables, calls, sending).toSorted((a, b) =>
     a.key.localeCompare(b.key, "en"),
   );
-  const warnings = suspects.filter(({ built }) => !built.isUsed).map((suspect) => warningOf(tables.instance.model, suspect));
+  const warnings = suspects
+    .filter(({ built }) => !built.isUsed)
+    .map((suspect) => warningOf(tables.instance.model, suspect));
 
   const received = new Set(tables.instance.nodes.flatMap(({ tagNumber }) => [...tagNumber.keys()]));
   const unaddressed = suspects
@@ -220,7 +222,9 @@ const DISCARDING_CALL = /(?:[{};)]|\belse\s|\.forEach\([^=]*=>)\s*(?:to|become)\
 const discardsInText = ({ initial, rules }: Model, rule: string): boolean => {
   const [owner = "", name = ""] = rule.split(".");
   const written = owner === "initial" ? initial[name] : rules[owner]?.[name];
-  return typeof written === "function" && DISCARDING_CALL.test(String(written).replace(COMMENTS, ""));
+  return (
+    typeof written === "function" && DISCARDING_CALL.test(String(written).replace(COMMENTS, ""))
+  );
 };
 
 const warningOf = (model: Model, { rule, built }: Suspect): ModelWarning => {
@@ -228,5 +232,9 @@ const warningOf = (model: Model, { rule, built }: Suspect): ModelWarning => {
   const caller = callers.findLast((line) => line !== place);
   const subject = caller === undefined ? rule : `${rule} (from ${caller})`;
   const kind = isSend(built.value) ? "unsent-message" : "unreturned-outcome";
-  return { ...modelWarning(kind, subject, listed(tagsOf(built))), place, ...(!discardsInText(model, rule) && { isUncertain: true }) };
+  return {
+    ...modelWarning(kind, subject, listed(tagsOf(built))),
+    place,
+    ...(!discardsInText(model, rule) && { isUncertain: true }),
+  };
 };

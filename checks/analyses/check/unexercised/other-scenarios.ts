@@ -23,7 +23,9 @@ export const scenarioThatCanViolate = (
     const tables = tablesOf({ ...instance, traitors: 0, confinement: null }, false);
     for (const [node, outcomes] of initialOutcomes(instance).entries())
       for (const { state } of outcomes) tables.steps.internState(node, state);
-    return propertiesOf(instance, [property], false).some((checked) => isFalsified(tables, checked));
+    return propertiesOf(instance, [property], false).some((checked) =>
+      isFalsified(tables, checked),
+    );
   };
 
   return Object.entries(written.scenarios).find(
