@@ -2,8 +2,6 @@
  * Looks for likely mistakes in a model after a simulation. A misspelt field name may be the reason
  * for a pass, and a misspelt label in `stronglyFair` for a violation.
  */
-import { attempt } from "../../base/errors.ts";
-import { Random } from "../../base/random.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import { fairOutcomesOf } from "../../model/fair-outcomes.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -20,8 +18,7 @@ import { isUnfailing, missingProperties, weakProperties } from "../check/unexerc
 import { sampledCalls } from "../check/unexercised/rule-calls.ts";
 import { unofferedOutcomeWarningsOf } from "../check/unoffered-outcomes.ts";
 import { standingWarningsOf } from "../check/warnings.ts";
-import { drawSchedule } from "./draw.ts";
-import { PathWalker } from "./walker.ts";
+import { sampleSchedules } from "./sample-schedules.ts";
 
 /**
  * After a simulation, extra random runs look for likely mistakes in the model. There is one extra
@@ -29,7 +26,6 @@ import { PathWalker } from "./walker.ts";
  */
 const RUNS_PER_SCHEDULE = 10;
 const MAX_SCHEDULES = 50;
-const MAX_STEPS = 100;
 
 interface Simulated extends Pick<SimulateOptions, "properties" | "probeProperties"> {
   readonly seed: number;
@@ -58,7 +54,8 @@ export const simulationCaveatsOf = (
   if (!isPass && fairOutcomesOf(instance.model, instance.scenario).length === 0)
     return { warnings: [], assumptions: [] };
 
-  const tables = sampleSchedules(instance, simulated, isOver);
+  const runs = Math.min(MAX_SCHEDULES, Math.ceil(simulated.runs / RUNS_PER_SCHEDULE));
+  const tables = sampleSchedules(instance, { ...simulated, runs }, isOver);
   const ofFairness = isOver() ? [] : unofferedOutcomeWarningsOf(tables, "a sample of schedules");
   if (!isPass) return { warnings: ofFairness, assumptions: [] };
 
@@ -93,20 +90,4 @@ const notesOnProperties = (
     ...weak.filter(isUnfailing),
     ...(chosen === undefined ? missingProperties(writtenModelOf(instance.model), properties) : []),
   ];
-};
-
-/** Runs the extra schedules, and returns the tables that have memoised their steps. */
-const sampleSchedules = (
-  instance: Instance,
-  { seed, runs, steps }: Simulated,
-  isOver: () => boolean,
-): Tables => {
-  const walker = new PathWalker(instance, []);
-  const schedules = Math.min(MAX_SCHEDULES, Math.ceil(runs / RUNS_PER_SCHEDULE));
-  for (let run = 1; run <= schedules && !isOver(); run++) {
-    const drawing = { random: new Random(seed, run), steps: Math.min(steps, MAX_STEPS) };
-    // Errors are ignored: these extra runs must not change the verdict of the simulation.
-    attempt(() => drawSchedule(walker, drawing, isOver));
-  }
-  return walker.tables;
 };

@@ -91,32 +91,37 @@ describe("a proof for any number of rounds", () => {
 });
 
 describe("a bug in a later round", () => {
-  it("is a warning, with its line and a command that shows it", async () => {
-    const { status, out } = await strategosHere([
-      "prove",
-      FILE,
-      "--param",
-      "forgetsIn=4",
-      "--timeout",
-      "10m",
-    ]);
+  it("is a failure, with its line and a run that replays", async () => {
+    const folder = join(temporaryFolder(), "out");
+    const options = ["--param", "forgetsIn=4", "--timeout", "10m", "--out", folder];
+    const { status, out } = await strategosHere(["prove", FILE, ...options]);
 
-    expect(status).toBe(0);
+    expect(status).toBe(1);
     expect(unwrapped(out)).toContain(BOUNDED);
     expect(unwrapped(out)).toMatch(
-      /PASS, 1 warning.*Timeout \(.*one-choice\.ts:\d+\).*violated with rounds = 5/,
+      /Timeout \(.*one-choice\.ts:\d+\).*FAIL .*violated with rounds = 5/,
     );
 
-    const words = out.slice(out.lastIndexOf("--path")).trim().split(" ");
-    const shown = await strategosHere(["replay", FILE, ...words]);
+    const shown = await strategosHere(["replay", join(folder, "proof.json")]);
     expect(unwrapped(shown.out)).toMatch(/violates agreement.* REPRODUCED/);
     expect(shown.status).toBe(0);
   });
 
+  it("is outside the claim of a bounded proof", async () => {
+    const { status } = await strategosHere(["prove", FILE, "--param", "forgetsIn=4", "--bounded"]);
+    expect(status).toBe(0);
+  });
+
   it("is found by the solver at a size that the schema denies to a simulation", async () => {
-    const options = ["--param", "forgetsIn=2", "--assume", "n = 3", "--timeout", "10m"];
-    const { out } = await strategosHere(["prove", FILE, ...options]);
-    expect(out).toMatch(/strategos prove .* --assume .n = 3, f = 0. .*--param rounds=3/);
+    const report = await prove(oneChoice, {
+      parameters: { forgetsIn: 2 },
+      assume: "n = 3",
+      timeout,
+    });
+    expect(report).toMatchObject({
+      verdict: "violated",
+      violation: { method: "proof", parameters: { rounds: 3 } },
+    });
   });
 
   it("prevents the claim, even beyond the range of the parameter", async () => {

@@ -2,13 +2,18 @@
  * Tells a property that is true by mistake from one for which a scenario is merely too small, as
  * "commands are applied in one order" is with a single command. The second can fail in another scenario.
  */
+import { distinctBy } from "../../../base/collections.ts";
 import { InvalidModel, unlessThrows, UsageError } from "../../../base/errors.ts";
-import { tablesOf } from "../../../engine/states/tables.ts";
+import { type Tables, tablesOf } from "../../../engine/states/tables.ts";
 import { type Instance, instanceOf } from "../../../model/instance.ts";
 import { propertiesOf } from "../../../model/properties/checked-property.ts";
+import { print } from "../../../model/schema/print.ts";
 import { writtenModelOf } from "../../../model/store-clients.ts";
 import { initialOutcomes } from "../../../model/initial.ts";
+import { sampleSchedules } from "../../simulate/sample-schedules.ts";
 import { isFalsified } from "./always-true.ts";
+
+const SAMPLE = { seed: 1, runs: 5, steps: 40 };
 
 /** Returns another scenario that checks a property, and in which a made-up state violates it. */
 export const scenarioThatCanViolate = (
@@ -17,22 +22,34 @@ export const scenarioThatCanViolate = (
   mayProbe: () => boolean,
 ): string | undefined => {
   const written = writtenModelOf(model);
+  const { scenarios, bugs } = written;
+  const ofBugs = Object.values(bugs).flatMap((bug) => (bug.breaks === property ? bug.in : []));
+  const others = [...ofBugs, ...Object.keys(scenarios)].filter(
+    (name) => name !== scenarioName && scenarios[name]?.skip?.includes(property) !== true,
+  );
+
   const canViolate = (scenario: string): boolean => {
     const instance = instanceOf(written, { scenario });
-    // Tables list every coalition of traitors, and there may be billions.
-    const tables = tablesOf({ ...instance, traitors: 0, confinement: null }, false);
-    for (const [node, outcomes] of initialOutcomes(instance).entries())
-      for (const { state } of outcomes) tables.steps.internState(node, state);
-    return propertiesOf(instance, [property], false).some((checked) =>
-      isFalsified(tables, checked),
+    const isFalsifiedIn = (tables: Tables): boolean =>
+      propertiesOf(instance, [property], false).some((checked) => isFalsified(tables, checked));
+    // Reached states make better guesses, but only the scenario of a bug is sure to be small.
+    return (
+      isFalsifiedIn(tablesOfInitialStates(instance)) ||
+      (ofBugs.includes(scenario) &&
+        isFalsifiedIn(sampleSchedules(instance, SAMPLE, () => !mayProbe())))
     );
   };
-
-  return Object.entries(written.scenarios).find(
-    ([name, { skip = [] }]) =>
-      name !== scenarioName &&
-      !skip.includes(property) &&
+  return distinctBy(others, (name) => print(scenarios[name]?.parameters)).find(
+    (name) =>
       mayProbe() &&
       unlessThrows(UsageError, () => unlessThrows(InvalidModel, () => canViolate(name))),
-  )?.[0];
+  );
+};
+
+/** Omits the traitors, since tables list every coalition, and there may be billions. */
+const tablesOfInitialStates = (instance: Instance): Tables => {
+  const tables = tablesOf({ ...instance, traitors: 0, confinement: null }, false);
+  for (const [node, outcomes] of initialOutcomes(instance).entries())
+    for (const { state } of outcomes) tables.steps.internState(node, state);
+  return tables;
 };

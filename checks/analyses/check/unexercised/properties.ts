@@ -51,7 +51,9 @@ export const weakProperties = (
     const instances = safety.filter((property) => declaredName(model, property.name) === name);
     if (instances.every((property) => mayProbe() && seemsAlwaysTrue(tables, property))) {
       const of = scenarioThatCanViolate(tables.instance, name, mayProbe);
-      return [of === undefined ? { kind: "always-true", name } : { kind: "true-here", name, of }];
+      if (of !== undefined) return [{ kind: "true-here", name, of }];
+      // A limit may have kept some scenario from being tried.
+      if (mayProbe()) return [{ kind: "always-true", name }];
     }
 
     const { observation } = model.properties[name]!;

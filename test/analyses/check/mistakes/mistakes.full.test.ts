@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Verdict } from "../../../../checks/index.ts";
+import { conclusionOfReport } from "../../../../checks/results/conclusion.ts";
 import { edited, WEBHOOK } from "./designs.ts";
 import { reportOn, runOn } from "./load.ts";
 import { type Ending, MISTAKES } from "./table.ts";
@@ -10,7 +11,9 @@ const LIMITS = ["--threads", "1", "--max-states", "20000"];
 const endingOf = async (source: string, status: number | null): Promise<Ending | Verdict> => {
   if (status === 2) return "refused";
   if (status === 0) return "passes";
-  return (await reportOn(source, ...LIMITS)).report.verdict;
+  if (status === 3) return "open";
+  const { report } = await reportOn(source, ...LIMITS);
+  return conclusionOfReport(report) === "vacuous" ? "vacuous" : report.verdict;
 };
 
 describe("a beginner's mistake beside a real bug is never a plain pass", () => {

@@ -9,8 +9,8 @@ import {
   SAGA,
 } from "./designs.ts";
 
-/** How the check ends: `refused` is a usage error or an invalid model. */
-export type Ending = "violated" | "refused" | "vacuous" | "passes";
+/** How the check ends: `refused` is a usage error, an invalid model or a mistake in it. */
+export type Ending = "violated" | "refused" | "vacuous" | "open" | "passes";
 
 /** `cause` is a part of the output that leads to the mistake. */
 type Mistake = readonly [name: string, ending: Ending, cause: string, ...edits: Edit[]];
@@ -29,13 +29,13 @@ const retry = (body: string): Edit => [
 
 // oxfmt-ignore
 const OF_RETRIES: readonly Mistake[] = [
-  ["sends in forEach", "passes", "sender.Retry builds Hook here but never sends it", retry('nodes.receiver.forEach((peer) => to(peer, "Hook", { id: node.last })); return become(node);')],
-  ["forgets the return before become", "passes", "sender.Retry calls become(...) here but never returns the result, so it never sends this Hook", [RETRY, `{ if (node.phase === "sending") { ${RESEND}; } return become(node); }`]],
+  ["sends in forEach", "refused", "sender.Retry builds Hook here but never sends it", retry('nodes.receiver.forEach((peer) => to(peer, "Hook", { id: node.last })); return become(node);')],
+  ["forgets the return before become", "refused", "sender.Retry calls become(...) here but never returns the result, so it never sends this Hook", [RETRY, `{ if (node.phase === "sending") { ${RESEND}; } return become(node); }`]],
   ["forgets the return, and falls through to null", "vacuous", "calls become(...) here but never returns", retry(`${RESEND}; return null;`)],
-  ["calls a helper that sends as a statement", "passes", "builds Hook here but never sends it", ["const sender =", 'const hook = (nodes, id) => to(nodes.receiver, "Hook", { id });\nconst sender ='], ['to(nodes.receiver, "Hook", { id: last + 1 })', "hook(nodes, last + 1)"], retry("hook(nodes, node.last); return become(node);")],
-  ["collects messages in a list that it does not pass on", "passes", "sender.Retry builds Hook here", retry('const out = []; out.push(to(nodes.receiver, "Hook", { id: node.last })); return become(node);')],
-  ["discards the result of concat", "passes", "sender.Retry builds Hook here", retry('const out = []; out.concat(to(nodes.receiver, "Hook", { id: node.last })); return become(node, ...out);')],
-  ["keeps only the state of a helper's outcome", "passes", "sender.Retry builds Hook here", retry(`const next = ${RESEND}; return become(next.state);`)],
+  ["calls a helper that sends as a statement", "open", "builds Hook here but never sends it", ["const sender =", 'const hook = (nodes, id) => to(nodes.receiver, "Hook", { id });\nconst sender ='], ['to(nodes.receiver, "Hook", { id: last + 1 })', "hook(nodes, last + 1)"], retry("hook(nodes, node.last); return become(node);")],
+  ["collects messages in a list that it does not pass on", "open", "sender.Retry builds Hook here", retry('const out = []; out.push(to(nodes.receiver, "Hook", { id: node.last })); return become(node);')],
+  ["discards the result of concat", "open", "sender.Retry builds Hook here", retry('const out = []; out.concat(to(nodes.receiver, "Hook", { id: node.last })); return become(node, ...out);')],
+  ["keeps only the state of a helper's outcome", "open", "sender.Retry builds Hook here", retry(`const next = ${RESEND}; return become(next.state);`)],
   ["sends to its peers, of which there are none", "passes", "the list of receivers of a Hook is always empty in sender.Retry", ["Retry: (node, _, { nodes })", "Retry: (node, _, { peers })"], retry('return become(node, to(peers, "Hook", { id: node.last }));')],
   ["leaves a rule as a stub", "passes", "sender.Retry never has an effect", retry("return become(node);")],
   ["returns the message without become", "refused", "expected null or become(...)", retry('return to(nodes.receiver, "Hook", { id: node.last });')],
@@ -54,18 +54,18 @@ const OF_RETRIES: readonly Mistake[] = [
   ["forgets the return of a predicate", "refused", "expected true or false, actual undefined", [ONCE, `{ ${ONCE}; }`]],
   ["writes an async predicate", "refused", "it is asynchronous", ["always(counts, (", "always(counts, async ("]],
   ["maps where it means every", "refused", "expected true or false", [ONCE, "receiver.map((applied) => applied <= sender[0])"]],
-  ["forgets to call a function in every", "passes", `once ${UNFAILING}`, [ONCE, "receiver.every((applied) => () => applied <= sender[0])"]],
-  ["reads a field of the list of nodes", "passes", `once ${UNFAILING}`, [ONCE, "!(receiver.applied > sender.last)"]],
-  ["counts nodes from 1", "passes", `once ${UNFAILING}`, [ONCE, "!(receiver[1] > sender[1])"]],
+  ["forgets to call a function in every", "vacuous", `once ${UNFAILING}`, [ONCE, "receiver.every((applied) => () => applied <= sender[0])"]],
+  ["reads a field of the list of nodes", "vacuous", `once ${UNFAILING}`, [ONCE, "!(receiver.applied > sender.last)"]],
+  ["counts nodes from 1", "vacuous", `once ${UNFAILING}`, [ONCE, "!(receiver[1] > sender[1])"]],
   ["observes a parameter instead of the state", "passes", "what once observes of sender never changes", ["sender: ({ last }) => last", "sender: (_, { parameters }) => parameters.events * 2"]],
-  ["writes sometimes for always", "passes", "no property can be violated", ["once: always(", "once: sometimes("]],
+  ["writes sometimes for always", "vacuous", "no property can be violated", ["once: always(", "once: sometimes("]],
 ];
 
 // oxfmt-ignore
 const OF_RESTARTS: readonly Mistake[] = [
-  ["leaves out durable", "passes", "sender never restarts, since it declares no durable fields: add durable: []", ["durable: [],", ""]],
+  ["leaves out durable", "vacuous", "sender never restarts, since it declares no durable fields: add durable: []", ["durable: [],", ""]],
   ["writes another word for durable", "refused", "persistent", ["durable: [],", "persistent: [],"]],
-  ["returns null from Restart, since there is nothing to do", "passes", "sender.Restart returns null, which keeps the node down: return become(node)", ["  Emit: (", "  Restart: () => null,\n  Emit: ("]],
+  ["returns null from Restart, since there is nothing to do", "vacuous", "sender.Restart returns null, which keeps the node down: return become(node)", ["  Emit: (", "  Restart: () => null,\n  Emit: ("]],
   ["lists every field as durable", "passes", "a restart of sender or receiver loses nothing", ["durable: [],", 'durable: ["phase", "last"],']],
   ["gives no budget to restart", "passes", "a crashed sender or receiver stays down", [", restart: 1", ""]],
   ["gives no budget to crash", "vacuous", "the budget of restart is never used", ["crash: 1, ", ""]],
@@ -74,9 +74,9 @@ const OF_RESTARTS: readonly Mistake[] = [
 
 // oxfmt-ignore
 const OF_LEASE: readonly Mistake[] = [
-  ["has one client", "passes", `exclusive ${UNFAILING}`, ["clients: 2, ttl", "clients: 1, ttl"]],
-  ["compares an observed boolean with a phase", "passes", `exclusive ${UNFAILING}`, ["client.filter(Boolean)", 'client.filter((phase) => phase === "granted")']],
-  ["misspells a phase in an observation, and has no witness", "passes", `exclusive ${UNFAILING}`, ['phase === "granted" &&', 'phase === "Granted" &&'], ["    granted: sometimes(", "    // granted: sometimes("]],
+  ["has one client", "vacuous", `exclusive ${UNFAILING}`, ["clients: 2, ttl", "clients: 1, ttl"]],
+  ["compares an observed boolean with a phase", "vacuous", `exclusive ${UNFAILING}`, ["client.filter(Boolean)", 'client.filter((phase) => phase === "granted")']],
+  ["misspells a phase in an observation, and has no witness", "vacuous", `exclusive ${UNFAILING}`, ['phase === "granted" &&', 'phase === "Granted" &&'], ["    granted: sometimes(", "    // granted: sometimes("]],
   ["declares a number where it means a countdown", "passes", "server.left never changes", ["server: { state: S.Struct({ left })", 'server: { state: S.Struct({ left: int(0, "ttl") })'], ["server: () => [become({ left: 0 })]", "server: () => [become({ left: 3 })]"], ["    granted: sometimes(", "    // granted: sometimes("]],
   ["never enables a request", "vacuous", "granted is never met", ["left > 0\n", "left >= 0\n"]],
 ];
@@ -84,10 +84,10 @@ const OF_LEASE: readonly Mistake[] = [
 // oxfmt-ignore
 const OF_LOCK: readonly Mistake[] = [
   ["spreads the old state after the new fields", "passes", "store.fence never changes", ["Save: ({ fence }, { lease }) => become({ fence: Math.max(fence, lease), saved: lease })", "Save: (node, { lease }) => become({ fence: lease, ...node, saved: lease })"], ["saved === fence", "saved >= fence"]],
-  ["compares records with ===", "passes", `fenced ${UNFAILING}`, ["store.every(({ fence, saved }) => saved === fence)", "store.every((node) => node !== { fence: 2, saved: 1 })"]],
+  ["compares records with ===", "vacuous", `fenced ${UNFAILING}`, ["store.every(({ fence, saved }) => saved === fence)", "store.every((node) => node !== { fence: 2, saved: 1 })"]],
   ["has a role without nodes", "passes", "no node has the role store", ["clients, store: 1", "clients, store: 0"], ['    "saves-twice"', '    // "saves-twice"']],
   ["cuts the bug off with a cap", "passes", "states within the scenario's bound", ["limits: { Lock: 3 },", "limits: { Lock: 3 }, caps: { inFlight: 1 },"]],
-  ["declares its invariant, and lists only another", "passes", "is not listed in properties", ["export default", "const fenced = always(stores, ({ store }) => store[0].saved === store[0].fence);\nexport default"], ["saved === fence)", "saved <= fence)"]],
+  ["declares its invariant, and lists only another", "vacuous", "is not listed in properties", ["export default", "const fenced = always(stores, ({ store }) => store[0].saved === store[0].fence);\nexport default"], ["saved === fence)", "saved <= fence)"]],
 ];
 
 // oxfmt-ignore
@@ -102,7 +102,7 @@ const OF_SAGA: readonly Mistake[] = [
 // oxfmt-ignore
 const OF_ELECTION: readonly Mistake[] = [
   ["restarts only the nodes that have voted, by a field that it has lost", "vacuous", "server.Restart returns null", ["  Timeout: (node", "  Restart: (node) => (node.votedFor ? become(node) : null),\n  Timeout: (node"]],
-  ["tests the length of a set", "passes", `one-leader ${UNFAILING}`, ["server.filter(Boolean).length <= 1", "!(new Set(server.filter(Boolean)).length > 1)"]],
+  ["tests the length of a set", "vacuous", `one-leader ${UNFAILING}`, ["server.filter(Boolean).length <= 1", "!(new Set(server.filter(Boolean)).length > 1)"]],
   ["names a rule OnRestart", "refused", 'did you mean "Restart"?', ["  Timeout: (node", "  OnRestart: (node) => become(node),\n  Timeout: (node"]],
 ];
 

@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { assertHolds, check, type CheckOptions } from "../../../../checks/index.ts";
 import type { CheckAllReport } from "../../../../checks/results/check-all-report.ts";
 import { deadRulesIn } from "../../../cli/dead-rules.ts";
@@ -45,34 +45,27 @@ const lineOf = (source: string, text: string): number =>
   source.split("\n").findIndex((line) => line.includes(text)) + 1;
 
 describe.each([
-  [UNSENT, `design.js:${lineOf(UNSENT, `${HOOK};`)}: sender.Retry builds Hook here`],
-  [NEVER_RESTARTS, "sender never restarts, since it declares no durable fields: add durable: []"],
-  [DECLINES, `design.js:${lineOf(DECLINES, "Restart:")}: server.Restart returns null`],
-])("a pass with slip %#", (source, warning) => {
+  [UNSENT, `design.js:${lineOf(UNSENT, `${HOOK};`)}: sender.Retry builds Hook here`, 2],
+  [NEVER_RESTARTS, "sender never restarts, since it declares no durable fields", 1],
+  [DECLINES, `design.js:${lineOf(DECLINES, "Restart:")}: server.Restart returns null`, 1],
+])("a check without a violation, but with slip %#", (source, warning, expected) => {
   it.each([["--no-reduce"], ["--reduce"], ["--fastest"], ["--json"], ["--all", "--jobs", "1"]])(
-    "names it under check %s, and keeps its exit status",
+    "names it under check %s, and does not pass",
     async (...options) => {
       const { status, text } = await runOn(source, "check", ...options);
       expect(text).toContain(warning);
-      expect(status).toBe(0);
+      expect(status).toBe(expected);
     },
   );
 
   it.each(["--guided", "--no-guided"])("names it under simulate %s", async (option) => {
     const { status, text } = await runOn(source, "simulate", option, "--runs", "500");
     expect(text).toContain(warning);
-    expect(status).toBe(0);
+    expect(status).toBe(expected);
   });
 
-  it("names it on standard error if an assertion passes", async () => {
-    const printed = vi.spyOn(process.stderr, "write").mockImplementation(() => true);
-    const model = await modelOf(source);
-    try {
-      await assertHolds(model);
-      expect(printed.mock.calls.join()).toContain(warning);
-    } finally {
-      printed.mockRestore();
-    }
+  it("names it in a failed assertion", async () => {
+    await expect(assertHolds(await modelOf(source))).rejects.toThrow(warning);
   });
 });
 

@@ -1,0 +1,24 @@
+/** Runs a few short random schedules, for analyses that need some of a model's reachable steps. */
+import { attempt } from "../../base/errors.ts";
+import { Random } from "../../base/random.ts";
+import type { Tables } from "../../engine/states/tables.ts";
+import type { Instance } from "../../model/instance.ts";
+import { drawSchedule } from "./draw.ts";
+import { PathWalker } from "./walker.ts";
+
+const MAX_STEPS = 100;
+
+/** Returns the tables that have memoised the steps of the schedules. */
+export const sampleSchedules = (
+  instance: Instance,
+  { seed, runs, steps }: Readonly<Record<"seed" | "runs" | "steps", number>>,
+  isOver: () => boolean,
+): Tables => {
+  const walker = new PathWalker(instance, []);
+  for (let run = 1; run <= runs && !isOver(); run++) {
+    const drawing = { random: new Random(seed, run), steps: Math.min(steps, MAX_STEPS) };
+    // Errors are ignored: these runs must not change a verdict.
+    attempt(() => drawSchedule(walker, drawing, isOver));
+  }
+  return walker.tables;
+};

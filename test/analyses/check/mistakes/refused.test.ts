@@ -1,0 +1,97 @@
+/** A mistake in a model, a property that cannot fail and a sample that misses a witness are no pass. */
+import { describe, expect, it } from "vitest";
+import { check, simulate } from "../../../../checks/index.ts";
+import { conclusionOfReport } from "../../../../checks/results/conclusion.ts";
+import tryConfirmCancel from "../../../../models/commit/try-confirm-cancel.ts";
+import { strategosHere, temporaryFolder, write } from "../../../cli/strategos.ts";
+import { type Edit, edited, LEASE, WEBHOOK } from "./designs.ts";
+import { modelOf } from "./load.ts";
+
+const HOOK = 'to(nodes.receiver, "Hook", { id: node.last })';
+const RETRY = `(node.phase === "sending" ? become(node, ${HOOK}) : null)`;
+const DISCARDING = `{ if (node.phase !== "sending") return null; ${HOOK}; return become(node); }`;
+const UNFAILING: Edit = ["receiver[0] <= sender[0]", "!(receiver.applied > sender.last)"];
+const accepting = (kind: string): Edit => ["faults: {", `accepts: ["${kind}"], faults: {`];
+
+/** Returns the conclusion of a check, followed by the kinds that refuse it. */
+const outcomeOf = async (source: string, options = {}): Promise<readonly string[]> => {
+  const report = await check(await modelOf(source), { probeProperties: true, ...options });
+  expect(report.verdict).toBe("holds-within-bounds");
+  return [conclusionOfReport(report), ...(report.refused ?? []).map(({ kind }) => kind)];
+};
+
+describe("a discarded message", () => {
+  it("is an error that cannot be accepted, if the rule's text discards it", async () => {
+    const source = edited(WEBHOOK, [RETRY, DISCARDING], accepting("unsent-message"));
+    expect(await outcomeOf(source)).toEqual(["invalid", "unsent-message"]);
+  });
+
+  it("is open and can be accepted, if a branch that no run takes would send it", async () => {
+    const early = `{ const hook = ${HOOK}; return node.last > 9 ? become(node, hook) : become(node); }`;
+    const source = edited(WEBHOOK, [RETRY, early]);
+    expect(await outcomeOf(source)).toEqual(["incomplete", "unsent-message"]);
+    expect(await outcomeOf(edited(source, accepting("unsent-message")))).toEqual(["passed"]);
+  });
+
+  it("is no error in a declared bug", async () => {
+    const rules = `{ sender: { Retry: (node, _, { nodes }) => ${DISCARDING} } }`;
+    const bugs = `bugs: { mute: { breaks: "once", in: "two", length: 1, rules: ${rules} } },`;
+    const source = edited(WEBHOOK, ["  scenarios: {", `  ${bugs}\n  scenarios: {`]);
+    expect(await outcomeOf(source, { bug: "mute" })).toEqual(["passed"]);
+  });
+});
+
+it("a resumed check refuses a misspelt read that only states before its checkpoint show", async () => {
+  const reading = `(node.last === 0 && context.pears, ((node, _, { nodes }) => ${RETRY})(node, _, context))`;
+  const source = edited(WEBHOOK, [`{ nodes }) => ${RETRY}`, `context) => ${reading}`]);
+  const { states } = await check(await modelOf(source));
+  const cwd = temporaryFolder();
+  const command = ["check", write(cwd, "design.js", source), "--checkpoint", "saved"];
+
+  const first = await strategosHere([...command, "--max-states", `${states - 1}`], { cwd });
+  const second = await strategosHere([...command, "--resume"], { cwd });
+  expect([first.status, second.status]).toEqual([3, 2]);
+  expect(second.out).toContain("pears");
+});
+
+describe("a property that cannot fail", () => {
+  it("is vacuous until the scenario accepts it", async () => {
+    const source = edited(WEBHOOK, UNFAILING);
+    expect(await outcomeOf(source)).toEqual(["vacuous", "always-true"]);
+    expect(await outcomeOf(edited(source, accepting("always-true")))).toEqual(["passed"]);
+  });
+
+  it("is vacuous in a simulation too", async () => {
+    const model = await modelOf(edited(WEBHOOK, UNFAILING));
+    const report = await simulate(model, { runs: 100, probeProperties: true });
+    expect(report.refused).toMatchObject([{ kind: "always-true", conclusion: "vacuous" }]);
+  });
+
+  it("is vacuous although it can fail in another scenario, if nothing can fail here", async () => {
+    const lease = await modelOf(LEASE);
+    const [name, scenario] = Object.entries(lease.scenarios)[0]!;
+    const alone = { ...scenario, parameters: { ...scenario.parameters, clients: 1 } };
+    const model = { ...lease, scenarios: { alone, [name]: scenario } };
+    expect(conclusionOfReport(await check(model, { probeProperties: true }))).toBe("vacuous");
+  });
+
+  it("is only noted if it can fail in another scenario, and another property can here", async () => {
+    const report = await check(tryConfirmCancel, { scenario: "one-branch", probeProperties: true });
+    expect(report.unexercised).toContainEqual({
+      kind: "true-here",
+      name: "atomic",
+      of: "two-branches",
+    });
+    expect(conclusionOfReport(report)).toBe("passed");
+  });
+});
+
+it("a sample that misses a witness is no pass, until it is larger or accepted", async () => {
+  const model = await modelOf(WEBHOOK);
+  const { refused } = await simulate(model, { runs: 1, steps: 1 });
+  expect(refused).toMatchObject([{ kind: "unmet-witness", conclusion: "incomplete" }]);
+  expect(conclusionOfReport(await simulate(model, { runs: 100 }))).toBe("passed");
+
+  const accepted = await modelOf(edited(WEBHOOK, accepting("unmet-witness")));
+  expect(conclusionOfReport(await simulate(accepted, { runs: 1, steps: 1 }))).toBe("passed");
+});
