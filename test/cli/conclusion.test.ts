@@ -15,7 +15,8 @@ describe("the conclusion of a document", () => {
     ["failed", 1, ["check", twoPhase, "--expect", "violated"]],
     ["incomplete", 3, ["check", twoPhase, "--max-states", "5"]],
     ["incomplete", 3, ["check", "--all", twoPhase, "--max-states", "1"]],
-    ["passed", 0, ["simulate", twoPhase, "--runs", "1"]],
+    ["passed", 0, ["simulate", twoPhase, "--runs", "1000"]],
+    ["incomplete", 3, ["simulate", twoPhase, "--runs", "1"]],
   ])("is %s if the exit status is %d: %j", async (conclusion, status, args) => {
     const ended = await strategosHere([...args, "--json"]);
     expect([JSON.parse(ended.out).conclusion, ended.status]).toEqual([conclusion, status]);

@@ -24,7 +24,7 @@ it.each([
   ["check counter.ts", 0, /^PASS counter > few: .*, as expected .*bounds most = 2;.* no faults /],
   ["check counter.ts --param most=1", 0, /^PASS counter with most = 1: (?!.*expected)/],
   ["check counter.ts --property low", 0, /not covered .*that --property leaves out/],
-  ["check lax.ts", 0, /^PASS, 1 warning .* warning low may be unable to fail.* next correct low/],
+  ["check lax.ts", 1, /^INCOMPLETE .*, but low may be unable to fail.* next correct low/],
   ["check counter.ts --scenario many --out out", 1, /^FAIL .*: low is violated(?!.*expected)/],
   [
     "check counter.ts --bug leaps",
@@ -48,7 +48,7 @@ it.each([
     0,
     /^EXPECTED FAILURE .*: low is violated.* as expected of the bug leaps/,
   ],
-  ["simulate idle.ts --runs 3", 0, /^PASS \(a sample\) .*no schedule has met the property moves/],
+  ["simulate idle.ts --runs 3", 3, /^INCOMPLETE .*no schedule has met the property moves/],
   [
     "witness idle.ts moves",
     1,

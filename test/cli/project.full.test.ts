@@ -167,7 +167,8 @@ describe("check of a project", () => {
     const trivial = counter({ bugs: "" })
       .join("\n")
       .replace("states: 5", "states: 4")
-      .replace("count < 4", "count >= 0");
+      .replace("count < 4", "count >= 0")
+      .replaceAll("{ parameters: { most", '{ accepts: ["always-true"], parameters: { most');
     const extra = `${trivial.replace("export default", "const a =")} export default a; export const b = { ...a };`;
     const cwd = projectOf({ "a.ts": extra, "named.ts": THROWS + FACTORY });
     const { status, ending } = await checkIn(cwd);

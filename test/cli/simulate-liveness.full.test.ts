@@ -10,17 +10,17 @@ write(
 const Phase = S.Literal("new", "busy", "done");
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({ after: Phase }),
-  roles: { job: { state: S.Struct({ phase: Phase }), timers: { Run: {} } } },
+  roles: { job: { state: S.Struct({ phase: Phase, isLost: S.Boolean }), timers: { Run: {} } } },
 });
 const phases = observe({ job: ({ phase }) => phase });
 const Run = ({ phase }, _, { parameters: { after } }) =>
-  phase === "done" ? null : become({ phase: phase === "new" ? "busy" : after });
+  phase === "done" ? null : become({ phase: phase === "new" ? "busy" : after, isLost: false });
 export default model({
   name: "job", source: "none", population: () => ({ job: 1 }),
-  initial: { job: () => [become({ phase: "new" })] },
+  initial: { job: () => [become({ phase: "new", isLost: false })] },
   rules: { job: rules.job({ Run }) },
   properties: {
-    sane: always(phases, ({ job }) => job.length === 1),
+    sane: always(observe({ job: ({ isLost }) => isLost }), ({ job }) => !job[0]),
     done: eventually(phases, ({ job }) => job[0] === "done"),
   },
   scenarios: {
@@ -52,8 +52,8 @@ describe("simulate with a liveness property", () => {
 
   it.each([
     ["--bug loops", 1, "expected done"],
-    ["--scenario loops", 0, "no violation of a checked property"],
-    ["--scenario loops", 0, "done, since no schedule became quiescent, except at a limit"],
+    ["--scenario loops", 3, "no violation of a checked property"],
+    ["--scenario loops", 3, "done, since no schedule became quiescent, except at a limit"],
     ["--scenario loops --property done", 1, "these schedules could check no property"],
   ])("unguided, %s exits with %i: %s", async (options, status, text) => {
     expect(await strategos(`simulate job.ts --no-guided --runs 3 ${options}`)).toEqual({

@@ -83,7 +83,7 @@ describe("simulate", () => {
 
   it("leaves no folder behind if nothing is found", async () => {
     const out = join(temporaryFolder(), "nothing");
-    const result = await strategos(["simulate", "two-phase-commit", "--runs", "5", "--out", out]);
+    const result = await strategos(["simulate", "two-phase-commit", "--runs", "500", "--out", out]);
     expect(result.out).toMatch(/\nno counterexample, so --out had nothing to write\n\nPASS/);
     expect(existsSync(out)).toBe(false);
   });

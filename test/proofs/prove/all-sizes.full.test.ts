@@ -265,17 +265,17 @@ describe("a property that counts nodes", () => {
   });
 });
 
-describe("a pass that rests on a sample", () => {
+describe("a result that rests on a sample", () => {
   const file = join(root, "test/proofs/prove/quorum-vote.ts");
 
   it.each([
-    [["prove"], /PASS \(a sample\).*: agreement holds for all n > 3t/],
-    [["bounds", "--for-all"], /PASS \(a sample\).*: all properties hold for all n/],
+    [["prove"], /INCOMPLETE.*: agreement holds for all n > 3t/],
+    [["bounds", "--for-all"], /INCOMPLETE.*: all properties hold for all n/],
     [["bounds", "--nodes", "13", "--traitors", "1"], /sampled‡/],
-  ])("has status 0, names its line, and is not called proved: %j", async (words, verdict) => {
+  ])("has status 3, names its line, and is not called proved: %j", async (words, verdict) => {
     const [command, ...flags] = words;
     const { status, out } = await strategosHere([command!, file, ...flags]);
-    expect(status).toBe(0);
+    expect(status).toBe(3);
     expect(unwrapped(out)).toMatch(verdict);
     expect(out).toMatch(/quorum-vote\.ts:\d+\):\s+it\s+reads\s+\[startsWith\]/);
     expect(out).not.toContain("proved");

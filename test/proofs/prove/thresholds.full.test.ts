@@ -16,11 +16,11 @@ const PROGRESS = { properties: ["progress"] };
 const withQuorum = (quorum: string) => ({ ...finality, thresholds: { quorum } });
 
 describe("a formula that integer division changes", () => {
-  it("keeps its exit status, and shows the fork of the other reading", async () => {
+  it("is an error, and shows the fork of the other reading", async () => {
     const words = ["--property", "agreement", "--threshold", "quorum=2*((n-1)/3)+1"];
     const { status, out } = await strategosHere(["prove", FILE, ...words]);
 
-    expect(status).toBe(0);
+    expect(status).toBe(2);
     const text = out.replaceAll(/\s+/g, " ");
     expect(text).toContain("for all n > 3t, with exact division");
     expect(text).toContain(

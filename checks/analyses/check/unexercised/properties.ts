@@ -52,8 +52,9 @@ export const weakProperties = (
     if (instances.every((property) => mayProbe() && seemsAlwaysTrue(tables, property))) {
       const of = scenarioThatCanViolate(tables.instance, name, mayProbe);
       if (of !== undefined) return [{ kind: "true-here", name, of }];
-      // A limit may have kept some scenario from being tried.
-      if (mayProbe()) return [{ kind: "always-true", name }];
+      // A limit may have kept another scenario from being tried.
+      if (Object.keys(model.scenarios).length === 1 || mayProbe())
+        return [{ kind: "always-true", name }];
     }
 
     const { observation } = model.properties[name]!;

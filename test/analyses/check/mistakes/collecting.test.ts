@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it } from "vitest";
 import { assertHolds, check } from "../../../../checks/index.ts";
 import { always } from "../../../../models/language/protocol.ts";
 import { graph, seen } from "../../../support/toys.ts";
@@ -24,19 +24,16 @@ it("does not probe an invariant whose own text collects its input", async () => 
   expect([...places].toSorted()).toEqual(["a", "b"]);
 });
 
-it("an assertion notes an invariant that cannot fail, although it counts in a local variable", async () => {
+it("an assertion fails for an invariant that cannot fail, although it counts in a local variable", async () => {
   const counts = always(seen, ({ walker }) => {
     let count = 0;
     for (const place of walker) count += place.length;
     return count >= 0;
   });
 
-  const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-  onTestFinished(() => stderr.mockRestore());
-
-  await assertHolds(graph({ a: ["b"] }, { properties: { counts } }));
-
-  expect(stderr.mock.calls.join()).toContain("counts may be unable to fail");
+  await expect(assertHolds(graph({ a: ["b"] }, { properties: { counts } }))).rejects.toThrow(
+    "counts may be unable to fail",
+  );
 });
 
 it("does not probe an invariant that records its input by assignment", async () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { check, simulate } from "../../../../checks/index.ts";
 import { conclusionOfReport } from "../../../../checks/results/conclusion.ts";
 import tryConfirmCancel from "../../../../models/commit/try-confirm-cancel.ts";
-import { strategosHere, temporaryFolder, write } from "../../../cli/strategos.ts";
+import { strategos, temporaryFolder, write } from "../../../cli/strategos.ts";
 import { type Edit, edited, LEASE, WEBHOOK } from "./designs.ts";
 import { modelOf } from "./load.ts";
 
@@ -48,9 +48,9 @@ it("a resumed check refuses a misspelt read that only states before its checkpoi
   const cwd = temporaryFolder();
   const command = ["check", write(cwd, "design.js", source), "--checkpoint", "saved"];
 
-  const first = await strategosHere([...command, "--max-states", `${states - 1}`], { cwd });
-  const second = await strategosHere([...command, "--resume"], { cwd });
-  expect([first.status, second.status]).toEqual([3, 2]);
+  const first = await strategos([...command, "--max-states", `${states - 1}`], { cwd });
+  const second = await strategos([...command, "--resume"], { cwd });
+  expect([first.status, second.status], first.err).toEqual([3, 2]);
   expect(second.out).toContain("pears");
 });
 

@@ -63,9 +63,9 @@ const OF_RETRIES: readonly Mistake[] = [
 
 // oxfmt-ignore
 const OF_RESTARTS: readonly Mistake[] = [
-  ["leaves out durable", "vacuous", "sender never restarts, since it declares no durable fields: add durable: []", ["durable: [],", ""]],
+  ["leaves out durable", "vacuous", "sender never restarts, since it declares no durable fields", ["durable: [],", ""]],
   ["writes another word for durable", "refused", "persistent", ["durable: [],", "persistent: [],"]],
-  ["returns null from Restart, since there is nothing to do", "vacuous", "sender.Restart returns null, which keeps the node down: return become(node)", ["  Emit: (", "  Restart: () => null,\n  Emit: ("]],
+  ["returns null from Restart, since there is nothing to do", "vacuous", "sender.Restart returns null, which keeps the node down", ["  Emit: (", "  Restart: () => null,\n  Emit: ("]],
   ["lists every field as durable", "passes", "a restart of sender or receiver loses nothing", ["durable: [],", 'durable: ["phase", "last"],']],
   ["gives no budget to restart", "passes", "a crashed sender or receiver stays down", [", restart: 1", ""]],
   ["gives no budget to crash", "vacuous", "the budget of restart is never used", ["crash: 1, ", ""]],
@@ -85,7 +85,7 @@ const OF_LEASE: readonly Mistake[] = [
 const OF_LOCK: readonly Mistake[] = [
   ["spreads the old state after the new fields", "passes", "store.fence never changes", ["Save: ({ fence }, { lease }) => become({ fence: Math.max(fence, lease), saved: lease })", "Save: (node, { lease }) => become({ fence: lease, ...node, saved: lease })"], ["saved === fence", "saved >= fence"]],
   ["compares records with ===", "vacuous", `fenced ${UNFAILING}`, ["store.every(({ fence, saved }) => saved === fence)", "store.every((node) => node !== { fence: 2, saved: 1 })"]],
-  ["has a role without nodes", "passes", "no node has the role store", ["clients, store: 1", "clients, store: 0"], ['    "saves-twice"', '    // "saves-twice"']],
+  ["has a role without nodes", "vacuous", "no node has the role store", ["clients, store: 1", "clients, store: 0"], ['    "saves-twice"', '    // "saves-twice"']],
   ["cuts the bug off with a cap", "passes", "states within the scenario's bound", ["limits: { Lock: 3 },", "limits: { Lock: 3 }, caps: { inFlight: 1 },"]],
   ["declares its invariant, and lists only another", "vacuous", "is not listed in properties", ["export default", "const fenced = always(stores, ({ store }) => store[0].saved === store[0].fence);\nexport default"], ["saved === fence)", "saved <= fence)"]],
 ];
