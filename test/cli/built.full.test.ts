@@ -79,7 +79,10 @@ describe("the built program", () => {
   it.each([
     ["--help", [main, "--help"]],
     ["check", [main, "check", "checks/templates/models/lock.ts"]],
-    ["simulate with a model", [main, "simulate", "checks/templates/models/lock.ts", "--runs", "1"]],
+    [
+      "simulate with a model",
+      [main, "simulate", "checks/templates/models/lock.ts", "--runs", "500"],
+    ],
     ["conform with a synchronous adapter", [main, "conform", "bully", "--runs", "1"]],
     ["strategos", importing("strategos")],
     ["strategos/vitest", importing("strategos/vitest")],

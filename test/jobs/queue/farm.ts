@@ -215,7 +215,7 @@ const Add = ({ n }, _, { parameters: { nodes } }) => {
   return n < (nodes === 2 ? most : LIMIT) ? become({ n: n + 1 }) : null;
 };
 const seen = observe({ one: ({ n }, { parameters }) => [parameters.nodes, n] });
-const scenarioOf = (nodes) => ({ parameters: { nodes, traitors: 0 } });
+const scenarioOf = (nodes) => ({ parameters: { nodes, traitors: 0 }, accepts: ["always-true"] });
 export default model({
   name: "gated", source: process.noDeprecation ? "another" : "none", traitors: "traitors",
   population: () => ({ one: 1 }),

@@ -217,7 +217,7 @@ const COMMENTS = /\/\/.*|\/\*[^]*?\*\//g;
  * test runner may have compiled the name to `(0, import_model.become)`.
  */
 const DISCARDING_CALL =
-  /(?:[{};)]|\belse\s|\.forEach\([^=]*=>)\s*(?:\(0,\s*\w*import\w*\.)?(?:to|become)\)?\(/;
+  /(?:[{};)]|\belse\s|\.forEach\([^=]*=>)\s*(?:(?:\(0,\s*)?\w*import\w*\.)?(?:to|become)\)?\(/;
 
 /**
  * Whether a rule's own text discards a value. If not, the rule may build the value early, and use it

@@ -49,13 +49,8 @@ export const weakProperties = (
   const names = new Set(safety.map(({ name }) => declaredName(model, name)));
   const notes = [...names].flatMap((name): readonly Unexercised[] => {
     const instances = safety.filter((property) => declaredName(model, property.name) === name);
-    if (instances.every((property) => mayProbe() && seemsAlwaysTrue(tables, property))) {
-      const of = scenarioThatCanViolate(tables.instance, name, mayProbe);
-      if (of !== undefined) return [{ kind: "true-here", name, of }];
-      // A limit may have kept another scenario from being tried.
-      if (Object.keys(model.scenarios).length === 1 || mayProbe())
-        return [{ kind: "always-true", name }];
-    }
+    if (instances.every((property) => mayProbe() && seemsAlwaysTrue(tables, property)))
+      return [{ kind: "always-true", name }];
 
     const { observation } = model.properties[name]!;
     return Object.entries(observation)
@@ -68,7 +63,15 @@ export const weakProperties = (
   const testsNothing = properties
     .filter(isViolation)
     .every(({ name }) => unfailing.includes(declaredName(model, name)));
-  return testsNothing ? unfailing.map((name) => ({ kind: "always-true", name })) : notes;
+  if (testsNothing) return notes;
+
+  return notes.flatMap((note): readonly Unexercised[] => {
+    if (note.kind !== "always-true") return [note];
+    const of = scenarioThatCanViolate(tables.instance, note.name, mayProbe);
+    if (of !== undefined) return [{ ...note, kind: "true-here", of }];
+    // A limit may have kept another scenario from being tried.
+    return Object.keys(model.scenarios).length === 1 || mayProbe() ? [note] : [];
+  });
 };
 
 /**
