@@ -114,7 +114,7 @@ it.each([
 );
 
 describe("a model error that does not affect the verdict", () => {
-  const warningsOf = async (right: string, wrong: string): Promise<readonly string[]> => {
+  const warningsOf = async (right: string, wrong: string) => {
     const { status, out } = await checked(right, wrong, "--json");
     return { status, warnings: JSON.parse(out).warnings };
   };
