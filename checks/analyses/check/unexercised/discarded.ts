@@ -213,11 +213,11 @@ const tagsOf = ({ value }: Built): readonly string[] => {
 
 const COMMENTS = /\/\/.*|\/\*[^]*?\*\//g;
 /**
- * A call of `to` or `become` that is a statement, or the whole body of a callback of `forEach`. A
- * test runner may have compiled the name to `(0, import_model.become)`.
+ * A call of `to` or `become` that is a statement, or the whole body of a callback of `forEach`. The
+ * loader may have compiled an imported name to `(0, _model.become)`.
  */
 const DISCARDING_CALL =
-  /(?:[{};)]|\belse\s|\.forEach\([^=]*=>)\s*(?:(?:\(0,\s*)?\w*import\w*\.)?(?:to|become)\)?\(/;
+  /(?:[{};)]|\belse\s|\.forEach\([^=]*=>)\s*(?:\(0,\s*\w+\.)?(?:to|become)\)?\(/;
 
 /**
  * Whether a rule's own text discards a value. If not, the rule may build the value early, and use it
