@@ -2,21 +2,23 @@
  * Looks for likely mistakes in a model after a simulation. A misspelt field name may be the reason
  * for a pass, and a misspelt label in `stronglyFair` for a violation.
  */
-import { attempt } from "../../base/errors.ts";
-import { Random } from "../../base/random.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import { fairOutcomesOf } from "../../model/fair-outcomes.ts";
 import type { Instance } from "../../model/instance.ts";
-import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
-import { modelWarningsOf } from "../../model/warnings.ts";
+import { misspeltReadWarningsOf } from "../../model/misspelt-reads.ts";
+import { propertiesOf } from "../../model/properties/checked-property.ts";
+import { writtenModelOf } from "../../model/store-clients.ts";
 import { type Assumption, assume } from "../../results/assumptions.ts";
-import { type ModelWarning, modelWarningText } from "../../results/warnings.ts";
+import type { Unexercised } from "../../results/report.ts";
+import type { SimulateOptions } from "../../results/simulate-report.ts";
+import type { ModelWarning } from "../../results/warnings.ts";
 import { discardedValuesOf } from "../check/unexercised/discarded.ts";
 import { restartWarningsOf } from "../check/unexercised/faults.ts";
+import { isUnfailing, missingProperties, weakProperties } from "../check/unexercised/properties.ts";
 import { sampledCalls } from "../check/unexercised/rule-calls.ts";
 import { unofferedOutcomeWarningsOf } from "../check/unoffered-outcomes.ts";
-import { drawSchedule } from "./draw.ts";
-import { PathWalker } from "./walker.ts";
+import { standingWarningsOf } from "../check/warnings.ts";
+import { sampleSchedules } from "./sample-schedules.ts";
 
 /**
  * After a simulation, extra random runs look for likely mistakes in the model. There is one extra
@@ -24,12 +26,17 @@ import { PathWalker } from "./walker.ts";
  */
 const RUNS_PER_SCHEDULE = 10;
 const MAX_SCHEDULES = 50;
-const MAX_STEPS = 100;
 
-interface Simulated {
+interface Simulated extends Pick<SimulateOptions, "properties" | "probeProperties"> {
   readonly seed: number;
   readonly runs: number;
   readonly steps: number;
+}
+
+interface SimulationCaveats {
+  readonly warnings: readonly ModelWarning[];
+  readonly assumptions: readonly Assumption[];
+  readonly unexercised?: readonly Unexercised[];
 }
 
 /**
@@ -43,23 +50,25 @@ export const simulationCaveatsOf = (
   simulated: Simulated,
   isPass: boolean,
   isOver: () => boolean,
-): { readonly warnings: readonly string[]; readonly assumptions: readonly Assumption[] } => {
+): SimulationCaveats => {
   if (!isPass && fairOutcomesOf(instance.model, instance.scenario).length === 0)
     return { warnings: [], assumptions: [] };
 
-  const tables = sampleSchedules(instance, simulated, isOver);
+  const runs = Math.min(MAX_SCHEDULES, Math.ceil(simulated.runs / RUNS_PER_SCHEDULE));
+  const tables = sampleSchedules(instance, { ...simulated, runs }, isOver);
   const ofFairness = isOver() ? [] : unofferedOutcomeWarningsOf(tables, "a sample of schedules");
-  if (!isPass) return { warnings: ofFairness.map(modelWarningText), assumptions: [] };
+  if (!isPass) return { warnings: ofFairness, assumptions: [] };
 
   const { warnings } = discardedValuesOf(tables, sampledCalls(tables));
   const found = [
-    ...modelWarningsOf(instance.parameters),
+    ...standingWarningsOf(instance),
     ...restartWarningsOf(tables),
     ...warnings.map((warning): ModelWarning => ({ ...warning, seenIn: "sample" })),
     ...ofFairness,
   ];
   return {
-    warnings: [...misspeltReadsOf(instance.parameters), ...found.map(modelWarningText)],
+    warnings: [...misspeltReadWarningsOf(instance.parameters), ...found],
+    unexercised: notesOnProperties(tables, simulated, isOver),
     // A simulation never raises the bound on the copies of a message, as a check does.
     assumptions:
       tables.copies.findings.has("merged") || tables.copies.mayHideRuns
@@ -68,18 +77,17 @@ export const simulationCaveatsOf = (
   };
 };
 
-/** Runs the extra schedules, and returns the tables that have memoised their steps. */
-const sampleSchedules = (
-  instance: Instance,
-  { seed, runs, steps }: Simulated,
+/** Notes the properties that a model lacks, and those that seem unable to fail. */
+const notesOnProperties = (
+  tables: Tables,
+  { properties: chosen, probeProperties = false }: Simulated,
   isOver: () => boolean,
-): Tables => {
-  const walker = new PathWalker(instance, []);
-  const schedules = Math.min(MAX_SCHEDULES, Math.ceil(runs / RUNS_PER_SCHEDULE));
-  for (let run = 1; run <= schedules && !isOver(); run++) {
-    const drawing = { random: new Random(seed, run), steps: Math.min(steps, MAX_STEPS) };
-    // Errors are ignored: these extra runs must not change the verdict of the simulation.
-    attempt(() => drawSchedule(walker, drawing, isOver));
-  }
-  return walker.tables;
+): readonly Unexercised[] => {
+  const { instance } = tables;
+  const properties = propertiesOf(instance, chosen, false);
+  const weak = probeProperties ? weakProperties(tables, properties, () => !isOver()) : [];
+  return [
+    ...weak.filter(isUnfailing),
+    ...(chosen === undefined ? missingProperties(writtenModelOf(instance.model), properties) : []),
+  ];
 };

@@ -15,12 +15,17 @@ import {
 } from "../../../model/properties/checked-property.ts";
 import type { Unexercised } from "../../../results/report.ts";
 import { seemsAlwaysTrue } from "./always-true.ts";
+import { scenarioThatCanViolate } from "./other-scenarios.ts";
 
 /**
  * The most local states per node that are examined to see whether a property always observes the
  * same value. If a node has more, the observation is not reported as constant.
  */
 const MAX_LOCALS = 5_000;
+
+/** Whether a note says that a property seems unable to fail in the checked scenario. */
+export const isUnfailing = ({ kind }: Unexercised): boolean =>
+  kind === "always-true" || kind === "true-here";
 
 /**
  * Lists the safety properties that may hold trivially: they seem unable to fail, or the value that
@@ -42,7 +47,7 @@ export const weakProperties = (
 
   // `forEach` expands to one property for each node. They are reported together, by declared name.
   const names = new Set(safety.map(({ name }) => declaredName(model, name)));
-  return [...names].flatMap((name): readonly Unexercised[] => {
+  const notes = [...names].flatMap((name): readonly Unexercised[] => {
     const instances = safety.filter((property) => declaredName(model, property.name) === name);
     if (instances.every((property) => mayProbe() && seemsAlwaysTrue(tables, property)))
       return [{ kind: "always-true", name }];
@@ -51,6 +56,21 @@ export const weakProperties = (
     return Object.entries(observation)
       .filter(([role, observe]) => seesOneValue(tables, role, observe as ObserveFunction))
       .map(([role]) => ({ kind: "constant-observation", name, of: role }));
+  });
+
+  // A scenario in which nothing can fail tests nothing, whatever the other scenarios do.
+  const unfailing = notes.filter(isUnfailing).map(({ name }) => name);
+  const testsNothing = properties
+    .filter(isViolation)
+    .every(({ name }) => unfailing.includes(declaredName(model, name)));
+  if (testsNothing) return notes;
+
+  return notes.flatMap((note): readonly Unexercised[] => {
+    if (note.kind !== "always-true") return [note];
+    const of = scenarioThatCanViolate(tables.instance, note.name, mayProbe);
+    if (of !== undefined) return [{ ...note, kind: "true-here", of }];
+    // A limit may have kept another scenario from being tried.
+    return Object.keys(model.scenarios).length === 1 || mayProbe() ? [note] : [];
   });
 };
 
