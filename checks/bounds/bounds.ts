@@ -11,7 +11,7 @@ import type { BoundsReport, Cell } from "../results/bounds-report.ts";
 import type { LimitOptions, CheckOptions, Progress } from "../results/check-options.ts";
 import type { CheckReport, UnboundedChannel } from "../results/report.ts";
 import type { ScenesOptions, ScenesReport } from "../results/scenes-report.ts";
-import { refusedFieldOfChecks } from "../results/strict.ts";
+import { refusedFieldOfChecks } from "../results/model-caveats.ts";
 import { fastestMethod, MAX_SEARCHED_STRATEGIES } from "../analyses/check/method.ts";
 import { scenes } from "../analyses/scenes/scenes.ts";
 import { type CheckRunner, runSequentially, type SuiteCheck } from "../analyses/suite/runner.ts";

@@ -9,7 +9,7 @@ import { assume, withAssumptions, withVerification } from "../../checks/results/
 import type { CheckAllReport } from "../../checks/results/check-all-report.ts";
 import { conclusionOfReport } from "../../checks/results/conclusion.ts";
 import type { CheckReport } from "../../checks/results/report.ts";
-import { refusedField } from "../../checks/results/strict.ts";
+import { refusedField } from "../../checks/results/model-caveats.ts";
 import lock from "../../checks/templates/models/lock.ts";
 import "../../checks/vitest.ts";
 import type { Scenario } from "../../models/language/protocol.ts";

@@ -25,7 +25,7 @@ import { unlessStuck } from "../../model/stuck.ts";
 import { assumptionText } from "../../results/assumptions.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
-import { refusedFieldOfAssumptions } from "../../results/strict.ts";
+import { refusedFieldOfAssumptions } from "../../results/model-caveats.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import { confirmTurns } from "../check/rounds/verify-rounds.ts";
 import { confirmFaults } from "../check/caveats.ts";

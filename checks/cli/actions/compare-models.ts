@@ -21,7 +21,7 @@ import type { Ending } from "../../reports/render/ending.ts";
 import { withRefusals } from "../../reports/render/refusals.ts";
 import { wrapText } from "../../reports/render/terminal.ts";
 import { conclusionWithRefusals } from "../../results/conclusion.ts";
-import { refusedFieldOfVariant } from "../../results/strict.ts";
+import { refusedFieldOfVariant } from "../../results/model-caveats.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { checkWithProgress } from "../run-checks.ts";

@@ -4,7 +4,7 @@ import { readFairEntry } from "../fair-outcomes.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { isCompound, isRecord } from "../../base/values.ts";
 import { faultKeys } from "../../results/faults.ts";
-import { ACCEPTABLE_NAMES } from "../../results/strict.ts";
+import { ACCEPTABLE_NAMES } from "../../results/model-caveats.ts";
 import { limitableTags, SCENARIO_FAULTS } from "../faults/budgets.ts";
 import { refuseUnsound } from "../faults/soundness.ts";
 import { fairnessNameOf, storeFaultKeysOf } from "../faults/store.ts";

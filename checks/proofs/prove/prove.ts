@@ -42,7 +42,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { rewordUsageError, UsageError } from "../../base/errors.ts";
 import type { PropertyProof, ProveOptions, ProveReport } from "../../results/prove-report.ts";
-import { refusedFieldOfProof } from "../../results/strict.ts";
+import { refusedFieldOfProof } from "../../results/model-caveats.ts";
 import { narrowedText, refuseExceeded } from "../solver/domain.ts";
 import { and, type Formula, ge } from "../solver/formula.ts";
 import { decideReadings, type ReadingResult } from "../solver/readings.ts";

@@ -14,7 +14,7 @@ import type {
   ProveOptions,
   ResilienceReport,
 } from "../../results/prove-report.ts";
-import { refusedFieldOfProof } from "../../results/strict.ts";
+import { refusedFieldOfProof } from "../../results/model-caveats.ts";
 import { narrowedText, refuseExceeded } from "../solver/domain.ts";
 import { and, type Formula, not } from "../solver/formula.ts";
 import { decideReadings, type ReadingResult } from "../solver/readings.ts";
