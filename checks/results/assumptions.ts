@@ -300,7 +300,7 @@ const classOf = ({ kind, verification }: Assumption): CaveatClass =>
     : ASSUMPTIONS[kind].class;
 
 /** The assumptions that only random tests support. */
-const SAMPLE_KINDS: readonly AssumptionKind[] = ["recursion", "sampled-runs", "sampled-sizes"];
+const SAMPLE_KINDS = new Set<AssumptionKind>(["recursion", "sampled-runs", "sampled-sizes"]);
 
 /** Returns the caveats of a verdict. It reads `assumptions`, since `assumed` also has those of other properties. */
 export const caveatsOfAssumptions = ({
@@ -313,7 +313,7 @@ export const caveatsOfAssumptions = ({
       return { kind: UNNAMED, class: "open", text: `it is not verified that ${text}` };
 
     const { kind } = assumption;
-    const basis = SAMPLE_KINDS.includes(kind) ? "only a sample suggests" : "it is not verified";
+    const basis = SAMPLE_KINDS.has(kind) ? "only a sample suggests" : "it is not verified";
     const lead = classOf(assumption) === "refuted" ? "only under the assumption" : basis;
     const remedy = assumptionRemedy(assumption);
     return { kind, class: classOf(assumption), text: `${lead} that ${text}`, remedy };

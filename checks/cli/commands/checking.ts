@@ -262,7 +262,7 @@ server, or of server1, server2 and so on together. N may be "unlimited".
 
 Exit status: 0 if the result is the expected one (no violation, or the violation that the scenario
 or bug declares); 1 if it is not, or if the search was vacuous; 2 if the model is invalid or the
-world cannot be simulated; 3 if time or memory ran out, or after Ctrl-C.
+world cannot be simulated; 3 if a caveat is open, if time or memory ran out, or after Ctrl-C.
 `,
   examples: [
     "simulate raft --bug figure-8 --seed 7",
@@ -341,9 +341,9 @@ as in Go or Rust, would give other values, the verdict also shows the result of 
 --quorums reads no rule, so it does not prove the protocol. There, a condition is on n, t and the
 quorum sizes, and --out writes quorums.json and .smt2.
 
-Exit status: 0 if every property is proved, or reads "sampled" since a function could only be tried
-at sample sizes; 1 if one is violated, or the proof is vacuous; 2 if the model is refused; 3 if a
-property is unknown, or --strict refuses a sample.
+Exit status: 0 if every property is proved; 1 if one is violated, or the proof is vacuous; 2 if the
+model is refused; 3 if a property is unknown, or if a function could only be tried at sample sizes
+and the scenario does not accept that.
 `,
   examples: [
     "prove reliable-broadcast",

@@ -68,7 +68,7 @@ const turns = (count: number): Model => {
     }),
     properties: { inTurn: always(moved, (it) => it["a"]![0]! || !it[names.at(-1)!]![0]) },
     scenarios: { only: {} },
-  } as never);
+  });
 };
 
 describe.each<[Relaxation["kind"], Model, Partial<Scenario>, string]>([

@@ -47,7 +47,7 @@ const withMailbox = (): Model => {
     recursion: { ...recursion!, shows: { ...recursion!.shows, lieutenant: shown } },
     scenarios,
     bugs: {},
-  } as Model;
+  };
 };
 
 const withReport = (rule: Rule): Model => ({

@@ -59,10 +59,10 @@ export const weakProperties = (
   });
 
   // A scenario in which nothing can fail tests nothing, whatever the other scenarios do.
-  const unfailing = notes.filter(isUnfailing).map(({ name }) => name);
+  const unfailing = new Set(notes.filter(isUnfailing).map(({ name }) => name));
   const testsNothing = properties
     .filter(isViolation)
-    .every(({ name }) => unfailing.includes(declaredName(model, name)));
+    .every(({ name }) => unfailing.has(declaredName(model, name)));
   if (testsNothing) return notes;
 
   return notes.flatMap((note): readonly Unexercised[] => {
