@@ -33,7 +33,7 @@ const stuck = (where: string, code: string): readonly string[] => [
   '  initial: { one: () => at("initial") && [become({ n: 0 })] },',
   "  rules: { one: rules.one({ Add }) },",
   "  properties: {",
-  '    low: always(seen, ({ one }) => at("property", one[0] === 2)),',
+  '    low: always(seen, ({ one }) => at("property", one[0] === 2) && one[0] <= 4),',
   "    full: sometimes(seen, ({ one }) => one[0] === 4),",
   "  },",
   "  scenarios: { a: sized(1), b: sized(2), c: sized(3) },",

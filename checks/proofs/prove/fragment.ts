@@ -43,7 +43,7 @@ export const refuseProperty = (model: Model, name: string, reason: string): neve
  * runs, such as `expect`. The prover handles the others itself, such as `faults`.
  */
 const SUPPORTED_OPTIONS: readonly string[] = [
-  ...(["parameters", "expect", "nightly", "outOfReach", "unused", "reduce"] as const),
+  ...(["parameters", "expect", "nightly", "accepts", "outOfReach", "unused", "reduce"] as const),
   ...(["symmetric", "countsVotes", "unfair", "stronglyFair", "faults", "method", "skip"] as const),
 ] satisfies (keyof Scenario)[];
 
