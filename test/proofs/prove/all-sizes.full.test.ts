@@ -280,4 +280,21 @@ describe("a result that rests on a sample", () => {
     expect(out).toMatch(/quorum-vote\.ts:\d+\):\s+it\s+reads\s+\[startsWith\]/);
     expect(out).not.toContain("proved");
   });
+
+  it("passes if the scenario accepts it, and is still reported as a sample", async () => {
+    const model = claiming({
+      loop: (nodes) => countInLoop(nodes, "a") < 6 || countInLoop(nodes, "b") < 6,
+    });
+    const scenarios = Object.fromEntries(
+      Object.entries(model.scenarios).map(([name, scenario]) => [
+        name,
+        { ...scenario, accepts: ["sampled-sizes"] },
+      ]),
+    );
+
+    const [open, accepted] = [await prove(model), await prove({ ...model, scenarios })];
+    expect(open.refused).toMatchObject([{ kind: "sampled-sizes" }]);
+    expect(accepted).toMatchObject({ verdict: "proved", sampled: [{ property: "loop" }] });
+    expect(accepted.refused).toBeUndefined();
+  });
 });
