@@ -40,10 +40,6 @@ const ASSUMPTIONS = {
   "quiet-set-up": bound(
     () => "nothing goes wrong during set-up, which `exploreSetUp: true` would check",
   ),
-  "hung-host": open(({ host, token }: Text<"host" | "token">) => [
-    `the function of ${host} may wait for ever, as it does in the run "${token}"`,
-    "replay that run, or state with w.eventually what must happen",
-  ]),
   "no-connect-timeout": bound(() => [
     "no delay ends a host with an uncaught connect timeout of fetch",
     "to test that, set `delays`",
@@ -430,8 +426,12 @@ const WARNINGS = {
   ),
   "unfinished-host": open(
     ({ host, isWaiting }: Text<"host"> & { isWaiting: boolean }) =>
-      `the function of ${host} ${isWaiting ? "was left waiting" : "had not returned at the end"} in every run`,
+      `the function of ${host} ${isWaiting ? "was left waiting in every run" : "did not return in any run"}`,
   ),
+  "hung-host": open(({ host, token }: Text<"host" | "token">) => [
+    `${host} hangs in the run "${token}"`,
+    "replay that run, or state with w.eventually what must happen",
+  ]),
   "unreached-timer": open(({ host, ms }: Text<"host"> & Amount<"ms">) => [
     `the fault-free run ends before ${host}'s timer of ${grouped(ms)} ms fires`,
     "a longer `duration` reaches it",

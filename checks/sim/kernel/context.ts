@@ -11,8 +11,13 @@ import type { Incarnation, Run, RunProblem } from "./interfaces.ts";
 
 const OWNER = Symbol("the incarnation that created this promise");
 const ORIGIN = Symbol("where this promise was created");
+const OF_MAIN = Symbol("whether the main function of a host created this promise");
 
-type OwnedPromise = Promise<unknown> & { [OWNER]?: Incarnation; [ORIGIN]?: Error };
+type OwnedPromise = Promise<unknown> & {
+  [OWNER]?: Incarnation;
+  [ORIGIN]?: Error;
+  [OF_MAIN]?: true;
+};
 
 let current: Incarnation | null = null;
 /**
@@ -20,6 +25,11 @@ let current: Incarnation | null = null;
  * settles a promise and so runs the code of another host.
  */
 let stepping: Incarnation | null = null;
+/**
+ * Whether the running code is a host's main function or an async function that it has called, as
+ * opposed to the callback of a timer or of I/O.
+ */
+let isInMain = false;
 /**
  * For each search, the first case of a host that was resumed by something outside its run, such as
  * real I/O. It is kept by search, since the host's run may have ended by then.
@@ -61,6 +71,16 @@ export const enter = (incarnation: Incarnation | null): void => {
   stepping = incarnation;
 };
 
+/** Calls the main function of a host, whose continuations then update `resumedAt` of its machine. */
+export const callAsMain = (main: () => void): void => {
+  isInMain = true;
+  try {
+    main();
+  } finally {
+    isInMain = false;
+  }
+};
+
 export const ownerOf = (promise: OwnedPromise): Incarnation | null => promise[OWNER] ?? null;
 
 /** Where a host has created a promise; null if its run keeps no log. */
@@ -88,6 +108,7 @@ export const trackPromises = (): (() => void) =>
     init: (promise: OwnedPromise, parent?: OwnedPromise) => {
       if (current === null) return;
       promise[OWNER] = current;
+      if (isInMain) promise[OF_MAIN] = true;
       if (current.run.log !== null && tracesPromises(current)) {
         if (current.run.choices.isQuiet) current.extension(createSetUpCount).promises++;
         promise[ORIGIN] = deepStack();
@@ -98,12 +119,15 @@ export const trackPromises = (): (() => void) =>
     before: (promise: OwnedPromise) => {
       if (stranded.size > 0) stranded.delete(promise);
       current = promise[OWNER] ?? null;
+      isInMain = promise[OF_MAIN] === true;
+      if (isInMain && current?.isAlive) current.machine.resumedAt = current.run.now;
       current?.run.log?.notePromise("resumed", promise[ORIGIN]);
       if (current !== stepping && current !== null)
         reportForeignWakeUp(current, promise[ORIGIN] ?? null);
     },
     after: () => {
       current = stepping;
+      isInMain = false;
     },
   }) as () => void;
 

@@ -234,6 +234,8 @@ export interface Machine {
   hasStarted: boolean;
   /** Whether the host's main function has returned in any incarnation. */
   hasFinished: boolean;
+  /** The virtual time at which the main function, or an async function that it called, last ran. */
+  resumedAt: number;
   /** Whether a failing exit status is no error, as under a supervisor. */
   mayExit: boolean;
   /**

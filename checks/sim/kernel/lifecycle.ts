@@ -1,5 +1,5 @@
 /** Starts, stops and pauses the process of a simulated host (a `Machine`). */
-import { within } from "./context.ts";
+import { callAsMain, within } from "./context.ts";
 import { KernelIncarnation } from "./incarnation.ts";
 import type { Death, Incarnation, Machine, SimEvent } from "./interfaces.ts";
 import { LATENCY } from "./time.ts";
@@ -16,13 +16,14 @@ export const boot = (machine: Machine, delay: number): void => {
 
   const start = async (): Promise<void> => {
     machine.hasStarted = true;
+    machine.resumedAt = run.now;
     incarnation.started = { monotonic: machine.monotonic(), wall: machine.wall() };
     await main?.(incarnation);
     if (incarnation.isAlive) machine.hasFinished = true;
   };
   const label = (): string => (incarnation.number === 0 ? "starts" : "restarts");
   const fail = (error: unknown): void => raise(incarnation, error, true);
-  const begin = (): void => void start().catch(fail);
+  const begin = (): void => callAsMain(() => void start().catch(fail));
 
   incarnation.schedule(delay, { kind: "start", phase: "close", label, run: begin });
   run.mix(incarnation.number);

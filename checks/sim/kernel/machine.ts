@@ -23,6 +23,7 @@ export class KernelMachine implements Machine {
   incarnations = 0;
   hasStarted = false;
   hasFinished = false;
+  resumedAt = 0;
   mayExit = false;
   backlog: SimEvent[] | null = null;
   disk: Storage | null;

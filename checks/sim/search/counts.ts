@@ -14,8 +14,9 @@ import { marksOf } from "../kernel/marks.ts";
 import { assumptionsOfJudgement } from "../serial/assumptions.ts";
 import { placeOf } from "../kernel/places.ts";
 import { currentFailure } from "../world/failures.ts";
-import type { CheckedLogs } from "../world/world.ts";
 import type { RunResult } from "./play.ts";
+import { hungHostsIn } from "./unfinished-hosts.ts";
+import { isUnsetField, type LoggedRun, loggedRunOf } from "./unset-fields.ts";
 
 /**
  * What ends a search early: a violated property, a problem that keeps the world from being
@@ -64,11 +65,8 @@ const NO_SUMS = {
   time: 0,
   /** The number of runs in which some host took a step other than its start. */
   busy: 0,
-  /**
-   * The number of calls in the runs' client histories that returned a value or acquired a lock.
-   * Only such calls can reveal an inconsistency.
-   */
-  responses: 0,
+  /** The number of runs whose client history could have revealed an inconsistency. */
+  histories: 0,
   /**
    * For a world that checks its hosts' output against a model (`w.logs`): the number of runs whose
    * output the model explains, with at least one of its rules firing.
@@ -112,8 +110,10 @@ export const emptyCounts = () => ({
   warnings: new Map<string, PlacedWarning>(),
   /** The assumptions by their texts. */
   assumptions: new Map<string, WorldAssumption>(),
-  /** The first refusal of each kind by the check of a history or of logs. */
+  /** The first refusal of each kind by the check of a history or of logs, if one run suffices. */
   refused: new Map<string, RefusedCaveat>(),
+  /** The runs whose output the model of `w.logs` explains, without repetitions. */
+  loggedRuns: new Map<string, LoggedRun>(),
   /** For each pair or retry of `w.races`: its runs, serial statuses, and why it has no verdict. */
   trials: new Map<string, number>(),
   serialStatuses: new Map<string, readonly string[]>(),
@@ -144,18 +144,6 @@ const isBusy = ({ run, stage }: RunResult): boolean => {
   return run.steps > starts;
 };
 
-/**
- * The hosts that still wait when nothing more can happen. A world that has an `eventually`, as each
- * consensus test does, has itself stated what must finish.
- */
-const hungHostsIn = ({ run, stage }: RunResult): readonly string[] => {
-  if (stage.properties.statesProgress || stage.consensus || run.uncaught || run.queue.peek())
-    return [];
-  return stage.hosts
-    .filter(({ incarnation, hasStarted, hasFinished }) => incarnation && hasStarted && !hasFinished)
-    .map(({ name }) => name);
-};
-
 export const addRun = (totals: RunCounts, result: RunResult): void => {
   const { run, stage } = result;
   totals.runs++;
@@ -163,7 +151,7 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
   totals.time += run.now;
   if (isBusy(result)) totals.busy++;
 
-  totals.responses += stage.history.checkableResponses;
+  if (stage.history.vacuity === null) totals.histories++;
   const { verdict, lines = 0, rules = [] } = stage.logs.result ?? {};
   if (verdict === "yes") totals.exercising++;
   totals.lines += lines;
@@ -187,7 +175,7 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
     if (!totals.warnings.has(text)) addWarning(totals, warning, placeOf(stack));
   for (const entry of [...run.assumptions, ...run.passAssumptions])
     totals.assumptions.set(...entry);
-  addRefusals(totals, [stage.history.result, stage.logs.result].flatMap(refusalsIn));
+  addChecks(totals, result);
   addRace(totals, result);
   if (totals.found !== null) return;
 
@@ -236,8 +224,16 @@ export const addWarning = (
   warnings.set(text, { warning, place: warnings.get(text)?.place ?? place });
 };
 
-const refusalsIn = (result: Pick<CheckedLogs, "verdict" | "refused"> | null) =>
-  result?.refused ?? [];
+/** A history that tests nothing and an unset field count only if no other run makes up for them. */
+const addChecks = (totals: RunCounts, { stage: { history, logs } }: RunResult): void => {
+  addRefusals(totals, [
+    ...(history.result?.refused ?? []).filter(({ conclusion }) => conclusion !== "vacuous"),
+    ...(logs.result?.refused ?? []).filter((refusal) => !isUnsetField(refusal)),
+  ]);
+  if (logs.result?.verdict !== "yes") return;
+  const logged = loggedRunOf(logs.result);
+  totals.loggedRuns.set(JSON.stringify(logged), logged);
+};
 
 const addRefusals = ({ refused }: RunCounts, refusals: Iterable<RefusedCaveat>): void => {
   for (const refusal of refusals)
@@ -280,6 +276,7 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
     for (const name of counts[key]) totals[key].add(name);
   raiseMostSpent(totals, counts.mostSpent);
   addRefusals(totals, counts.refused.values());
+  for (const entry of counts.loggedRuns) totals.loggedRuns.set(...entry);
   for (const entry of counts.assumptions) totals.assumptions.set(...entry);
   for (const { warning, place } of counts.warnings.values()) addWarning(totals, warning, place);
   for (const [host, token] of counts.hung) if (!totals.hung.has(host)) totals.hung.set(host, token);

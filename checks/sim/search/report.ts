@@ -27,6 +27,7 @@ import type { ListedFailure } from "./failure-list.ts";
 import type { RunResult, Subject } from "./play.ts";
 import { raceAssumptions, racesOf } from "./race-report.ts";
 import { type SharedCode, sharedCodeAssumptions } from "./shared-code.ts";
+import { unsetFieldsOf } from "./unset-fields.ts";
 import { budgetedFaults, warningsOf } from "./vacuity.ts";
 
 export interface SearchResult {
@@ -101,6 +102,7 @@ const assembleReport = (
   // The check of a history or of logs has its own `accepts`, and has already applied it.
   const refused = [
     ...totals.refused.values(),
+    ...unsetFieldsOf([...totals.loggedRuns.values()]),
     ...(refusalsOf(caveatsOf(warnings, assumptions), { accepts, edit }).refused ?? []),
   ];
 
@@ -239,9 +241,7 @@ const assumptionsOfSearch = (
   const { baseline, totals, search } = result;
   const isPass = conclusionOf(verdictOf(result)) === "passed";
   const untested = (isPass && baseline.stage.consensus?.untested(totals.marks)) || [];
-  const hung = [...totals.hung].filter(([host]) => isPass && totals.finished.has(host));
   return [
-    ...hung.map(([host, token]) => ({ kind: "hung-host", host, token }) as const),
     ...joinAtomicStatements([
       ...totals.assumptions.values(),
       ...raceAssumptions(totals, baseline, races),

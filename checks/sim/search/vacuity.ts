@@ -10,6 +10,7 @@ import { worldCaveatText, type WorldWarning } from "../kernel/caveats.ts";
 import { unusedReplacementWarnings } from "../modules/replacements.ts";
 import type { PlacedWarning, RunCounts } from "./counts.ts";
 import type { RunResult } from "./play.ts";
+import { eventsLeftIn, workingHostsIn } from "./unfinished-hosts.ts";
 import type { Settings } from "./settings.ts";
 
 /** The faults that the settings give a budget above 0. */
@@ -43,11 +44,11 @@ export const vacuityOf = (totals: RunCounts, baseline: RunResult, settings: Sett
       reasons.push(`${name} never started: its \`start\` is after the \`duration\``);
   for (const name of witnesses) if (!totals.met.has(name)) reasons.push(`no run met "${name}"`);
 
-  const noteUnchecked = (why: string, property: { readonly name: string } | null): void => {
-    if (property !== null) reasons.push(`${why}, so "${property.name}" had nothing to check`);
+  const noteUnchecked = (why: string | null, property: { readonly name: string } | null): void => {
+    if (why !== null && property !== null)
+      reasons.push(`${why}, so "${property.name}" had nothing to check`);
   };
-  if (totals.responses === 0)
-    noteUnchecked("no recorded call returned a value or a lock", history.property);
+  if (totals.histories === 0) noteUnchecked(history.vacuity, history.property);
   if (totals.exercising === 0) noteUnchecked("no printed line made a rule fire", logs.property);
 
   for (const fault of budgetedFaults(settings, baseline))
@@ -61,9 +62,8 @@ export const vacuityOf = (totals: RunCounts, baseline: RunResult, settings: Sett
  * every timer to fire.
  */
 const unreachedTimers = ({ run }: RunResult): readonly WorldWarning[] => {
-  const warnings = run.queue.pending.flatMap(({ task, isCancelled, incarnation }) => {
-    if (isCancelled || incarnation === null || incarnation.machine.incarnation !== incarnation)
-      return [];
+  const warnings = eventsLeftIn(run).flatMap(({ task, incarnation }) => {
+    if (incarnation === null) return [];
     if (!(task instanceof Timer) || !task.hasRef() || task._idleTimeout <= run.now) return [];
     const host = incarnation.machine.name;
     return { kind: "unreached-timer", host, ms: task._idleTimeout } as const;
@@ -75,7 +75,7 @@ const unreachedTimers = ({ run }: RunResult): readonly WorldWarning[] => {
 
 /**
  * Collects the warnings of all runs. If the search `isComplete`, it also warns of hosts whose main
- * function never returned, and of timers that never fired.
+ * function hung or never returned, and of timers that never fired.
  */
 export const warningsOf = (
   totals: RunCounts,
@@ -83,12 +83,18 @@ export const warningsOf = (
   settings: Settings,
   isComplete: boolean,
 ): readonly PlacedWarning[] => {
-  const unfinished = [...totals.started].filter((name) => !totals.finished.has(name));
+  const { started, finished } = totals;
+  const working = workingHostsIn(baseline);
+  const unfinished = [...started].filter((name) => !finished.has(name) && !working.includes(name));
+  const hung = [...totals.hung].filter(([host]) => finished.has(host));
   const isWaiting = baseline.run.choices.isOpen;
   const ofSearch: readonly WorldWarning[] = [
     ...unusedReplacementWarnings(baseline.run, totals.assumptions),
     ...(isComplete ? unfinished : []).map(
       (host) => ({ kind: "unfinished-host", host, isWaiting }) as const,
+    ),
+    ...(isComplete ? hung : []).map(
+      ([host, token]) => ({ kind: "hung-host", host, token }) as const,
     ),
     ...(isComplete && settings.duration === null && !baseline.stage.isOver
       ? unreachedTimers(baseline)

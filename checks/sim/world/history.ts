@@ -12,6 +12,12 @@ import type { HistoryOptions, KeyedCall } from "./world.ts";
 /** The operations that return a value. The result of any other operation is not recorded. */
 const RETURNS_VALUE = new Set(["read", "get", "dequeue", "compare-and-set", "increment", "txn"]);
 
+/** Whether a call has succeeded in putting something into the object, or in taking a lock. */
+const hasWritten = ({ call, answer, end }: Operation): boolean => {
+  if (call.do === "compare-and-set") return answer === true;
+  return end !== null && !["read", "get", "dequeue"].includes(call.do);
+};
+
 export class RunHistory {
   /** The property that checks this history; null if it is not declared, or not selected. */
   property: { readonly name: string; readonly options: HistoryOptions } | null = null;
@@ -26,6 +32,21 @@ export class RunHistory {
   checkableResponses = 0;
   /** The number of invocations and responses so far. */
   length = 0;
+
+  /** Why the checked history could not have revealed an inconsistency; null if it could. */
+  get vacuity(): string | null {
+    if (this.checkableResponses === 0) return "no recorded call returned a value or a lock";
+    // A consensus test declares no history, and checks its reads itself.
+    if (!this.isDeclared) return null;
+    if (!this.operations.some(hasWritten)) return "no recorded write succeeded";
+    return this.#vacuityOfResult;
+  }
+
+  get #vacuityOfResult(): string | null {
+    const { verdict, reason = null, refused = [] } = this.result ?? {};
+    if (verdict === "vacuous") return reason;
+    return refused.find(({ conclusion }) => conclusion === "vacuous")?.text ?? null;
+  }
 
   /**
    * Implements `w.record`: adds an invocation to the history, runs `perform`, and adds its
@@ -91,6 +112,7 @@ export class RunHistory {
       run.report(`the history of "${name}": ${message}`, null, null);
     }
 
+    if (this.#vacuityOfResult !== null) return null;
     for (const text of this.result?.assumptions ?? [])
       run.assume({ kind: "external", text }, "pass");
     return this.result?.verdict === "no" ? name : null;

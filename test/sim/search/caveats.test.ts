@@ -183,14 +183,130 @@ describe("a host that waits for ever in some runs", () => {
     const { refused } = await simulate(missed, FEW);
     expect(refused).toMatchObject([{ kind: "hung-host" }]);
 
-    const [, replay] = /the function of waiter may wait for ever.*"(.*)"/.exec(refused![0]!.text)!;
+    const [, replay] = /^waiter hangs in the run "(.*)"$/.exec(refused![0]!.text)!;
     const { run } = await simulate(missed, { replay: replay! });
     expect(run!.deviations).not.toEqual([]);
+  });
+
+  const beat = (): unknown => setTimeout(beat, 100);
+  const withHeartbeat = (start: (host: Host) => unknown) =>
+    world((w) => [missed.setup(w), w.host("heart", (host) => void start(host))]);
+
+  it.for<[string, (host: Host) => unknown]>([
+    ["an interval", () => setInterval(() => {}, 1000)],
+    ["a timer that sets itself again", beat],
+    ["periodic calls", (host) => setInterval(host.remote("metrics", { put() {} }).put, 500)],
+  ])("is open in spite of %s", async ([, start]) =>
+    expect(await refusedIn(withHeartbeat(start), { runs: 50 })).toEqual(["hung-host"]),
+  );
+
+  it("is none if an interval resumes it some time after a fault", async () => {
+    const ticking = world((w) =>
+      w.host("a", async () => {
+        let ticks = 0;
+        await new Promise<void>((resolve) => setInterval(() => ++ticks === 40 && resolve(), 100));
+      }),
+    );
+    expect(await refusedIn(ticking, { runs: 60, faults: { crash: 2, pause: 2 } })).toEqual([]);
+  });
+
+  it("is none while a timeout is pending that would resume it", async () => {
+    const patient = world(
+      (w) =>
+        w.host("a", async (host) => {
+          setInterval(() => {}, 100);
+          await host.remote("db", { ping() {} }).ping();
+          if (w.now > 4) await host.sleep(600_000);
+        }),
+      { duration: 2000 },
+    );
+    expect(await refusedIn(patient)).toEqual([]);
   });
 
   it("is left to the world's own `eventually`", async () => {
     const stating = world((w) => [missed.setup(w), w.eventually("time passes", () => w.now > 0)]);
     expect(await refusedIn(stating)).toEqual([]);
+  });
+});
+
+describe("a host whose function never returns", () => {
+  it.for([1, 1000, 20_000])("is no caveat if it loops every %d ms", async (ms) => {
+    const looping = world((w) =>
+      w.host("a", async (host) => {
+        setInterval(() => {}, 100);
+        for (;;) await host.sleep(ms);
+      }),
+    );
+    expect(await refusedIn(looping, { runs: 3 })).toEqual([]);
+  });
+
+  it("is open if only its callbacks take steps", async () => {
+    const stuck = world((w) =>
+      w.host("a", async (host) => {
+        setInterval(async () => await host.sleep(5), 100);
+        await new Promise(() => {});
+      }),
+    );
+    expect(await refusedIn(stuck, { runs: 3 })).toEqual(["unfinished-host"]);
+  });
+});
+
+describe("a history that tests nothing", () => {
+  const writing = (write: (time: number) => void) =>
+    world((w) => {
+      w.linearizable("atomic", { object: "register" });
+      w.host("a", async (host) => {
+        await host.remote("db", { ping() {} }).ping();
+        await w.record("a", { do: "read" }, () => null);
+        await w.record("a", { do: "write", value: 1 }, () => write(w.now)).catch(() => {});
+      });
+    });
+
+  it("makes the search vacuous if every write throws", async () => {
+    const { vacuity } = await simulate(
+      writing(() => JSON.parse("{")),
+      FEW,
+    );
+    expect(vacuity).toEqual(['no recorded write succeeded, so "atomic" had nothing to check']);
+  });
+
+  it("does not if a write succeeds in some run", async () =>
+    expect(await refusedIn(writing((time) => time > 4 || JSON.parse("{")))).toEqual([]));
+
+  it("makes the search vacuous if its checker says so in every run", async () => {
+    const unread = world((w) => {
+      w.linearizable("kept", { object: "set" as never });
+      w.host("a", async (host) => {
+        await w.record("a", { do: "read" }, () => []);
+        await w.record("a", { do: "add", value: 1 } as never, () => host.sleep(1));
+      });
+    });
+    expect((await simulate(unread, FEW)).vacuity).toEqual([expect.stringContaining("final read")]);
+  });
+});
+
+describe("a field that the logs of the fault-free run leave unset", () => {
+  const unset = { kind: "unset-field", text: "leader was not compared", remedy: "" };
+  const checked = (rule: string, refused: (typeof unset)[]) =>
+    ({
+      verdict: "yes",
+      lines: 1,
+      rules: [{ rule, times: 1 }],
+      reason: null,
+      at: null,
+      refused,
+    }) as const;
+
+  it.for([
+    ["is open if every run leaves it unset", checked("vote", [unset]), ["unset-field"]],
+    ["is settled by a run that sets it", checked("vote", []), []],
+    ["is not settled by a run without its lines", checked("ping", []), ["unset-field"]],
+  ] as const)("%s", async ([, ifLate, kinds]) => {
+    const logging = world((w) => {
+      w.host("a", (host) => host.remote("db", { ping() {} }).ping());
+      w.logs("explained", { run: async () => (w.now > 4 ? ifLate : checked("vote", [unset])) });
+    });
+    expect(await refusedIn(logging)).toEqual(kinds);
   });
 });
 

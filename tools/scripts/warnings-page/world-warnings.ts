@@ -73,10 +73,19 @@ export const EXPLAINED_WORLD_WARNINGS: {
     example: { kind: "unfinished-host", host: "client", isWaiting: true },
     meaning:
       "The host's function returned in no run, so its last statements were never tested. The " +
-      'text may also say that it "had not returned at the end".',
+      'text may also say that it "did not return in any run".',
     remedy:
       "Find what the function waits for. If it only needs more time, raise `duration`. " +
-      "Start a loop that is meant to be endless without awaiting it.",
+      "If it is meant to wait for ever, as a server does, start it without awaiting it.",
+  },
+  "hung-host": {
+    title: "A host that hangs in some runs",
+    example: { kind: "hung-host", host: "worker", token: "TOKEN" },
+    meaning:
+      "The host's function returns in some runs. In this one it still waits when nothing is " +
+      "left to happen but heartbeats, as after a lost wake-up.",
+    remedy:
+      "Replay the token to see what it waits for, or state with `w.eventually` what must happen.",
   },
   "unreached-timer": {
     title: "A timer beyond the end of the run",

@@ -1,0 +1,60 @@
+/**
+ * Tells whether the function of a host that has not returned at the end of a run hangs, or is still
+ * at work. Heartbeats keep a run going in both cases, so pending events alone do not show that.
+ */
+import { Timer } from "../builtins/timers.ts";
+import type { Machine, Run, SimEvent } from "../kernel/interfaces.ts";
+import type { RunResult } from "./play.ts";
+
+/** The events that a finished run would still have run. Its processes no longer count as alive. */
+export const eventsLeftIn = (run: Run): readonly SimEvent[] =>
+  run.queue.pending.filter(
+    ({ isCancelled, incarnation }) =>
+      !isCancelled && (incarnation === null || incarnation.machine.incarnation === incarnation),
+  );
+
+const isInterval = ({ task }: SimEvent): boolean => task instanceof Timer && task.repeats;
+
+/**
+ * Whether nothing is likely to resume a host's function. Either no event is pending, or the function
+ * has stood still through the last quarter of the run, free of faults and delays, and what is
+ * pending only repeats what has happened meanwhile.
+ */
+const isStuck = (run: Run, { resumedAt }: Machine): boolean => {
+  const end = run.queue.peek()?.due;
+  if (end === undefined) return true;
+
+  const idleSince = Math.max(resumedAt, run.quietAt);
+  const idle = end - idleSince;
+  const isRoutine = (event: SimEvent): boolean =>
+    event.machine !== null &&
+    event.since > idleSince &&
+    (isInterval(event) || event.due - event.since <= idle / 4);
+  return idle >= end / 4 && eventsLeftIn(run).every(isRoutine);
+};
+
+/**
+ * The hosts that wait in vain at the end of a run. A world that has an `eventually`, as each
+ * consensus test does, has itself stated what must finish.
+ */
+export const hungHostsIn = ({ run, stage }: RunResult): readonly string[] => {
+  if (stage.properties.statesProgress || stage.consensus || run.uncaught) return [];
+  if (stage.isOver && run.queue.peek()) return [];
+  return stage.hosts
+    .filter(({ incarnation, hasStarted, hasFinished }) => incarnation && hasStarted && !hasFinished)
+    .filter((host) => isStuck(run, host))
+    .map(({ name }) => name);
+};
+
+/**
+ * The hosts whose function is still at work at the end of a run, as a worker's loop is. Any loop
+ * whose period fits into the run is resumed in its second half. A run that is over early, as that of
+ * `w.races` is, may end within the first period.
+ */
+export const workingHostsIn = ({ run, stage }: RunResult): readonly string[] => {
+  const awaited = eventsLeftIn(run).filter((event) => !isInterval(event));
+  const isWorking = (host: Machine): boolean =>
+    (stage.isOver && awaited.some(({ machine }) => machine === host)) ||
+    (host.resumedAt > run.now / 2 && !isStuck(run, host));
+  return stage.hosts.filter((host) => host.incarnation && isWorking(host)).map(({ name }) => name);
+};

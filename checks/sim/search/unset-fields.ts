@@ -1,0 +1,36 @@
+/**
+ * Decides which fields of the logged state a whole search has left uncompared. A field that is
+ * undefined throughout one run, such as the leader before any election, may have a value in another.
+ */
+import { distinctBy } from "../../base/collections.ts";
+import type { RefusedCaveat } from "../../results/caveats.ts";
+import type { CheckedLogs } from "../world/world.ts";
+
+/** The rules that the logs of a run have fired, and the refusals for its unset fields. */
+export interface LoggedRun {
+  readonly rules: readonly string[];
+  readonly unset: readonly RefusedCaveat[];
+}
+
+export const isUnsetField = ({ kind }: RefusedCaveat): boolean => kind === "unset-field";
+
+export const loggedRunOf = ({ rules, refused = [] }: CheckedLogs): LoggedRun => ({
+  rules: rules.filter(({ times }) => times > 0).map(({ rule }) => rule),
+  unset: refused.filter(isUnsetField),
+});
+
+/**
+ * The refusals of the fields to which no run has given a value. A run also lacks the refusal if no
+ * line mentions the field, so it counts only if it has fired all the rules of a run that has it.
+ */
+export const unsetFieldsOf = (runs: readonly LoggedRun[]): readonly RefusedCaveat[] => {
+  const refusals = runs.flatMap(({ unset }) => unset);
+  return distinctBy(refusals, ({ text }) => text).filter(({ text }) => {
+    const isUnsetIn = ({ unset }: LoggedRun) => unset.some((refusal) => refusal.text === text);
+    const refusing = runs.filter(isUnsetIn);
+    const isSetIn = (run: LoggedRun): boolean =>
+      !isUnsetIn(run) &&
+      refusing.some(({ rules }) => rules.every((rule) => run.rules.includes(rule)));
+    return !runs.some(isSetIn);
+  });
+};
