@@ -25,8 +25,7 @@ const OF_CALLS = {
   "reads-of-nil": open((otherwise: string) => [
     "a read of nil says nothing about the value",
     `only if reads of nil are skipped: ${otherwise}`,
-    "if nil means that there was no value, add --reads-of-nil observed, and otherwise " +
-      "--reads-of-nil skipped (in code, readsOfNil of readHistory)",
+    "if nil means that there was no value, add --reads-of-nil observed",
   ]),
 
   "last-read-as-final": bound(() => ["all replicas agree with the last read"]),
@@ -43,6 +42,11 @@ const OF_CALLS = {
   "unchecked-increments": bound(() => ["increments returned the right values"]),
 
   "initial-total": bound((total: string) => [`the initial total is ${total}`]),
+  "uncompared-total": open((total: string) => [
+    `the initial total is ${total}`,
+    `the total of the only read, ${total}, was compared with nothing`,
+    "give the initial total with --initial",
+  ]),
   "only-total": bound(() => ["the balances match the transfers (only their total was checked)"]),
   "uncompared-balances": open((reason: string) => [
     "the balances match the transfers (only their total was checked)",
@@ -63,8 +67,16 @@ const OF_CALLS = {
 } satisfies Table;
 
 const OF_TRANSACTIONS = {
-  "unread-appends": bound(() => ["the appends that nobody read can be ordered"]),
-  "unordered-writes": bound(() => ["the writes whose order is unknown can be ordered"]),
+  "unread-appends": open(() => [
+    "the appends that nobody read can be ordered",
+    "no valid order was found for the appends that nobody read",
+    "end the history with a read of every list",
+  ]),
+  "unordered-writes": open(() => [
+    "the writes whose order is unknown can be ordered",
+    "no valid order of the writes was found, and the history is too long to try them all",
+    "check a shorter history, or one that appends to lists",
+  ]),
   "unrecorded-writes": bound(() => [
     "the values that were read are initial, or come from unrecorded writes",
   ]),

@@ -52,6 +52,24 @@ const CAVEATS = {
     `an event of the model is named in ${lines} that could not be read, first at ${first}`,
     "log each step as a JSON object, or translate such lines with a mapping",
   ]),
+  "unread-file": open((file: string) => [
+    "notCovered",
+    `${file} is not read, though it may be a log`,
+    `${file} was not read, though it may be a log`,
+    "name the file as an argument too, or name only the logs instead of their folder",
+  ]),
+  // Any log is only the beginning of a run, and a node that is killed may stop within a line.
+  "cut-off-log": bound((file: string) => [
+    "notCovered",
+    `what is cut off from ${file} is not checked`,
+    `what is cut off from ${file}`,
+  ]),
+  "violated-in-order": open((property: string, order: string, place: string) => [
+    "notCovered",
+    `${property} is violated at ${place} if the steps happened in the order of ${order}`,
+    `${property} is violated at ${place} if the steps happened in the order of ${order}`,
+    "if that is their true order, give the lines as one log in that order, with ordered: true in a mapping",
+  ]),
 
   jitter: bound((ms: string) => [
     "assumed",
@@ -140,6 +158,26 @@ const wordingOf = ({ kind, about }: LogCaveat): Wording => {
 };
 
 export const logCaveatText = (caveat: LogCaveat): string => wordingOf(caveat)[1];
+
+/**
+ * Words the caveats that a world's ending prints, besides those about time, to follow "assuming
+ * that". They name no line or host, since the simulator merges the caveats of many runs. The others
+ * widen the model, or concern lost lines and the order of lines, which the simulator knows.
+ */
+const IN_WORLDS: Partial<Record<Kind, (about: string) => string>> = {
+  "unchecked-connections": () => "the connections whose Reconnected is not logged follow the model",
+  "given-start": () => "the initial states in the logs are true",
+  "unset-field": (field) => `${field}, which no line defines, follows the model`,
+  "skipped-events": () => "the unreadable lines that name an event of the model are no steps",
+  "violated-in-order": (property) => `${property} holds in the true order of the steps`,
+  liveness: (properties) => `the model's liveness holds (${properties}), which logs cannot show`,
+  undecidable: (properties) => `what logs cannot decide holds (${properties})`,
+  "unmapped-lines": () => "the lines for which the mapping gives no step are no steps",
+  "unchecked-by-mapping": (parts) => `what the mapping does not check is right (${parts})`,
+};
+
+export const logCaveatsInWorlds = (caveats: readonly LogCaveat[]): readonly string[] =>
+  caveats.flatMap(({ kind, about: [first = ""] }) => IN_WORLDS[kind]?.(first) ?? []);
 
 /** A caveat with its class and its words, from which `refusalsOf` decides what it does to a pass. */
 export const classifiedLogCaveat = (caveat: LogCaveat): Caveat => {

@@ -6,6 +6,7 @@ import type { Model } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
 import { isRecord } from "../base/values.ts";
 import { isModel } from "../model/validation/validate.ts";
+import { logCaveatsInWorlds } from "../results/log-caveats.ts";
 import type { LogSource, ParsedLine } from "../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../results/validate-report.ts";
 import type { CheckedLogs, PrintedLog } from "../sim/world/world.ts";
@@ -64,10 +65,15 @@ export const validateHosts = async (
   if (inferred.verdict === "no") return inferred;
 
   const isCutShort = logs.some(({ stamps }) => stamps.at(-1)?.followsMembershipRequest);
-  const assumptions = [INFERRED_MESSAGES, ...(isCutShort ? [FIXED_MEMBERS] : [])];
-  if (printed.verdict === "vacuous" || inferred.verdict === "unknown")
-    return { ...inferred, assumptions };
-  return { ...printed, assumptions: [...(printed.assumptions ?? []), ...assumptions] };
+  const assumptions = [
+    INFERRED_MESSAGES,
+    ...(isCutShort ? [FIXED_MEMBERS] : []),
+    ...(printed.assumptions ?? []),
+    ...(inferred.assumptions ?? []),
+  ];
+  const refused = [...(printed.refused ?? []), ...(inferred.refused ?? [])];
+  const isInferred = printed.verdict === "vacuous" || inferred.verdict === "unknown";
+  return { ...(isInferred ? inferred : printed), assumptions, refused };
 };
 
 /** @param locate finds the printed line that a line of a source stands for, and names it. */
@@ -96,7 +102,7 @@ const validateLogs = async (
     lines: lines.explained,
     rules: rules.map(({ name, logged, unlogged }) => ({ rule: name, times: logged + unlogged })),
     reason: reasonOf(report, place?.text ?? "its start"),
-    assumptions: caveats,
+    assumptions: [...caveats, ...logCaveatsInWorlds(report.assumed ?? [])],
     refused: report.refused,
     at: isLocal ? place.at : null,
   };

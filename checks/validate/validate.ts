@@ -20,7 +20,7 @@ import { limitsOf, memoryLimitOf } from "../engine/search/limits.ts";
 import { toJsonRecord } from "../model/schema/to-json.ts";
 import { refusalsUnlessAccepted } from "../results/accepts-option.ts";
 import { UNSTOPPED } from "../results/constants.ts";
-import { classifiedLogCaveat, logCaveatText } from "../results/log-caveats.ts";
+import { classifiedLogCaveat, logCaveat, logCaveatText } from "../results/log-caveats.ts";
 import type { Logs, LogSource } from "../results/log.ts";
 import type { Stop } from "../results/report.ts";
 import type { LineCounts, ValidateOptions, ValidateReport } from "../results/validate-report.ts";
@@ -30,9 +30,12 @@ import { rejectionOf } from "./explanation/rejection.ts";
 import { violationExcerpt } from "./explanation/violation.ts";
 import { validateOptions } from "./input/options.ts";
 import { logSourcesOf } from "./input/sources.ts";
+import { ReadingWarnings } from "./input/warnings.ts";
 import { Feed } from "./lines/feed.ts";
 import { logBoundsOf, logNameOf, type LogSetup, setupOf } from "./lines/setup.ts";
 import { LogInvariants } from "./search/invariants.ts";
+import { LoggedOrders } from "./search/logged-order.ts";
+import type { RunPoint } from "./search/run.ts";
 import { LogSearch } from "./search/search.ts";
 import { RuleUsage } from "./rule-usage.ts";
 
@@ -95,9 +98,14 @@ const runSearch = async (
   const invariants = new LogInvariants(setup, options.properties);
   const usage = new RuleUsage(setup);
   const feed = new Feed(setup, sources, options.follow !== undefined);
+  const orders = new LoggedOrders(setup, feed.logs, () => sources.length === 1, options.properties);
+  const onSettled = (point: RunPoint): void => {
+    usage.add(point);
+    orders.add(point);
+  };
   const search = new LogSearch(setup, feed.logs, invariants, {
     maxCalls: options.maxStates ?? 1_000_000,
-    onSettled: (point) => usage.add(point),
+    onSettled,
   });
   const { parts } = search;
   const { logs, run } = parts;
@@ -116,9 +124,13 @@ const runSearch = async (
   const { outcome } = search;
   const hasFailed = outcome !== null && outcome !== "explained" && outcome !== "violated";
   const [obstacle] = hasFailed ? search.goToFailure() : [];
-  const { violation } = run.tip;
-  for (const point of run.points.slice(1)) usage.add(point);
-  const { node, line } = violation?.move ?? {};
+  for (const point of run.points.slice(1)) {
+    usage.add(point);
+    if (outcome === "explained") orders.add(point);
+  }
+  const inOrder = outcome === "explained" ? orders.finish() : undefined;
+  const violation = inOrder?.isCertain ? inOrder.violation : run.tip.violation;
+  const { node, line } = (violation ?? inOrder?.violation)?.move ?? {};
   const at = node && line ? { node: node.id, file: line.file, line: line.number } : null;
 
   const verdictOf = (): ValidateReport["verdict"] => {
@@ -128,12 +140,23 @@ const runSearch = async (
   };
   const verdict = verdictOf();
   const { rules } = usage;
+  const doubt = verdict === "explained" ? inOrder : undefined;
   const properties = invariants.report(violation?.property ?? null, verdict === "explained");
   const timeAssumptions = assumptionsOfTime(setup, logs, { verdict, properties });
   const assumed = [
     ...assumptionsOf(parts, feed),
     ...timeAssumptions,
     ...(verdict === "explained" ? omissionsOf(setup, logs, { rules, properties }) : []),
+    ...(doubt === undefined
+      ? []
+      : [
+          logCaveat(
+            "violated-in-order",
+            doubt.violation.property,
+            doubt.order,
+            at === null ? "an unlogged step" : `${at.file}:${at.line}`,
+          ),
+        ]),
   ];
   return {
     verdict,
@@ -152,10 +175,14 @@ const runSearch = async (
       }))
       .filter(({ lines }) => lines > 0),
     rules,
-    properties,
+    properties: properties.map((property) =>
+      property.name === doubt?.violation.property
+        ? { ...property, status: "not-judged" as const }
+        : property,
+    ),
     violation: violation && { property: violation.property, at },
     rejection: null,
-    excerpt: violation && violationExcerpt(parts, violation),
+    excerpt: run.tip.violation && violationExcerpt(parts, run.tip.violation),
     ...(obstacle !== undefined && violation === null && rejectionOf(parts, obstacle)),
     ...(violation === null ? stop : UNSTOPPED),
   };
@@ -233,7 +260,7 @@ export const validate = async (
   options: ValidateOptions = {},
 ): Promise<ValidateReport> => {
   validateOptions(options);
-  const warnings: string[] = [];
-  const sources = logSourcesOf(logs, (warning) => warnings.push(warning));
-  return { ...(await validateSources(model, sources, options)), warnings };
+  const warnings = new ReadingWarnings();
+  const sources = logSourcesOf(logs, warnings.warn);
+  return warnings.addTo(await validateSources(model, sources, options), options.accepts);
 };

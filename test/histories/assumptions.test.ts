@@ -109,9 +109,9 @@ describe("a possible isolation level", () => {
     [{ initial: 7 }, [], committed("x<1", "x>1 y>7")],
     [{}, ["unrecorded writes"], committed("x>7")],
     [{}, ["there are none"], committed("x<1")],
-    [{}, ["can be ordered"], long],
+    [{}, [], long],
     [{ level: "read-committed" }, [], long],
-    [{ level: "snapshot-isolation" }, ["nobody read"], unread],
+    [{ level: "snapshot-isolation" }, [], unread],
     [{}, [], unread],
     [{ level: "strict-serializable" }, [], invoked("x+1", "x=1")],
     [

@@ -139,6 +139,8 @@ describe("a check without search", () => {
       transfer,
       read({ a: 2, b: 0 }),
     ],
+    [{ object: "bank" }, ["uncompared-total"], transfer, read({ a: 0, b: 2 })],
+    [{ object: "bank" }, [], read({ a: 1, b: 1 }), transfer, read({ a: 0, b: 2 })],
     [{ object: "log" }, ["no-final-read"], send(1), poll(1), send(2)],
     [{ object: "log" }, ["retention"], send(1), send(2), poll(1, 2), commit, poll(2)],
   ])("of %j leaves open %j, until that is accepted", async (options, kinds, ...steps) => {
@@ -149,10 +151,35 @@ describe("a check without search", () => {
   });
 });
 
+it.each(["fail", "info"])("a history whose only read ends with %s is vacuous", async (type) => {
+  const ops: Op[] = [
+    ["write", "1"],
+    ["read", "nil", "nil", type],
+  ];
+  expect(await check(edn(...ops))).toEqual(["vacuous"]);
+  expect(await check(edn(...ops, ["read", "nil", "1"]))).toEqual(["yes"]);
+});
+
 describe("transactions", () => {
+  const PADDING = Array.from({ length: 1000 }, (_, at) => `z<${at}`);
+  /** No order of the writes to x and y explains these reads, though no cycle shows that. */
+  const UNORDERED = ["x<1 a<1", "x<2 b<1", "y<1 c<1", "y<2 d<1"].concat([
+    "x>1 c>1 d>1",
+    "x>2 c>1 d>1",
+    "y>1 a>1 b>1",
+    "y>2 a>1 b>1",
+  ]);
+  const SNAPSHOTS = { level: "snapshot-isolation" } as const;
+
   it.each<[TransactionsOptions, string[], readonly Operation[]]>([
     [{}, [], committed("x<1", "x>1")],
     [{}, ["no-reads"], committed("x<1")],
+    [{}, ["unordered-writes"], committed(...UNORDERED, ...PADDING)],
+    [{ level: "read-committed" }, [], committed(...UNORDERED, ...PADDING)],
+    [{}, [], committed("x<1", "x<2", "x>1", "x>2", ...PADDING)],
+    // Write skew is allowed, unless both transactions also append to one list.
+    [SNAPSHOTS, [], committed("x= y+1", "y= x+1", "z+1", "z+2")],
+    [SNAPSHOTS, ["unread-appends"], committed("x= y+1 z+1", "y= x+1 z+2")],
     [
       { level: "strict-serializable" },
       ["no-invocations"],

@@ -122,7 +122,7 @@ describe("a folder of logs", () => {
 
   it("names the files that may be logs, and are not read", () => {
     expect(filesIn("a.log b.txt README.md").warnings).toEqual([
-      "b.txt: not read, since only *.jsonl, *.ndjson or *.log files of a folder are",
+      "b.txt: skipped, because its name is not *.jsonl, *.ndjson or *.log",
     ]);
   });
 

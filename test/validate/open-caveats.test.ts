@@ -1,8 +1,10 @@
 /** Logs do not pass while an invariant, a field or a named event is left unchecked. */
 import { expect, it } from "vitest";
 import "../../checks/vitest.ts";
+import { explainedBy, simulate, world } from "../../checks/sim.ts";
 import { validate } from "../../checks/validate/validate.ts";
 import commit from "../../models/commit/two-phase-commit.ts";
+import { always, become, Schema as S, vocabulary } from "../../models/language/protocol.ts";
 import { strategos, temporaryFolder, write } from "../cli/strategos.ts";
 
 const BEGIN = { node: "coordinator", on: "Begin" };
@@ -35,4 +37,87 @@ it("an unknown name in accepts is an error", async () => {
   await expect(validate(commit, [BEGIN], { accepts: ["unset-fields"] })).rejects.toThrow(
     'did you mean "unset-field"',
   );
+});
+
+it("a file of a folder that may be a log keeps the others from passing", async () => {
+  const folder = temporaryFolder();
+  write(folder, "coordinator.log", JSON.stringify(BEGIN));
+  const other = write(folder, "participant.out", '{"node":"participant1","on":"Commit"}');
+  const run = (...more: string[]) => strategos(["validate", "two-phase-commit", folder, ...more]);
+  expect(await run()).toMatchObject({ status: 3, out: expect.stringContaining("unread-file") });
+  expect((await run(other)).status).toBe(1);
+});
+
+it("a pass names a log that is cut off", async () => {
+  const { refused, assumptions } = await validate(commit, `${JSON.stringify(BEGIN)}\n{"node":`);
+  expect(refused).toBeUndefined();
+  expect(assumptions).toContain("what is cut off from log is not checked");
+});
+
+const { model, observe, rules } = vocabulary({
+  roles: { client: { state: S.Struct({ holds: S.Boolean }), requests: { Take: {}, Drop: {} } } },
+});
+/** A lock that anyone may take at any time. */
+const lock = model({
+  name: "lock",
+  source: "a test",
+  population: () => ({ client: 2 }),
+  initial: { client: () => [become({ holds: false })] },
+  rules: {
+    client: rules.client({
+      Take: () => become({ holds: true }),
+      Drop: () => become({ holds: false }),
+    }),
+  },
+  properties: {
+    mutex: always(
+      observe({ client: ({ holds }) => holds }),
+      ({ client }) => client.filter(Boolean).length <= 1,
+    ),
+  },
+  scenarios: { two: {} },
+});
+
+/** The search takes the nodes' lines in turns, so it lets client2 finish before client1 takes the lock. */
+const linesOf = (take: number) => ({
+  client1: [
+    { node: "client1", on: "Drop", at: 1 },
+    { node: "client1", on: "Drop", at: 2 },
+    { node: "client1", on: "Take", at: take },
+    { node: "client1", on: "Drop", at: take + 1 },
+  ],
+  client2: [
+    { node: "client2", on: "Take", at: 10 },
+    { node: "client2", on: "Drop", at: 20 },
+  ],
+});
+
+it.each([
+  [15, ["violated-in-order"]],
+  [25, []],
+])("a lock taken at %i leaves open %j, by timestamps or by lines", async (take, kinds) => {
+  const logs = linesOf(take);
+  const merged = Object.values(logs)
+    .flat()
+    .toSorted((a, b) => a.at - b.at)
+    .map(({ node, on }) => ({ node, on }));
+  for (const given of [logs, merged])
+    for (const window of [4, 10_000]) {
+      const { verdict, refused = [] } = await validate(lock, given, { window });
+      expect([verdict, ...refused.map(({ kind }) => kind)]).toEqual(["explained", ...kinds]);
+    }
+});
+
+it.each([
+  [15, "violated"],
+  [25, "nothing-found"],
+])("a world in which a lock is taken at %i is judged in its true order", async (take, verdict) => {
+  const locking = world((w) => {
+    for (const [name, lines] of Object.entries(linesOf(take)))
+      w.host(name, () => {
+        for (const { on, at } of lines) setTimeout(() => console.log(JSON.stringify({ on })), at);
+      });
+    w.logs("follows the model", explainedBy(lock));
+  });
+  expect((await simulate(locking, { deviations: 0 })).verdict).toBe(verdict);
 });

@@ -1,5 +1,7 @@
 /** `strategos validate MODEL LOG...`: checks that a model explains the logs of a system. */
 import type { Model } from "../../../models/language/protocol.ts";
+import type { Warn } from "../../validate/input/log-parser.ts";
+import { ReadingWarnings } from "../../validate/input/warnings.ts";
 import { validateSources } from "../../validate/validate.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine, counted, grouped } from "../../base/text.ts";
@@ -88,9 +90,9 @@ export const checkLogs = async (
   nodes?: readonly string[],
 ): Promise<ValidateReport> => {
   const progress = progressLine(loaded.model.name);
-  const warnings: string[] = [];
-  const warn = (warning: string): void => {
-    warnings.push(warning);
+  const warnings = new ReadingWarnings();
+  const warn: Warn = (warning, caveat) => {
+    warnings.warn(warning, caveat);
     printWarning(warning);
   };
 
@@ -105,8 +107,9 @@ export const checkLogs = async (
     const chosenMapping =
       givenMapping ?? (await detectMapping(sources, followed?.ending ?? stop.signal));
     const model = await loadModelForMapping(loaded, chosenMapping, givenMapping === undefined);
+    const options = optionsOf(model, flags, chosenMapping, nodes ?? nodesOfRun(paths));
     const report = await validateSources(model, sources, {
-      ...optionsOf(model, flags, chosenMapping, nodes ?? nodesOfRun(paths)),
+      ...options,
       signal: stop.signal,
       follow: followed?.ending,
       onLines: ({ read, explained }, seconds) => {
@@ -115,7 +118,7 @@ export const checkLogs = async (
       },
     });
     const stopped = report.stopped === "interrupt" ? stop.reason() : report.stopped;
-    return { ...report, stopped, warnings };
+    return warnings.addTo({ ...report, stopped }, options.accepts);
   } finally {
     stop.dispose();
     progress.clear();

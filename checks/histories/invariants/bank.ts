@@ -55,7 +55,8 @@ export const bankChecker: InvariantChecker<Name> = {
             ? `no initial total is given, so the total of the only read, ${total.value}, was compared with nothing`
             : `no initial total is given: ${total.value} was inferred from the reads`,
         );
-        findings.assume(historyCaveat("initial-total", String(total.value)));
+        const kind = completeReads.length === 1 ? "uncompared-total" : "initial-total";
+        findings.assume(historyCaveat(kind, String(total.value)));
       }
 
       const balancedReads = completeReads.filter((read) =>

@@ -68,12 +68,13 @@ const STEPS_PER_OPERATION = 16;
  * import { checkHistory, readHistory } from "strategos";
  *
  * // Bob reads the old value after Ann's write has completed.
- * const { operations } = readHistory(`
+ * const history = readHistory(`
  *   {"client": "ann", "do": "write", "value": 1}
  *   {"client": "ann", "answer": null}
  *   {"client": "bob", "do": "read"}
  *   {"client": "bob", "answer": 0}`);
- * const { verdict } = await checkHistory(operations, { object: "register", initial: 0 });
+ * // The options include the history, which says what the reader has skipped or guessed.
+ * const { verdict } = await checkHistory(history.operations, { ...history, initial: 0 });
  * verdict; // => "no"
  * ```
  * @category Histories
@@ -107,6 +108,8 @@ export const checkValidHistory = async (
     const reason = `no call succeeded, so it is trivially ${holds}`;
     return { ...result, verdict: "vacuous", reason };
   }
+  if (hasOnlyUnansweredReads(operations, options))
+    return { ...result, verdict: "vacuous", reason: "no read succeeded, so no write was checked" };
 
   const all = [
     ...caveats,
@@ -183,6 +186,18 @@ const doubtWithNilReads = async (
  */
 const hasSucceeded = ({ call, answer }: Operation): boolean =>
   call.do === "compare-and-set" ? answer === true : answer !== undefined;
+
+/** Whether reads were tried, but only plain writes got a response, which fit any order. */
+const hasOnlyUnansweredReads = (
+  operations: readonly Operation[],
+  { object, failed = [], nilReads = [] }: ValidOptions,
+): boolean =>
+  (object === "register" || object === "store") &&
+  nilReads.length === 0 &&
+  [operations, failed].some((calls) => calls.some(({ call }) => call.do === "read")) &&
+  operations.every(({ call, answer }) => answer === undefined || BLIND_WRITES.includes(call.do));
+
+const BLIND_WRITES: readonly string[] = ["write", "append"];
 
 /** The options of `checkHistory` after all defaults have been filled in. */
 type OrderOptions = CheckHistoryOptions & HistorySpec & { seconds: number; memory: number };

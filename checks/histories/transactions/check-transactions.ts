@@ -14,8 +14,8 @@ import { Interrupted, OutOfMemory, UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { validateAccepts } from "../../results/accepts-option.ts";
-import { TRANSACTIONS_ACCEPTS } from "../../results/history-caveats.ts";
-import { type Level, parseLevel } from "../../results/levels.ts";
+import { historyCaveat, TRANSACTIONS_ACCEPTS } from "../../results/history-caveats.ts";
+import { type Level, LEVELS, levelsAtLeast, parseLevel, strengthOf } from "../../results/levels.ts";
 import type { Json } from "../../results/trace.ts";
 import type { TransactionsReport } from "../../results/transactions-report.ts";
 import type { Consumed, Consumer } from "../formats/event.ts";
@@ -98,13 +98,36 @@ function* analyse(history: TxnHistory, findings: TxnFindings): Work {
 
   const graph = new Dependencies(history);
   const analyseKeys = history.hasRegisters ? analyseRegisters : analyseLists;
-  const { explain, conclude } = yield* analyseKeys(history, graph, findings);
+  const { explain, conclude, hasUnordered } = yield* analyseKeys(history, graph, findings);
   graph.addProcessOrder();
   graph.addRealTimeOrder();
   yield;
 
   yield* findCycles(graph, { history, explain, findings });
   conclude?.();
+  if (hasUnordered) yield* orderUnreadAppends(history, findings);
+}
+
+/**
+ * Snapshot isolation needs an order of the appends that nobody read. A serializable history has one.
+ * For any other, the order of completion is tried, and the levels that it violates are left open.
+ */
+function* orderUnreadAppends(history: TxnHistory, findings: TxnFindings): Work {
+  const undecided = LEVELS.filter((level) => {
+    const [isolation, order] = strengthOf(level);
+    const serial = levelsAtLeast("serial", order)[0]!;
+    return isolation === "snapshots" && !findings.excludes(level) && findings.excludes(serial);
+  });
+  if (undecided.length === 0) return;
+
+  const graph = new Dependencies(history);
+  const ifOrdered = new TxnFindings();
+  yield* analyseLists(history, graph, ifOrdered, true);
+  graph.addProcessOrder();
+  graph.addRealTimeOrder();
+  yield* findCycles(graph, { history, explain: () => "", findings: ifOrdered });
+  const violated = undecided.filter((level) => ifOrdered.excludes(level));
+  findings.assume(historyCaveat("unread-appends"), violated);
 }
 
 interface TxnLimits {

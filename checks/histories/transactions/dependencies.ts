@@ -54,6 +54,8 @@ export interface KeyAnalysis {
   readonly explain: (edge: TxnEdge, txnName: TxnNames) => string;
   /** Runs any checks that must follow the search for cycles. */
   readonly conclude?: () => void;
+  /** Whether some list has several appends that no read returned, so that their order is unknown. */
+  readonly hasUnordered?: boolean;
 }
 
 const NO_CAUSE: Cause = { order: "none", key: MISSING, version: MISSING };

@@ -3,8 +3,6 @@
  * within each list, and the dependencies between transactions that the list implies.
  */
 import { cached } from "../../base/collections.ts";
-import { historyCaveat } from "../../results/history-caveats.ts";
-import { LEVELS, strengthOf } from "../../results/levels.ts";
 import type { Dependencies, TxnEdge, KeyAnalysis, EdgeKind, Work } from "./dependencies.ts";
 import type { TxnFindings } from "./finding.ts";
 import type { TxnHistory } from "./history.ts";
@@ -14,11 +12,13 @@ import { listText, nameText, wholeList, type TxnNames } from "./steps.ts";
 /**
  * Reports the anomalies within each list, and adds the dependencies that the list implies to
  * `graph`. To bound memory, only one list is indexed at a time.
+ * @param ordersUnread whether to guess that unread appends took effect in the order of completion.
  */
 export function* analyseLists(
   history: TxnHistory,
   graph: Dependencies,
   findings: TxnFindings,
+  ordersUnread = false,
 ): Work<KeyAnalysis> {
   // If a transaction's outcome is unknown, but some read has returned its append, it must have
   // committed. Mark all such transactions before analysing any list.
@@ -30,25 +30,23 @@ export function* analyseLists(
     yield;
   }
 
+  let hasUnordered = false;
   for (const key of history.keys.keys()) {
     const list = indexList(history, key);
     findings.addAll(internalFindings(list));
     findings.addAll(findingsInReads(list, history));
     const unseen = unseenOf(graph, list);
-    if (unseen.length > 1) findings.assume(historyCaveat("unread-appends"), SNAPSHOT_LEVELS);
+    hasUnordered ||= unseen.length > 1;
+    const guessed = ordersUnread ? unseen.toSorted((a, b) => a - b) : [];
+    for (const [at, txn] of guessed.slice(1).entries())
+      graph.add(guessed[at]!, txn, "ww", { order: "none", key, version: list.versions.length });
     addEdges(graph, list, key, unseen);
     yield;
   }
 
   const listAt = cached((key: number) => indexList(history, key));
-  return { explain: (edge, txnName) => reasonOf(edge, listAt(edge.key), txnName) };
+  return { explain: (edge, txnName) => reasonOf(edge, listAt(edge.key), txnName), hasUnordered };
 }
-
-/**
- * The variants of snapshot isolation. A pass at these levels assumes that the appends which no read
- * returned have a valid order, because verifying that would need a search.
- */
-const SNAPSHOT_LEVELS = LEVELS.filter((level) => strengthOf(level)[0] === "snapshots");
 
 /**
  * Returns the committed transactions with an append to the list that no read returned. Such appends

@@ -4,12 +4,13 @@
  */
 import { cached } from "../../base/collections.ts";
 import { historyCaveat } from "../../results/history-caveats.ts";
-import { levelsAtLeast, type Order, ORDERS } from "../../results/levels.ts";
+import { levelsAtLeast, type Order, ORDERS, strengthOf } from "../../results/levels.ts";
 import { type Dependencies, type TxnEdge, type KeyAnalysis, type Work } from "./dependencies.ts";
 import type { TxnFindings } from "./finding.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
 import { searchOrders } from "./order-search.ts";
 import { findingsInRegister, type Register, tracesReads } from "./registers.ts";
+import { findsSerialOrder } from "./serial-witness.ts";
 import { type Name, nameText, type TxnNames } from "./steps.ts";
 import { INITIAL, type VersionOrder, versionOrderOf } from "./version-order.ts";
 import { indexWrites } from "./writes.ts";
@@ -59,14 +60,20 @@ export function* analyseRegisters(
     explain: (edge, txnName) => reasonOf(edge, indexed(edge.key), ordered(edge.key), txnName),
     conclude: () => {
       if (searchOrders(evidence, findings)) return;
-      findings.notes.push(INEXACT);
-      findings.assume(historyCaveat("unordered-writes"), levelsAtLeast("snapshots", "none"));
+      // A serial order proves every level that demands no more of the order of transactions.
+      const proven = ORDERS.findLastIndex(
+        (order) =>
+          !findings.excludes(levelsAtLeast("serial", order)[0]!) &&
+          findsSerialOrder(evidence, order),
+      );
+      const undecided = levelsAtLeast("snapshots", "none").filter(
+        (level) => ORDERS.indexOf(strengthOf(level)[1]) > proven,
+      );
+      findings.assume(historyCaveat("unordered-writes"), undecided);
     },
   };
 }
 
-const INEXACT =
-  "this history of registers is too long to try every order of writes, so an anomaly can be missed";
 const ONLY_READS = "this history has no writes, so its reads are compared only with each other";
 
 /**

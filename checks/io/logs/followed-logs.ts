@@ -72,7 +72,7 @@ export class FollowedLogs {
       const identity = isArchived(file) ? null : inodeOf(statOf(file));
       if (identity !== null && !this.#growing.some((log) => log.identities.includes(identity)))
         this.#add(file);
-      else this.#reading.warn(`${file}: taken for a rotated log, and not read`);
+      else this.#reading.warn(`${file}: taken for a rotated log, and not read`, null);
     }
   }
 }

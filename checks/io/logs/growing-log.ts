@@ -1,5 +1,6 @@
 /** Follows one log file for `validate --follow`, while a running program writes and rotates it. */
 import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
+import { logCaveat } from "../../results/log-caveats.ts";
 import type { LogSource, ParsedLine } from "../../results/log.ts";
 import { CHUNK } from "../files/bytes.ts";
 import { inPath } from "../files/errors.ts";
@@ -118,7 +119,10 @@ export class GrowingLog implements LogSource {
 
   #rewind(how: string): void {
     const place = `${this.name}:${this.#decoder.parser.lines}`;
-    this.#reading.warn(`${place}: the file was ${how} after this line, and is read from its start`);
+    this.#reading.warn(
+      `${place}: the file was ${how} after this line, and is read from its start`,
+      logCaveat("cut-off-log", this.name),
+    );
     this.#decoder = new LogDecoder(this.name, this.#reading);
     this.#position = 0;
     this.#overlap = Buffer.alloc(0);

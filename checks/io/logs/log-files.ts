@@ -1,8 +1,9 @@
 /** Finds the files that the LOG arguments of `validate` stand for. */
 import { existsSync, readdirSync, type Stats, statSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, resolve } from "node:path";
 import type { Warn } from "../../validate/input/log-parser.ts";
 import { UsageError } from "../../base/errors.ts";
+import { logCaveat } from "../../results/log-caveats.ts";
 import { inPath } from "../files/errors.ts";
 
 /** Matches the name of a log file, such as `n0.log`, `n0.jsonl.2.gz` or `n0.log-20250131`. */
@@ -10,7 +11,7 @@ const LOG = /^(.*\.(?:jsonl|ndjson|log))(?:[.-](\d[\d_T-]*))?(\.gz)?$/i;
 const NAMES = "*.jsonl, *.ndjson or *.log";
 /**
  * Matches file names such as `n0.txt` or `stdout`, which lack a log's extension but may still be
- * logs. Such a file in a folder of logs is skipped with a warning.
+ * logs. Such a file in a folder of logs is skipped, which keeps the others from passing.
  */
 const MAYBE_LOG = /^(?!validate\.json$)(?:[^.]+|.*\.(?:json|txt|out|err|gz)|.*\.log\..*)$/i;
 
@@ -36,9 +37,13 @@ export const logFilesOf = (
   warn: Warn,
 ): readonly string[] => {
   const seen = new Set<string>();
+  const onSkipped = (file: string): void => {
+    if (paths.some((path) => resolve(path) === resolve(file))) return;
+    warn(`${file}: skipped, because its name is not ${NAMES}`, logCaveat("unread-file", file));
+  };
   const filesOf = (path: string): readonly string[] => {
     if (!isLogFolder(path)) return [path];
-    const files = logsIn(path, warn);
+    const files = logsIn(path, onSkipped);
     if (files.length > 0 || mayBeEmpty) return files;
     const isCluster = isNodeFolder(path) || isNodeFolder(join(path, "n0"));
     const remedy = isCluster
@@ -50,7 +55,7 @@ export const logFilesOf = (
   return paths.flatMap(filesOf).filter((file) => {
     const identity = file === "-" ? file : inodeOf(statOf(file));
     if (!seen.has(identity)) return seen.add(identity);
-    warn(`${file}: given twice, and read once`);
+    warn(`${file}: given twice, and read once`, null);
     return false;
   });
 };
@@ -59,14 +64,15 @@ const isNodeFolder = (folder: string): boolean => existsSync(join(folder, "clust
 
 /**
  * Lists the logs below a folder, with the rotated parts of a log oldest first.
+ * @param onSkipped receives each other file that may be a log.
  * @throws UsageError
  */
-export const logsIn = (folder: string, warn?: Warn): readonly string[] => {
+export const logsIn = (folder: string, onSkipped?: (file: string) => void): readonly string[] => {
   // In the output folder of `strategos test`, read only `traces`, or else `node-logs`. The other
   // files there record client calls and network messages, and are not logs of nodes.
   if (existsSync(join(folder, "node-logs"))) {
     const traces = join(folder, "traces");
-    return logsIn(existsSync(traces) ? traces : join(folder, "node-logs"), warn);
+    return logsIn(existsSync(traces) ? traces : join(folder, "node-logs"), onSkipped);
   }
 
   // A cluster node's `data` folder is skipped, since its write-ahead log is named *.log too.
@@ -76,10 +82,9 @@ export const logsIn = (folder: string, warn?: Warn): readonly string[] => {
     .toSorted((a, b) => byAge(a.name, b.name))
     .flatMap((entry) => {
       const path = join(folder, entry.name);
-      if (entry.isDirectory()) return logsIn(path, warn);
+      if (entry.isDirectory()) return logsIn(path, onSkipped);
       if (LOG.test(entry.name)) return [path];
-      if (entry.isSymbolicLink() || MAYBE_LOG.test(entry.name))
-        warn?.(`${path}: not read, since only ${NAMES} files of a folder are`);
+      if (entry.isSymbolicLink() || MAYBE_LOG.test(entry.name)) onSkipped?.(path);
       return [];
     });
 };

@@ -53,7 +53,7 @@ async function* batchesOf(name: string, bytes: Bytes, reading: LogReadOptions): 
 
   const last = parser.end();
   if (last.length > 0) yield last;
-  if (parser.lines === 0) reading.warn(`${name}: the log is empty`);
+  if (parser.lines === 0) reading.warn(`${name}: the log is empty`, null);
 }
 
 /** How long to wait for a pipe, before the check turns to its other logs and to its time limit. */

@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import type { Model } from "../../../models/language/protocol.ts";
 import { validateOptions } from "../../validate/input/options.ts";
 import { logSourcesOf } from "../../validate/input/sources.ts";
+import { ReadingWarnings } from "../../validate/input/warnings.ts";
 import { validateSources } from "../../validate/validate.ts";
 import { isRecord } from "../../base/values.ts";
 import type { LogMapping, Logs } from "../../results/log.ts";
@@ -39,8 +40,8 @@ export const validateAny = async (
   const options = (isNamed ? { ...given, mapping: undefined } : given) as ValidateOptions;
   validateOptions(options);
 
-  const warnings: string[] = [];
-  const warn = (warning: string): void => void warnings.push(warning);
+  const warnings = new ReadingWarnings();
+  const { warn } = warnings;
   const paths = pathsIn(logs);
   const sources =
     paths.length === 0
@@ -60,7 +61,7 @@ export const validateAny = async (
     nodes: options.nodes ?? runNodes,
     parameters: { ...sizeFor(model, runNodes), ...options.parameters },
   });
-  return { ...report, warnings };
+  return warnings.addTo(report, options.accepts);
 };
 
 /** The paths of the logs; empty if the logs are given as their contents. */

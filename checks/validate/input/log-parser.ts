@@ -9,6 +9,7 @@ import { rewordUsageError, UsageError } from "../../base/errors.ts";
 import { excerptForError } from "../../histories/formats/entry.ts";
 import { endOfObject } from "../../histories/formats/json.ts";
 import { MAX_RECORD, TOO_LONG } from "../../histories/formats/limits.ts";
+import { type LogCaveat, logCaveat } from "../../results/log-caveats.ts";
 import type { ParsedLine } from "../../results/log.ts";
 import { JSON_OBJECT_START, splitAtObjects } from "./embedded.ts";
 import { type ContainerRecord, parseCriRecord, parseJsonRecord } from "./container-records.ts";
@@ -32,7 +33,8 @@ interface UnfinishedLine {
   readonly isOneLine: boolean;
 }
 
-export type Warn = (warning: string) => void;
+/** Reports a warning of reading, with the caveat that it gives a pass; null if no line is lost. */
+export type Warn = (warning: string, caveat: LogCaveat | null) => void;
 
 export class LogParser {
   /** The number of complete lines so far. */
@@ -78,7 +80,10 @@ export class LogParser {
     this.#partial = "";
 
     if (this.#block !== null && this.#block.held.length === 0)
-      this.#warn(`${this.#name}: the log ends inside an array, so it may be cut off`);
+      this.#warn(
+        `${this.#name}: the log ends inside an array, so it may be cut off`,
+        logCaveat("cut-off-log", this.#name),
+      );
     this.#leaveBlock(batch);
 
     for (const { text, number, isOneLine } of this.#unfinished.values())
@@ -133,7 +138,10 @@ export class LogParser {
     else if (objects.length > 1) batch.push({ number, value, text, before: objects.slice(0, -1) });
     else if (value !== undefined || !this.#isDamaged(text)) batch.push({ number, value, text });
     else if (isLast && this.#isUnclosed(text, number))
-      this.#warn(`${this.#name}:${number}: the last line is cut off, and is ignored`);
+      this.#warn(
+        `${this.#name}:${number}: the last line is cut off, and is ignored`,
+        logCaveat("cut-off-log", this.#name),
+      );
     else throw this.#errorAt(number, whyDamaged(text));
   }
 

@@ -71,7 +71,7 @@ export class Feed {
    * @param isFollowing whether the sources are still growing, as with `tail -f`.
    */
   constructor(setup: LogSetup, sources: readonly LogSource[], isFollowing: boolean) {
-    if (setup.mapping.ordered === true && sources.length > 1)
+    if (setup.mapping.ordered === true && !setup.isStamped && sources.length > 1)
       throw new UsageError(`the mapping is ordered: expected one log, actual ${sources.length}`);
 
     this.#setup = setup;

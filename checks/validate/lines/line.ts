@@ -20,6 +20,8 @@ export interface Line {
    * the model has no time.
    */
   readonly time: number | null;
+  /** The line's `at` in ms, if the model has no time. It only suggests an order of the lines. */
+  readonly timestamp: number | undefined;
   /** The line's position among the lines of all nodes; null if that order is unknown. */
   readonly order: number | null;
   /**
@@ -119,6 +121,10 @@ export class NodeLines {
    * noticed.
    */
   hasSeq = false;
+  /** Whether any line has a `timestamp`. */
+  hasTimestamps = false;
+  /** Whether any line has a `stamp` of the simulator. */
+  hasStamps = false;
   /**
    * How many of this node's lines were also assigned to other nodes, because they name no node or
    * describe a step of several nodes.
@@ -166,6 +172,8 @@ export class NodeLines {
     if ((line.sharers?.[0] ?? Infinity) < this.node.index) this.repeated++;
     else if (line.steps.length === 0) this.unmapped++;
     this.hasSeq ||= (line.clocks?.seq ?? line.clocks?.writerEntry) !== undefined;
+    this.hasTimestamps ||= line.timestamp !== undefined;
+    this.hasStamps ||= line.stamp !== undefined;
     if (isRestart(line)) this.lastRestart = line.index;
   }
 

@@ -31,8 +31,10 @@ export interface LogSetup {
   readonly bounds: ValidateReport["bounds"];
   /** How timestamps convert to the model's time; null if the model has no time. */
   readonly time: LogTime | null;
-  /** Whether the order of all lines is known, even across nodes. */
+  /** Whether the search keeps the order of all lines, even across nodes. */
   readonly isOrdered: boolean;
+  /** Whether the lines come from the simulator, which knows their true order. */
+  readonly isStamped: boolean;
 }
 
 export const logBoundsOf = (options: ValidateOptions): LogSetup["bounds"] => {
@@ -75,10 +77,10 @@ export const setupOf = (
   const { unit = mapping.unit, jitter = mapping.jitter } = options;
   const time = logTimeOf(instance, { unit, jitter });
   // The global order of lines that the simulator records is enforced only for models with time.
-  // Other models do not need it: they accept any interleaving of the nodes' logs in which each
-  // message is received after it was sent.
+  // Other models accept any interleaving in which each message is received after it was sent, so a
+  // host may log a step after its sends. `logged-order.ts` checks their invariants in that order.
   const isOrdered = mapping.ordered === true || (isStamped && time !== null);
-  return { instance, mapping, names, handlers, unlogged, bounds, time, isOrdered };
+  return { instance, mapping, names, handlers, unlogged, bounds, time, isOrdered, isStamped };
 };
 
 /**

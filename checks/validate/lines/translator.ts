@@ -263,12 +263,21 @@ export class Translator {
       steps,
       time,
       resetsClock,
+      timestamp: this.#timestampOf(parsed),
       order: this.#setup.isOrdered ? (stamp?.order ?? number) : null,
       stamp,
       clocks,
       sharers: null,
       isPassive: false,
     };
+  }
+
+  /** A model without time needs no `at`, so one that is neither a number nor a date is ignored. */
+  #timestampOf({ value, fault }: ParsedLine): number | undefined {
+    if (this.#setup.time !== null || fault !== undefined) return undefined;
+    const at = linePartOf(this.#setup, "at", value);
+    const ms = typeof at === "string" ? Number(at) || Date.parse(at) : at;
+    return typeof ms === "number" && Number.isFinite(ms) ? ms : undefined;
   }
 
   /**

@@ -81,6 +81,13 @@ export class LogInvariants {
     );
   }
 
+  /** Whether some invariant is about several nodes, and so depends on how they interleave. */
+  get spanNodes(): boolean {
+    return this.#checked.some(
+      ({ definition }) => nodesSeenBy(this.#instance, definition.observation).length > 1,
+    );
+  }
+
   /** Returns the value of the history variable after a step. */
   record(history: object, node: Node, taken: TakenStep): object {
     const { handler, isEnabled, event, before, after, joint, choice: outcome } = taken;

@@ -231,9 +231,9 @@ export class Moves {
    * nodes, and some node has two earlier lines. One earlier line could be just that node's initial
    * state.
    */
-  #isLate({ number }: Line): boolean {
+  #isLate({ order }: Line): boolean {
     const { setup, logs } = this.#parts;
-    const isBefore = (log: NodeLines) => (log.at(1)?.number ?? Infinity) < number;
+    const isBefore = (log: NodeLines) => (log.at(1)?.order ?? Infinity) < order!;
     return setup.mapping.ordered === true && logs.some(isBefore);
   }
 

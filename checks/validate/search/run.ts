@@ -146,10 +146,11 @@ export class ExplainingRun {
   /** Each node's state and log position at the earliest point to which the search can backtrack. */
   readonly atRoot: NodeProgress[];
   readonly #setup: LogSetup;
-  readonly #network: SentMessages;
+  readonly #network: SentMessages | null;
   readonly #invariants: LogInvariants;
 
-  constructor(setup: LogSetup, network: SentMessages, invariants: LogInvariants) {
+  /** @param network null if the run only replays moves, to check the invariants after them. */
+  constructor(setup: LogSetup, network: SentMessages | null, invariants: LogInvariants) {
     const { nodes, model } = setup.instance;
     this.#setup = setup;
     this.#network = network;
@@ -316,17 +317,18 @@ export class ExplainingRun {
       point.parent = null;
       this.atRoot[node.index] = point.after;
       for (const { index, after } of point.others) this.atRoot[index] = after;
-      for (const { sends } of taken) for (const envelope of sends) this.#network.settle(envelope);
+      for (const { sends } of taken) for (const envelope of sends) this.#network?.settle(envelope);
       onSettled(point);
     }
     this.points.splice(0, count);
-    this.#network.prune();
+    this.#network?.prune();
   }
 
   #apply(point: RunPoint): void {
     const { node, taken } = point.move!;
     point.receipts = NONE;
     for (const { handler, step, received, sends } of taken) {
+      if (this.#network === null) break;
       if (handler?.kind === "crash" || handler?.kind === "restart")
         point.receipts = [...point.receipts, ...this.#network.crash(node.index)];
       if (received !== null) point.receipts = [...point.receipts, this.#network.receive(received)];
@@ -342,7 +344,7 @@ export class ExplainingRun {
     const { move, before, others, receipts } = this.points.pop()!;
     revertAll(receipts);
     for (const { sends } of move!.taken)
-      for (const envelope of sends) this.#network.unsend(envelope);
+      for (const envelope of sends) this.#network?.unsend(envelope);
     this.nodes[move!.node.index] = before;
     for (const other of others) this.nodes[other.index] = other.before;
   }
