@@ -50,11 +50,8 @@ export const bankChecker: InvariantChecker<Name> = {
       const total = givenTotal === null ? mostCommon(completeReads, totalOf) : given(givenTotal);
       findings.hasChecked ||= accounts.value.length > 0;
       if (givenTotal === null) {
-        findings.note(
-          completeReads.length === 1
-            ? `no initial total is given, so the total of the only read, ${total.value}, was compared with nothing`
-            : `no initial total is given: ${total.value} was inferred from the reads`,
-        );
+        if (completeReads.length > 1)
+          findings.note(`no initial total is given: ${total.value} was inferred from the reads`);
         const kind = completeReads.length === 1 ? "uncompared-total" : "initial-total";
         findings.assume(historyCaveat(kind, String(total.value)));
       }

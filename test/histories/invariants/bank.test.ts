@@ -46,7 +46,7 @@ describe("a bank", () => {
   it("says that the total of a single read was not checked", async () => {
     expect(await checkAll(inTurn(transfer, balances(4, 5)), BANK)).toMatchObject({
       verdict: "yes",
-      notes: [expect.stringContaining("the only read, 9, was compared with nothing")],
+      refused: [{ text: expect.stringContaining("the only read, 9, was compared with nothing") }],
     });
   });
 

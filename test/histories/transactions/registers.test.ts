@@ -40,10 +40,10 @@ describe("a history of registers", () => {
     expect(foundIn(history)).toBe(found);
   });
 
-  it("has a note that anomalies can be missed only if it is long", () => {
-    const notesOf = (reads: number) =>
-      transactions(committed("x<1", ...Array<string>(reads).fill("x>1"))).notes;
-    expect([notesOf(50), notesOf(1000)]).toEqual([undefined, [expect.stringMatching(/missed/)]]);
+  it("passes if it has a serial order, however long it is", () => {
+    const refusalsOf = (reads: number) =>
+      transactions(committed("x<1", ...Array<string>(reads).fill("x>1"))).refused;
+    expect([refusalsOf(50), refusalsOf(1000)]).toEqual([undefined, undefined]);
   });
 
   it("that no order explains is reduced to the transactions that matter", () => {
