@@ -23,7 +23,7 @@ const BY_STAMP: LineOrder = { name: "the simulation", keyOf: ({ stamp }) => stam
 const BY_TIME: LineOrder = { name: "the timestamps", keyOf: ({ timestamp }) => timestamp };
 const BY_NUMBER: LineOrder = { name: "the lines", keyOf: ({ number }) => number };
 
-export interface OrderedViolation {
+interface OrderedViolation {
   readonly order: string;
   readonly violation: RunViolation;
   /** Whether the steps are known to have happened in this order. */

@@ -87,7 +87,7 @@ export const verdictOf = (all: readonly Operation[], holds: boolean): string => 
   const answered = all.filter(({ answer }) => answer !== undefined);
   const isUnread =
     all.some(({ call }) => call.do === "read") &&
-    answered.every(({ call }) => call.do === "write" || call.do === "append");
+    answered.every(({ call, answer }) => answer === null && ["write", "append"].includes(call.do));
   return !isUnread && answered.some(({ answer }) => answer !== false) ? "yes" : "vacuous";
 };
 
