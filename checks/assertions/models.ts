@@ -6,6 +6,7 @@
 import { match } from "ts-pattern";
 import type { Model } from "../../models/language/protocol.ts";
 import { diagnose } from "../analyses/check/diagnosis/diagnose.ts";
+import { refuseDeadRules } from "../analyses/suite/whole-model.ts";
 import { UsageError } from "../base/errors.ts";
 import { fileOf } from "../base/host/locate-model.ts";
 import {
@@ -96,9 +97,12 @@ export const checkHolds = async (
   given: MatcherOptions,
 ): Promise<MatcherResult> => {
   const options = enforceOptionRules(given, context.name, OPTIONS);
-  return checkScenarios(context, model, options, context.isNot, (checked) =>
-    resultOf(context, checked, "hold", allPropertiesHold(checked.report)),
-  );
+  const reports: CheckReport[] = [];
+  return checkScenarios(context, model, options, context.isNot, async (checked) => {
+    reports.push(checked.report);
+    const report = await refuseDeadRules(model, options, reports);
+    return resultOf(context, { ...checked, report }, "hold", allPropertiesHold(report));
+  });
 };
 
 /**
@@ -111,11 +115,11 @@ const checkScenarios = async (
   model: Model,
   options: AssertionOptions,
   seeksTrace: boolean,
-  judge: (checked: CompletedCheck) => MatcherResult,
+  judge: (checked: CompletedCheck) => MatcherResult | Promise<MatcherResult>,
 ): Promise<MatcherResult> => {
   const results: MatcherResult[] = [];
   for (const selection of selectionsOf(model, options, seeksTrace)) {
-    const result = judge(await runCheck(model, selection));
+    const result = await judge(await runCheck(model, selection));
     const hasPassed = result.pass !== isNot;
     if (hasPassed === seeksTrace) return result;
     results.push(result);

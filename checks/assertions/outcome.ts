@@ -6,6 +6,7 @@ import { UsageError } from "../base/errors.ts";
 import { sanitize } from "../base/text.ts";
 import { paragraphs } from "../reports/render/terminal.ts";
 import { type AnyVerdict, conclusionOf } from "../results/conclusion.ts";
+import { requireAwait } from "./require-await.ts";
 
 /** Describes which assertion or matcher a test has called, and how. */
 export interface AssertionContext {
@@ -93,6 +94,6 @@ export const assertThat = async (
   name: string,
   run: (context: AssertionContext) => Promise<MatcherResult>,
 ): Promise<void> => {
-  const { pass, message } = await run({ name, isMatcher: false, isNot: false });
+  const { pass, message } = await requireAwait(name, run({ name, isMatcher: false, isNot: false }));
   if (!pass) throw new Error(message());
 };

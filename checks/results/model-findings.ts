@@ -39,6 +39,21 @@ const findingOf = (kind: keyof typeof FINDINGS, names: readonly string[] = []): 
   ...FINDINGS[kind].word(names),
 });
 
+/** A rule that no check of its model fires cannot be accepted: its code is untested. */
+export const caveatOfDeadRules = (rules: readonly string[]): Caveat => ({
+  kind: "dead-rule",
+  class: "vacuous",
+  text: `no scenario fires ${listed(rules, "or")}`,
+  remedy: "add a scenario in which that rule fires, or correct its guard",
+});
+
+export const caveatOfPossiblyDeadRules = (rules: readonly string[]): Caveat => ({
+  kind: "possibly-dead-rule",
+  class: "open",
+  text: `${listed(rules, "and")} may never fire`,
+  remedy: "raise the limit that ended the full search, or check without --fastest",
+});
+
 /** The kinds of warning and note that a scenario may list in `accepts`. */
 export const ACCEPTABLE_FINDINGS: readonly string[] = [
   ...new Set([

@@ -1,7 +1,8 @@
 /** The Vitest matchers for models, worlds, logs and implementations. */
-import { onTestFailed, onTestFinished, type TestContext } from "vitest";
+import { onTestFailed, type TestContext } from "vitest";
 import { checkReaches, type TraceMatcherOptions } from "../assertions/models.ts";
 import type { MatcherResult, AssertionContext, PropertyArguments } from "../assertions/outcome.ts";
+import { requireAwait } from "../assertions/require-await.ts";
 import { requireModel, checkSubjectHolds, checkSubjectViolates } from "../assertions/subjects.ts";
 import { UsageError } from "../base/errors.ts";
 import { orNull } from "../base/values.ts";
@@ -28,29 +29,6 @@ const contextOf = ({ isNot, task }: MatcherState, name: string): AssertionContex
     void orNull(() => (task?.context.onTestFailed ?? onTestFailed)(listener)),
 });
 
-/**
- * Fails a test that ends before its matcher: without `await`, Vitest would exit before the search
- * has found anything.
- * @param pendingWork completes the message "the test ended before ...".
- */
-const requireAwait = async (
-  { task }: MatcherState,
-  pendingWork: string,
-  result: Promise<MatcherResult>,
-): Promise<MatcherResult> => {
-  let isRunning = true;
-  // Vitest's `onTestFinished` throws outside of a test, as in `beforeAll`. That error is ignored.
-  orNull(() =>
-    (task?.context.onTestFinished ?? onTestFinished)((context) => {
-      if (isRunning && context.task.result?.state === "pass")
-        throw new UsageError(
-          `the test ended before ${pendingWork}: put \`await\` before \`expect\``,
-        );
-    }),
-  );
-  return result.finally(() => (isRunning = false));
-};
-
 const runAdapterMatcher = async (
   state: MatcherState,
   name: string,
@@ -62,16 +40,14 @@ const runAdapterMatcher = async (
   const result = import("./conform-matchers.ts").then((module) =>
     module[functionName](context, adapter as AnyAdapter, validModel, options),
   );
-  return requireAwait(state, "its implementation was tested", result);
+  return requireAwait("expect", result, state.task);
 };
-
-const WORLD_SEARCH = "the search of its world";
 
 /** The matchers for `expect.extend`. */
 export const matchers = {
   toHold(this: MatcherState, received: unknown, options?: object): Promise<MatcherResult> {
     const result = checkSubjectHolds(contextOf(this, "toHold"), received, options);
-    return isWorld(received) ? requireAwait(this, WORLD_SEARCH, result) : result;
+    return requireAwait("expect", result, this.task);
   },
 
   toViolate(
@@ -80,7 +56,7 @@ export const matchers = {
     ...args: PropertyArguments<object>
   ): Promise<MatcherResult> {
     const result = checkSubjectViolates(contextOf(this, "toViolate"), received, args);
-    return isWorld(received) ? requireAwait(this, WORLD_SEARCH, result) : result;
+    return requireAwait("expect", result, this.task);
   },
 
   async toReach(
@@ -91,7 +67,8 @@ export const matchers = {
   ): Promise<MatcherResult> {
     if (isWorld(received)) throw new UsageError(NO_REACH);
     const context = contextOf(this, "toReach");
-    return checkReaches(context, requireModel(context, received), witness, options);
+    const result = checkReaches(context, requireModel(context, received), witness, options);
+    return requireAwait("expect", result, this.task);
   },
 
   async toBeExplainedBy(
@@ -106,7 +83,7 @@ export const matchers = {
     const result = import("./log-matcher.ts").then(({ checkLogsExplained }) =>
       checkLogsExplained(context, received as LogsOrPaths, validModel, options),
     );
-    return requireAwait(this, "its logs were checked", result);
+    return requireAwait("expect", result, this.task);
   },
 
   toConformTo(this: MatcherState, received: unknown, model: unknown, options: object = {}) {

@@ -49,6 +49,33 @@ describe.concurrent("in a user's project", () => {
     expect(ran?.text).toMatch(/Tests +1 failed/);
   });
 
+  it("every assertion on a model needs await, also among concurrent tests", async ({ expect }) => {
+    const project = new Project();
+    project.write(
+      "hasty.test.js",
+      `import { assertHolds, assertViolates } from "strategos";
+      import paxos from "strategos/models/paxos";
+      import commit from "strategos/models/two-phase-commit";
+      import "strategos/vitest";
+      import { expect, test } from "vitest";
+      test.concurrent("awaits", async () => {
+        await new Promise((resolve) => setTimeout(resolve));
+        await expect(commit).toHold();
+      });
+      test.concurrent("ends earlier", () => new Promise((resolve) => setTimeout(resolve)));
+      const witness = Object.keys(paxos.properties).find((name) => paxos.properties[name].kind === "sometimes");
+      test("toHold", () => void expect(paxos).toHold());
+      test("toViolate", () => void expect(paxos).toViolate());
+      test("toReach", () => void expect(paxos).not.toReach(witness));
+      test("assertHolds", () => void assertHolds(paxos));
+      test("assertViolates", () => void assertViolates(paxos));`,
+    );
+    const [ran] = await project.run(["NO_COLOR=1 npx vitest run"]);
+    expect(ran?.text).toContain("put `await` before `expect`");
+    expect(ran?.text).toContain("put `await` before `assertHolds`");
+    expect(ran?.text).toMatch(/Tests +5 failed \| 2 passed/);
+  });
+
   it("a search ends with its test, and says what to do", async ({ expect }) => {
     const project = new Project();
     project.write(

@@ -4,8 +4,10 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "../../base/host/host.ts";
+import { refusalsOf } from "../../results/caveats.ts";
 import type { CheckResult, SilentRule } from "../../results/check-all-report.ts";
-import { firedRulesOf, isWonByRival } from "./late-rules.ts";
+import { caveatOfPossiblyDeadRules } from "../../results/model-findings.ts";
+import { firedRulesOf, mayMissFirings } from "./late-rules.ts";
 
 export const deadRulesText = (rules: string): string => `vacuous: no scenario fires ${rules}`;
 
@@ -16,20 +18,21 @@ export const deadRulesText = (rules: string): string => `vacuous: no scenario fi
  * method end a search.
  */
 export const findDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] =>
-  results.some(isWonByRival) || results.some(skipsDeadMessages) ? [] : findUnfiredRules(results);
+  results.some(mayMissFirings) ? [] : findUnfiredRules(results);
 
-/** Whether a rule looks dead, but may fire in a search that another method has ended. */
-export const mayHideDeadRules = (results: readonly CheckResult[]): boolean =>
-  results.some(isWonByRival) &&
-  !results.some(skipsDeadMessages) &&
-  findUnfiredRules(results).length > 0;
-
-/** Returns the rules that look dead, but may fire in deliveries that `fastest` has skipped. */
+/** Returns the rules that look dead, but may fire in a part of a search that `fastest` has skipped. */
 export const possiblyDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] =>
-  results.some(skipsDeadMessages) ? findUnfiredRules(results) : [];
+  results.some(mayMissFirings) ? findUnfiredRules(results) : [];
 
-const skipsDeadMessages = ({ fastest, reduced }: CheckResult): boolean =>
-  fastest !== undefined && reduced?.includes("deadMessages") === true;
+/** Leaves the passes of a model's scenarios open if it is undecided whether a rule is dead. */
+export const markPossiblyDead = (results: readonly CheckResult[]): readonly CheckResult[] => {
+  const rules = possiblyDeadRules(results).map(({ rule }) => rule);
+  if (rules.length === 0) return results;
+  const refusals = refusalsOf([caveatOfPossiblyDeadRules(rules)]);
+  return results.map((result) =>
+    result.ok && result.bug === null ? { ...result, ...refusals, ok: false } : result,
+  );
+};
 
 const findUnfiredRules = (results: readonly CheckResult[]): readonly SilentRule[] => {
   const scenarioResults = results.filter(({ bug }) => bug === null);

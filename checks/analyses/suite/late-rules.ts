@@ -33,8 +33,13 @@ const MAX_STATES_IN_SHARD = 5_000;
 const FURTHER_LEVELS = [1, 2, 4, 8, 16, Infinity];
 
 /** Whether lemmas or simulation have ended the check's search, under the option `fastest`. */
-export const isWonByRival = ({ method, fastest }: CheckResult): boolean =>
+const isWonByRival = ({ method, fastest }: CheckResult): boolean =>
   (method === "lemmas" || method === "simulation") && fastest !== undefined;
+
+/** Whether `fastest` has ended the check's search, or let it skip deliveries that change nothing. */
+export const mayMissFirings = (result: CheckResult): boolean =>
+  isWonByRival(result) ||
+  (result.fastest !== undefined && result.reduced?.includes("deadMessages") === true);
 
 /** Returns the names of the rules that fire in some check, before or after its violation. */
 export const firedRulesOf = (results: readonly CheckResult[]): ReadonlySet<string> =>

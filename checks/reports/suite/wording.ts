@@ -2,7 +2,6 @@
  * Words the results of `check --all` for all its output formats: verdicts, reasons for failure,
  * counterexamples, warnings and the final totals.
  */
-import { mayHideDeadRules, possiblyDeadRules } from "../../analyses/suite/dead-rules.ts";
 import { posix } from "node:path";
 import { equal } from "../../../models/language/protocol.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
@@ -114,13 +113,6 @@ export const noteTexts = ({ results, shard }: CheckAllReport): readonly string[]
     const result = modelPasses[0]!;
     const own = results.filter(({ model }) => model === result.model);
     const scenarios = own.filter(({ bug }) => bug === null);
-    for (const { rule } of shard === undefined ? possiblyDeadRules(own) : [])
-      entries.push({
-        result,
-        text: `${rule} may never fire; --all without --fastest decides that`,
-      });
-    if (shard === undefined && mayHideDeadRules(own))
-      entries.push({ result, text: "another method ended a search, so dead rules go unnoticed" });
     if (
       shard === undefined &&
       scenarios.every(({ method, fastest }) =>

@@ -81,17 +81,23 @@ it.for([
   expect(noteTexts(report).join()).not.toContain("dead rules");
 });
 
-it("a suite says so if a limit leaves open whether a rule is dead", async () => {
-  const report = await raceAll(TOP, { maxStates: 5 });
-  expect(report.results).toMatchObject([{ method: "lemmas", ok: true }]);
-  expect(noteTexts(report).join()).toContain("dead rules go unnoticed");
+it("a suite is incomplete if a limit leaves open whether a rule is dead", async () => {
+  const { results } = await raceAll(TOP, { maxStates: 5 });
+  const refused = [{ text: "node.Reset may never fire", conclusion: "incomplete" }];
+  expect(results).toMatchObject([{ method: "lemmas", ok: false, refused }]);
 });
 
-it("a suite names a rule that looks dead if fastest has skipped deliveries", async () => {
-  const dead = { ...counter(TOP + 1), bugs: {} };
-  const run = await checkSubjects([{ model: dead, module: null }], { fastest: true });
-  const reduced = { ...run.results[0]!, verdict: HOLDS, reduced: ["deadMessages"] } as const;
-  expect(noteTexts({ ...run, results: [reduced] }).join()).toContain("node.Reset may never fire");
+it("a suite searches in full for a rule that looks dead if fastest has skipped deliveries", async () => {
+  const { results } = await checkSubjects(
+    [{ model: { ...counter(TOP + 1), bugs: {} }, module: null }],
+    { fastest: true },
+    {},
+    async function* (checks, signal) {
+      for await (const outcome of runSequentially(checks, signal))
+        yield { ...outcome, report: { ...outcome.report, reduced: ["deadMessages"] } };
+    },
+  );
+  expect(results).toMatchObject([{ verdict: "vacuous", ok: false }]);
 });
 
 it("a proof of a bug's target alone neither wins a race nor satisfies an assertion", async () => {

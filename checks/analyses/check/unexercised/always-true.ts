@@ -6,7 +6,7 @@
  *
  * Each node gets a pool of local states. They are states that the search has reached, with some
  * fields replaced by random values of their schemas. A made-up global state takes one local state
- * from each pool.
+ * from each pool. The history variable has a pool of its own.
  */
 import { range } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
@@ -15,11 +15,11 @@ import type { Tables } from "../../../engine/states/tables.ts";
 import { asModelCode } from "../../../model/apply.ts";
 import { callAllInTime } from "../../../model/timed-calls.ts";
 import { seemsToHaveSideEffects } from "../../../model/functions/syntax/effects-guess.ts";
-import { canonicalNodeState, type Node } from "../../../model/instance.ts";
+import { declaredName } from "../../../model/instance/for-each.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
 import { type ObserveFunction, runObservation } from "../../../model/observed.ts";
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
-import { randomValueOf } from "../../../model/schema/random-value.ts";
+import { madeUpHistories, madeUpState } from "./made-up.ts";
 
 /**
  * The sizes of successive attempts to make a property false on random states. Each attempt makes up
@@ -45,7 +45,6 @@ export const isFalsified = (tables: Tables, property: CheckedProperty): boolean 
 
 const probe = (tables: Tables, property: CheckedProperty): "always-true" | "falsified" | null => {
   const { definition, name } = property;
-  if (definition.observation["history"] !== undefined) return null;
   const functions = [Reflect.get(definition, "holds"), ...Object.values(definition.observation)];
   // Made-up states would mislead whoever reads what such a function logs or collects.
   if (functions.some((part) => typeof part === "function" && seemsToHaveSideEffects(part)))
@@ -59,17 +58,35 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
   );
   const arity = propertyScope(property) === "step" ? 2 : 1;
 
+  const sources = nodes.map((node): Source => ({
+    role: node.role,
+    draw: () => [
+      madeUpState(tables, node, random),
+      { ...node.context, up: random.below(4) > 0, inboxEmpty: random.below(4) > 0 },
+    ],
+  }));
+  if (roles.includes("history")) {
+    // A property over facts observes a generated history, whose recorders are not the author's.
+    const { model } = tables.instance;
+    if (model.properties[declaredName(model, name)]?.claim !== undefined) return null;
+    const drawHistory = madeUpHistories(tables, random);
+    if (drawHistory === null) return null;
+    sources.push({ role: "history", draw: () => [drawHistory(), tables.instance.setting] });
+  }
+
   for (const { locals, states } of ROUNDS) {
-    const size = Math.max(2, Math.ceil(locals / nodes.length));
-    const pools = observedPools(tables, property, nodes, size, random);
+    const size = Math.max(2, Math.ceil(locals / sources.length));
+    const pools = observedPools(property, sources, size);
     if (pools === null) return null;
 
     const drawValues = (role: string) =>
       pools
-        .filter((_, at) => nodes[at]!.role === role)
+        .filter((_, at) => sources[at]!.role === role)
         .map((pool) => pool[random.below(pool.length)]);
     const drawState = (): object =>
-      Object.fromEntries(roles.map((role) => [role, drawValues(role)]));
+      Object.fromEntries(
+        roles.map((role) => [role, role === "history" ? drawValues(role)[0] : drawValues(role)]),
+      );
     const inputs = range(states).map(() => range(arity).map(drawState));
     const results = callAllInTime(`property ${name}`, inputs, (seen) => definition.holds(...seen));
 
@@ -80,54 +97,37 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
   return "always-true";
 };
 
+/** A node or the history variable, with a generator of the arguments of its observation. */
+interface Source {
+  readonly role: string;
+  readonly draw: () => Parameters<ObserveFunction>;
+}
+
 /**
- * Generates `size` random local states for each node, and returns the values that a property reads
+ * Generates `size` random states for each source, and returns the values that a property reads
  * from these states, canonicalised as in the search. Returns null if reading takes too long, or
- * throws on all states of some node.
+ * throws on all states of some source.
  */
 const observedPools = (
-  tables: Tables,
   { definition, name }: CheckedProperty,
-  nodes: readonly Node[],
+  sources: readonly Source[],
   size: number,
-  random: Random,
 ): readonly (readonly unknown[])[] | null => {
-  const inputs = nodes.flatMap((node) =>
+  const inputs = sources.flatMap(({ role, draw }) =>
     range(size).map(() => ({
-      look: definition.observation[node.role] as ObserveFunction,
-      state: madeUpState(tables, node, random),
-      context: { ...node.context, up: random.below(4) > 0, inboxEmpty: random.below(4) > 0 },
+      look: definition.observation[role] as ObserveFunction,
+      given: draw(),
     })),
   );
   // Each observed value is wrapped in a list, since a bare null stands for a call that has thrown.
-  const results = callAllInTime(`property ${name}`, inputs, ({ look, state, context }) => [
-    look(state, context),
-  ]);
+  const results = callAllInTime(`property ${name}`, inputs, ({ look, given }) => [look(...given)]);
   if (results === null) return null;
 
   const canonical = (result: unknown) =>
     orNull(() => deepFreeze(runObservation(() => result, { rule: name })) as unknown[] | null) ??
     [];
   const pools = asModelCode(name, () =>
-    nodes.map((_, at) => results.slice(at * size, (at + 1) * size).flatMap(canonical)),
+    sources.map((_, at) => results.slice(at * size, (at + 1) * size).flatMap(canonical)),
   );
   return pools.every((pool) => pool.length > 0) ? pools : null;
-};
-
-const madeUpState = ({ instance, steps }: Tables, node: Node, random: Random): object => {
-  const { index, shape } = node;
-  const known = steps.state(index, random.below(steps.localCount(index)));
-  const draw = (part: Node["shape"]) => randomValueOf(part, instance.setting.everyone, random);
-  // The probability that a field gets a random value. Squaring favours low rates, since a violation
-  // often needs most fields to keep realistic values.
-  const rate = random.next() ** 2;
-  const isMutated = (): boolean => random.next() < rate;
-
-  const mutate = (): object => {
-    if (shape.kind !== "struct") return isMutated() ? (draw(shape) as object) : known;
-    const fields = shape.fields.filter(isMutated).map((field) => [field.name, draw(field.shape)]);
-    return fields.length === 0 ? known : { ...known, ...Object.fromEntries(fields) };
-  };
-  const state = mutate();
-  return state === known ? known : (orNull(() => canonicalNodeState(node, state)) ?? known);
 };

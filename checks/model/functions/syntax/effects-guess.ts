@@ -14,12 +14,32 @@ const SUSPECT =
 /** Matches text that may be a coverage counter, such as `.s[3]++`. */
 const COUNTER = /\.[sf]\[\d+\]\+\+/;
 
+/** Matches innermost brackets, and text in quotes. */
+const NESTED = /\([^()[\]{}]*\)|\[[^()[\]{}]*\]|\{[^()[\]{}]*\}|"[^"\n]*"|'[^'\n]*'/g;
+
+const withoutNested = (text: string): string => {
+  const flatter = text.replaceAll(NESTED, "_");
+  return flatter === text ? text : withoutNested(flatter);
+};
+
+/** The variables that a text declares, such as `a` and `b` of `let a = max(c, d), b = 0`. */
+const declaredNames = (text: string): ReadonlySet<string | undefined> =>
+  new Set(
+    [...text.matchAll(/\b(?:const|let|var) /g)].flatMap(({ 0: keyword, index }) => {
+      const rest = withoutNested(text.slice(index + keyword.length));
+      const [declaration = ""] = rest.split(/[;)}]|(?<![,=\s])\s*\n(?!\s*[,.?:])/, 1);
+      return declaration
+        .split(",")
+        .flatMap((declarator) => /^\s*(\w+)/.exec(declarator)?.[1] ?? []);
+    }),
+  );
+
 /** Instrumented code gets the full test, since its coverage counters look like side effects. */
 export const seemsToHaveSideEffects = (callee: object): boolean => {
   const text = Function.prototype.toString.call(callee);
   if (COUNTER.test(text)) return findSideEffects(callee) !== "none";
 
-  const locals = new Set([...text.matchAll(/\b(?:const|let|var) (\w+)/g)].map(([, name]) => name));
+  const locals = declaredNames(text);
   const changed = [...text.matchAll(SUSPECT)].map(([, prefixed, name]) => prefixed ?? name);
   return changed.some((name) => !locals.has(name));
 };

@@ -1,11 +1,11 @@
 /** A mistake in a model, a property that cannot fail and a sample that misses a witness are no pass. */
 import { describe, expect, it } from "vitest";
-import { check, simulate } from "../../../../checks/index.ts";
+import { assertHolds, check, simulate } from "../../../../checks/index.ts";
 import { conclusionOfReport } from "../../../../checks/results/conclusion.ts";
 import tryConfirmCancel from "../../../../models/commit/try-confirm-cancel.ts";
 import { strategos, temporaryFolder, write } from "../../../cli/strategos.ts";
 import { type Edit, edited, LEASE, WEBHOOK } from "./designs.ts";
-import { modelOf } from "./load.ts";
+import { modelOf, runOn } from "./load.ts";
 
 const HOOK = 'to(nodes.receiver, "Hook", { id: node.last })';
 const RETRY = `(node.phase === "sending" ? become(node, ${HOOK}) : null)`;
@@ -84,6 +84,85 @@ describe("a property that cannot fail", () => {
     });
     expect(conclusionOfReport(report)).toBe("passed");
   });
+});
+
+/** A lock server that grants every request, so that two clients hold the lock. */
+const GRANTS_ALL = `import { always, become, int, Schema as S, vocabulary } from "strategos/model";
+const { model, observe, rules, to } = vocabulary({
+  roles: {
+    client: { state: S.Struct({ phase: S.Literal("idle", "waiting", "holding") }), requests: { Want: {} }, receives: { Grant: {} } },
+    server: { state: S.Struct({}), receives: { Ask: {} } },
+  },
+  history: S.Struct({ holders: int(0, 2) }),
+});
+const client = rules.client({
+  Want: ({ phase }, _, { nodes }) => (phase === "idle" ? become({ phase: "waiting" }, to(nodes.server, "Ask")) : null),
+  Grant: ({ phase }) => (phase === "waiting" ? become({ phase: "holding" }) : null),
+});
+const server = rules.server({ Ask: (node, { from }) => become(node, to(from, "Grant")) });
+export default model({
+  name: "lock", source: "none", population: () => ({ client: 2, server: 1 }),
+  initial: { client: () => [become({ phase: "idle" })], server: () => [become({})] },
+  rules: { client, server },
+  history: { initial: { holders: 0 }, record: { client: (past, _, { after }) => (after.phase === "holding" ? { holders: past.holders + 1 } : past) } },
+  properties: { mutex: always(observe({ history: ({ holders }) => holders }), ({ history }) => history <= 1) },
+  scenarios: { two: {} },
+});`;
+
+describe("a rule that no scenario fires", () => {
+  const DEAD = edited(GRANTS_ALL, ['phase === "waiting"', 'phase === "wait"']);
+
+  it.each([[[]], [["--all", "--jobs", "1"]], [["--fastest"]], [["--all", "--fastest"]]])(
+    "makes check %j of the only scenario vacuous",
+    async (options) => {
+      const { status, text } = await runOn(DEAD, "check", ...options);
+      expect(text).toContain("no scenario fires client.Grant");
+      expect(status).toBe(1);
+    },
+  );
+
+  it("fails an assertion that has checked every scenario, and no other", async () => {
+    const model = await modelOf(edited(DEAD, ["two: {}", "two: {}, again: {}"]));
+    await expect(assertHolds(model)).rejects.toThrow("no scenario fires client.Grant");
+    await expect(assertHolds(model, { scenario: "two" })).resolves.toBeUndefined();
+  });
+
+  it("is not dead if a bug fires it", async () => {
+    const rules = '{ client: { Grant: () => become({ phase: "holding" }) } }';
+    const bugs = `bugs: { eager: { breaks: "mutex", in: "two", length: 6, rules: ${rules} } },`;
+    const source = edited(DEAD, ["  scenarios: {", `  ${bugs}\n  scenarios: {`]);
+    expect((await runOn(source, "check")).status).toBe(0);
+  });
+});
+
+describe("a property over the history", () => {
+  it.each<Edit>([
+    ['after.phase === "holding"', 'after.phase === "held"'],
+    ["history <= 1", "history.holders !== 2"],
+    ["history <= 1", "history <= 2"],
+  ])("is vacuous with %s written as %s", async (...edit) => {
+    expect(await outcomeOf(edited(GRANTS_ALL, edit))).toEqual(["vacuous", "always-true"]);
+  });
+
+  it("passes if only a step that no run takes would change the history", async () => {
+    const source = edited(
+      GRANTS_ALL,
+      ["{ after }", "{ before, after }"],
+      ['after.phase === "holding"', 'before.phase === "idle" && after.phase === "holding"'],
+    );
+    expect(await outcomeOf(source)).toEqual(["passed"]);
+  });
+});
+
+it("a property that declares several variables at once is probed too", async () => {
+  const counting = `{ let waiting = Math.min(0, 1), holding = 0;
+    for (const phase of client) if (phase === "held") holding++; else waiting++;
+    return holding <= 1; }`;
+  const source = edited(GRANTS_ALL, [
+    "{ history: ({ holders }) => holders }), ({ history }) => history <= 1",
+    `{ client: ({ phase }) => phase }), ({ client }) => ${counting}`,
+  ]);
+  expect(await outcomeOf(source)).toEqual(["vacuous", "always-true"]);
 });
 
 it("a sample that misses a witness is no pass, until it is larger or accepted", async () => {
