@@ -47,8 +47,8 @@ const OF_RETRIES: readonly Mistake[] = [
   ["mutates a set", "refused", "it mutates its input", ["return become({ seen: add(node.seen, id),", "node.seen.add(id); return become({ seen: node.seen,"]],
   ["increments a field in place", "refused", "it mutates its input", ["applied: node.applied + 1", "applied: ++node.applied"]],
   ["sets a limit to 0", "vacuous", "no scenario fires sender.Retry", NO_RETRIES],
-  ["expects duplicates of a network that keeps the latest message", "passes", "the fault duplicate never happens to Hook", NO_RETRIES, ["faults: { drop: 1 }", 'faults: { duplicate: 1 }, network: { Hook: "latest" }']],
-  ["sets a budget to 0", "passes", "no faults", NO_RETRIES, ["drop: 1", "duplicate: 0"]],
+  ["expects duplicates of a network that keeps the latest message", "vacuous", "the fault duplicate never happens to Hook", NO_RETRIES, ["faults: { drop: 1 }", 'faults: { duplicate: 1 }, network: { Hook: "latest" }']],
+  ["sets a budget to 0", "vacuous", "no faults", NO_RETRIES, ["drop: 1", "duplicate: 0"]],
   ["misspells a fault", "refused", "duplicates", NO_RETRIES, ["drop: 1", "duplicates: 1"]],
   ["misspells a key of the scenario", "refused", "fault", NO_RETRIES, ["faults: { drop: 1 }", "fault: { duplicate: 1 }"]],
   ["forgets the return of a predicate", "refused", "expected true or false, actual undefined", [ONCE, `{ ${ONCE}; }`]],
@@ -77,7 +77,7 @@ const OF_LEASE: readonly Mistake[] = [
   ["has one client", "vacuous", `exclusive ${UNFAILING}`, ["clients: 2, ttl", "clients: 1, ttl"]],
   ["compares an observed boolean with a phase", "vacuous", `exclusive ${UNFAILING}`, ["client.filter(Boolean)", 'client.filter((phase) => phase === "granted")']],
   ["misspells a phase in an observation, and has no witness", "vacuous", `exclusive ${UNFAILING}`, ['phase === "granted" &&', 'phase === "Granted" &&'], ["    granted: sometimes(", "    // granted: sometimes("]],
-  ["declares a number where it means a countdown", "passes", "server.left never changes", ["server: { state: S.Struct({ left })", 'server: { state: S.Struct({ left: int(0, "ttl") })'], ["server: () => [become({ left: 0 })]", "server: () => [become({ left: 3 })]"], ["    granted: sometimes(", "    // granted: sometimes("]],
+  ["declares a number where it means a countdown", "vacuous", "server.left never changes", ["server: { state: S.Struct({ left })", 'server: { state: S.Struct({ left: int(0, "ttl") })'], ["server: () => [become({ left: 0 })]", "server: () => [become({ left: 3 })]"], ["    granted: sometimes(", "    // granted: sometimes("]],
   ["never enables a request", "vacuous", "granted is never met", ["left > 0\n", "left >= 0\n"]],
 ];
 
@@ -94,7 +94,7 @@ const OF_LOCK: readonly Mistake[] = [
 const OF_SAGA: readonly Mistake[] = [
   ["discards the result of add", "passes", "bank.charged and bank.refunded never change", ["Charge: (node, { from, order }) => become({ ...node, charged: add(node.charged, order) }, to(from, \"Charged\", { order }))", "Charge: (node, { from, order }) => { add(node.charged, order); return become(node, to(from, \"Charged\", { order })); }"], ['    "done-is-paid"', '    // "done-is-paid"']],
   ["assumes that messages arrive in order", "passes", "messages in order (fifo)", ["limits: { Retry: 1 }", 'limits: { Retry: 1 }, network: "fifo"']],
-  ["never arms its timeout", "passes", "no node ever sends Release or Refund", ['status.get(order) === "reserving" || status.get(order) === "charging"', 'status[order] === "reserving" || status[order] === "charging"']],
+  ["never arms its timeout", "vacuous", "no node ever sends Release or Refund", ['status.get(order) === "reserving" || status.get(order) === "charging"', 'status[order] === "reserving" || status[order] === "charging"']],
   ["iterates over a set with Object.keys", "passes", "what cancelled-is-free observes", ["[...charged]", "Object.keys(charged)"], ['    "done-is-paid"', '    // "done-is-paid"'], ["bank[0].every((order) => saga[0].get(order) === \"done\")", "bank[0].length === 0 && saga[0].size > 0"]],
   ["checks the end of runs that never end", "vacuous", "no reachable state is quiescent", ["timers: { Retry: { order },", "timers: { Tick: {}, Retry: { order },"], ["  Place: (", '  Tick: (node, _, { nodes }) => become(node, to(nodes.stock, "Release", { order: 1 })),\n  Place: ('], ["limits: { Retry: 1 }", "limits: { Retry: 1 }, caps: { copies: 1 }"]],
 ];
