@@ -7,6 +7,7 @@ import type { SilentRule } from "../../results/check-all-report.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import { caveatOfDeadRules } from "../../results/model-findings.ts";
 import type { CheckReport } from "../../results/report.ts";
+import { checkSubjects } from "./check-all.ts";
 import { type CheckRunner, runSequentially } from "./runner.ts";
 
 /** The options with which a check is no longer that of a scenario as it is written. */
@@ -46,7 +47,6 @@ export const refuseDeadRules = async (
       else yield { report, memory: host.memory() };
     }
   };
-  const { checkSubjects } = await import("./check-all.ts");
   let dead: readonly SilentRule[] = [];
   const { results } = await checkSubjects(
     [{ model, module: null }],
