@@ -22,7 +22,7 @@ const LINES = [
   "  rules: { node: {",
   '    Start: ({ n }, _, { peers }) => (n === 0 ? become({ n: 1 }, to(peers, "Go")) : null),',
   "    Go: ({ n }) => (n === 1 ? become({ n: 2 }) : null),",
-  "    Vote: ({ n }) => (n === 1 ? become({ n: 2 }) : null),",
+  "    Vote: ({ n }) => (n === 0 ? become({ n: 2 }) : null),",
   "  } },",
   "  obsolete: { node: { Go: ({ n }) => n === 2 } },",
   "  properties: { begins: eventually(seen, began) },",
@@ -134,7 +134,7 @@ describe("a model error that does not affect the verdict", () => {
     ["{ node: 3 }", "{ node: 3, nodes: 4 }", '14: population: unknown role "nodes"', 2],
     ["{ vote: Vote }", "{ from: int(0, 1) }", "19: node.Vote reads the sender instead of its", 2],
     [
-      "Vote: ({ n }) => (n === 1 ? become({ n: 2 }) : null)",
+      "Vote: ({ n }) => (n === 0 ? become({ n: 2 }) : null)",
       "Vote: (_, __, all) => all.quorumm ?? null",
       "19: context has no quorumm",
       2,
