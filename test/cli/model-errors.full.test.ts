@@ -146,7 +146,7 @@ describe("a model error that does not affect the verdict", () => {
 
   it.each([
     [[], "but toy.js:14: population"],
-    [["--all"], "warning  toy one  toy.js:14: population"],
+    [["--all"], "warning      toy one  toy.js:14: population"],
     [["--all", "--format", "markdown"], "- warning: `toy one  toy.js:14: population"],
   ])("is shown with the options %j", async (options, message) => {
     expect((await checked("{ node: 3 }", "{ node: 3, nodes: 4 }", ...options)).out).toContain(
