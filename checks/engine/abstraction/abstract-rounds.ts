@@ -13,7 +13,7 @@
 import { getOrCreate } from "../../base/collections.ts";
 import type { Node } from "../../model/instance.ts";
 import type { TurnContext } from "../rounds/inbox-reader.ts";
-import { Lookahead, type Prospect } from "../rounds/lookahead.ts";
+import { RoundLookahead, type Prospect } from "../rounds/lookahead.ts";
 import type { Start } from "../states/starts.ts";
 import { type Tables, traitorsInState } from "../states/tables.ts";
 import { AbstractTurns, type JoinedTurn } from "./abstract-turns.ts";
@@ -59,12 +59,12 @@ export interface AbstractVisit {
 export class AbstractRounds {
   readonly #tables: Tables;
   readonly #turns: AbstractTurns;
-  readonly #lookahead: Lookahead;
+  readonly #lookahead: RoundLookahead;
 
   constructor(tables: Tables) {
     this.#tables = tables;
     this.#turns = new AbstractTurns(tables);
-    this.#lookahead = new Lookahead(tables);
+    this.#lookahead = new RoundLookahead(tables);
   }
 
   /**

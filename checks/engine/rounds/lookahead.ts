@@ -16,7 +16,7 @@ import type { TurnContext } from "./inbox-reader.ts";
  */
 export type Prospect = "acts" | "listens" | "rests";
 
-export class Lookahead {
+export class RoundLookahead {
   readonly #sources: MemoSources;
   readonly #acts = new Map<string, boolean>();
   readonly #forgeries = new Map<string, readonly Forgery[]>();

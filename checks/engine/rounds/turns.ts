@@ -12,7 +12,7 @@ import { getOrCreate } from "../../base/collections.ts";
 import type { Node } from "../../model/instance.ts";
 import { type Draft, draftKey } from "./drafts.ts";
 import { InboxReader, type ReadingSources, type TurnInput } from "./inbox-reader.ts";
-import { Lookahead, type Prospect } from "./lookahead.ts";
+import { RoundLookahead, type Prospect } from "./lookahead.ts";
 
 /** One possible result of a node's step in a synchronous round. */
 export interface TurnOutcome {
@@ -50,7 +50,7 @@ export class Turns {
    */
   readonly counting: boolean;
   readonly #reader: InboxReader;
-  readonly #lookahead: Lookahead;
+  readonly #lookahead: RoundLookahead;
   readonly #sources: ReadingSources;
   /** For each set of traitors, the nodes that take a step in each synchronous round, in order. */
   readonly #turnOrders: readonly (readonly number[])[];
@@ -63,7 +63,7 @@ export class Turns {
     const { instance, coalitions, counting } = sources;
     this.counting = counting;
     this.#reader = new InboxReader(sources);
-    this.#lookahead = new Lookahead(sources);
+    this.#lookahead = new RoundLookahead(sources);
     this.#sources = sources;
     this.#findsSilentOutcomes =
       !counting &&
