@@ -135,6 +135,25 @@ describe("merge", () => {
     expect((await merge(...(await shardsOf("counter", 4)))).out).not.toContain("vacuous");
   });
 
+  it("leaves a rule open that fires in no shard, if --fastest has skipped deliveries", async () => {
+    const shortened = (await shardsOf("silent", 2)).map((file) => {
+      const document = fileOf(file);
+      const results = document.results.map((result) => ({
+        ...result,
+        fastest: [],
+        reduced: ["deadMessages"],
+      }));
+      return change(`shortened-${file}`, { ...document, results });
+    });
+    const { results } = JSON.parse((await merge(...shortened, "--json")).out);
+    expect(results).toContainEqual(
+      expect.objectContaining({
+        ok: false,
+        refused: [expect.objectContaining({ text: "one.Clear may never fire" })],
+      }),
+    );
+  });
+
   it("reprints an unsharded run, and concatenates several", async () => {
     const files = [await saved("counter", "whole.json"), await saved("silent", "other.json")];
     const one = await merge("whole.json");

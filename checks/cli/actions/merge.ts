@@ -1,5 +1,10 @@
 /** `strategos merge FILE...`: combines the results of several runs or shards into one report. */
-import { findDeadRules, markVacuous, withRuleSources } from "../../analyses/suite/dead-rules.ts";
+import {
+  findDeadRules,
+  markPossiblyDead,
+  markVacuous,
+  withRuleSources,
+} from "../../analyses/suite/dead-rules.ts";
 import { mergeReports, type ReportFile } from "../../analyses/suite/merge-reports.ts";
 import { UsageError } from "../../base/errors.ts";
 import { decodeJsonFile, readJson } from "../../io/files/json-file.ts";
@@ -25,16 +30,13 @@ export const runMerge = (files: readonly string[], flags: Flags<"merge">): Promi
       // Look for rules that fire in none of the model's checks. A shard runs only some of the
       // checks, so this has to wait until the shards are merged. An unsharded run has done it
       // already.
-      const deadRules = isSharded && hasAllChecks ? findDeadRules(modelResults) : [];
+      const isWhole = isSharded && hasAllChecks;
+      const deadRules = isWhole ? findDeadRules(modelResults) : [];
       print(reporter.silentRules(model, deadRules));
       // `merge` does not load the model, so each shard has recorded the source location of every
       // rule that it never saw fire. Drop the locations of the rules that another shard did fire.
-      results.push(
-        ...markVacuous(
-          isSharded ? withRuleSources(modelResults, deadRules) : modelResults,
-          deadRules,
-        ),
-      );
+      const located = isSharded ? withRuleSources(modelResults, deadRules) : modelResults;
+      results.push(...markVacuous(isWhole ? markPossiblyDead(located) : located, deadRules));
     }
 
     const run: CheckAllReport = {
