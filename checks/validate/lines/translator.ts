@@ -6,6 +6,7 @@
  */
 import { equal } from "../../../models/language/protocol.ts";
 import { unlessThrows, UsageError } from "../../base/errors.ts";
+import { parseDate } from "../../base/host/dates.ts";
 import { unknownName } from "../../base/names.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { fieldNamesOf } from "../../model/faults/restarts.ts";
@@ -276,7 +277,7 @@ export class Translator {
   #timestampOf({ value, fault }: ParsedLine): number | undefined {
     if (this.#setup.time !== null || fault !== undefined) return undefined;
     const at = linePartOf(this.#setup, "at", value);
-    const ms = typeof at === "string" ? Number(at) || Date.parse(at) : at;
+    const ms = typeof at === "string" ? Number(at) || parseDate(at) : at;
     return typeof ms === "number" && Number.isFinite(ms) ? ms : undefined;
   }
 
