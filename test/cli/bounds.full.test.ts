@@ -213,7 +213,7 @@ describe("bounds of a user's model", () => {
     "const { model, observe, rules } = vocabulary({",
     "  parameters: S.Struct({ nodes: int(2, 9), traitors: int(0, 1) }),",
     "  synchronous: true,",
-    "  roles: { voter: { state: S.Struct({ voted: int(0, 1), seed: int(0, 9) }) } },",
+    "  roles: { voter: { state: S.Struct({ voted: int(0, 2), seed: int(0, 9) }) } },",
     "});",
     `const voter = rules.voter({ Round: ${rule} });`,
     "const votes = observe({ voter: ({ voted }) => voted });",
@@ -253,7 +253,7 @@ describe("bounds of a user's model", () => {
   });
 
   it("exits with 2, a one-line error and the run to it if a rule is invalid", async () => {
-    const strays = "(node, { round }) => round === 0 ? become({ ...node, voted: 2 }) : null";
+    const strays = "(node, { round }) => round === 0 ? become({ ...node, voted: 3 }) : null";
     write(folder, "strays.ts", ...voters('traitors: "traitors",', strays));
     const { status, out, err } = await strategosHere(["bounds", "./strays.ts"], { cwd: folder });
     expect(status).toBe(2);

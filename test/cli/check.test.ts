@@ -185,7 +185,7 @@ describe("a user's model", () => {
     "    low: always(counts, ({ one }) => one.every((count) => count < 3)),",
     "    moves: sometimes(counts, ({ one }) => one.includes(1)),",
     "  },",
-    "  scenarios: { few: { parameters: { most: 2 } } }, bugs: {},",
+    "  scenarios: { few: { parameters: { most: 2 }, accepts: ['always-true'] } }, bugs: {},",
     "});",
   ];
   const add =

@@ -153,7 +153,11 @@ describe.concurrent("Ctrl-C", () => {
     const lines = stuck("rule", code).map((line) =>
       line.replace("n === 2 && nodes < 3) && n < 4", "n === 0 && nodes < 3) && n < 1e9"),
     );
-    write(cwd, "m.ts", ...lines.map((line) => line.replace("int(0, 9)", "int(0, 1e9)")));
+    write(
+      cwd,
+      "m.ts",
+      ...lines.map((line) => line.replace("int(0, 9)", "int(0, 1e9)").replace("<= 4", "<= 1e9")),
+    );
     const { status, out } = await strategos(["check", "--all", "m.ts", "--jobs", "2"], { cwd });
     expect(out).toMatch(
       /stop {2}m a {2}interrupted.*\nstop {2}m b .*\n +m.ts:4: one.Add: it has not/,

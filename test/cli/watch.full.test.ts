@@ -95,6 +95,7 @@ describe("check --watch", () => {
   it("works with --all, and aborts a search when its model changes", async () => {
     const endless = model
       .map((line) => line.replace("node: 1", "node: 12").replace("n < 4", "n < 10"))
+      .map((line) => line.replace("int(0, 9)", "int(0, 10)"))
       .map((line) => line.replace("./parts/limit.js", "./high.ts"))
       .map((line) => line.replace("(n < limit", "(console.error('asked'), n < limit"));
     save("high.ts", "export const limit = 9;");
