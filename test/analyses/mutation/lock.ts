@@ -59,5 +59,5 @@ export default model({
     "has-clients": always(phases, ({ client }) => client.length > 0 || client.includes("idle")),
     finishes: sometimes(phases, ({ client }) => client.every((phase) => phase === "done")),
   },
-  scenarios: { two: { parameters: {} } },
+  scenarios: { two: { parameters: {}, accepts: ["always-true"] } },
 });
