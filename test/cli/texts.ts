@@ -9,11 +9,11 @@ export const texts: readonly string[] = [
   "});",
   "const Add = ({ n }, _, { parameters: { most } }) =>",
   "  n < most ? become({ n: n + 1, text: `${n % 10}`.repeat(50_000) + n }) : null;",
-  "const others = [1, 2, 3, 4, 5, 6, 7].map((most) => [`few-${most}`, { parameters: { most } }]);",
+  "const others = [1, 2, 3, 4, 5, 6, 7].map((most) => [`few-${most}`, { parameters: { most }, accepts: ['only-witnesses'] }]);",
   "export default model({",
   '  name: "texts", source: "none", population: () => ({ one: 1 }),',
   '  initial: { one: () => [become({ n: 0, text: "" })] },',
   "  rules: { one: rules.one({ Add }) }, properties: {},",
-  "  scenarios: { many: { parameters: { most: 75 } }, ...Object.fromEntries(others) }, bugs: {},",
+  "  scenarios: { many: { parameters: { most: 75 }, accepts: ['only-witnesses'] }, ...Object.fromEntries(others) }, bugs: {},",
   "});",
 ];

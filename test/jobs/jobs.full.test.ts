@@ -32,7 +32,7 @@ const shared = (duty: string): readonly string[] => [
   "  return n < (nodes === 1 ? endAfter(n) : 3) ? become({ n: n + 1 }) : null;",
   "};",
   "const seen = observe({ one: ({ n }, { parameters }) => [parameters.nodes, n] });",
-  "const scenarioOf = (nodes) => ({ parameters: { nodes, traitors: 0 } });",
+  "const scenarioOf = (nodes) => ({ parameters: { nodes, traitors: 0 }, accepts: ['always-true'] });",
   "export default model({",
   '  name: "shared", source: "none", traitors: "traitors", population: () => ({ one: 1 }),',
   "  initial: { one: () => [become({ n: 0 })] },",

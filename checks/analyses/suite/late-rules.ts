@@ -41,6 +41,9 @@ export const mayMissFirings = (result: CheckResult): boolean =>
   isWonByRival(result) ||
   (result.fastest !== undefined && result.reduced?.includes("deadMessages") === true);
 
+/** A check that only a caveat refuses is as expected too, and its rules must not look dead. */
+const isAsExpected = ({ differences }: CheckResult): boolean => differences.length === 0;
+
 /** Returns the names of the rules that fire in some check, before or after its violation. */
 export const firedRulesOf = (results: readonly CheckResult[]): ReadonlySet<string> =>
   new Set(
@@ -69,7 +72,7 @@ export const markLateRules = async (
     const fired = firedRulesOf(marked);
     const missing = result.rules.map(({ rule }) => rule).filter((rule) => !fired.has(rule));
     const endedAtViolation =
-      result.ok && result.verdict === "violated" && result.method === "search";
+      isAsExpected(result) && result.verdict === "violated" && result.method === "search";
     if (!endedAtViolation || missing.length === 0 || result.states >= maxStates) continue;
 
     const late = await searchPastViolation(model, result, missing, limits);
@@ -80,7 +83,7 @@ export const markLateRules = async (
   }
 
   for (const [at, result] of results.entries()) {
-    if ((result.method !== "lemmas" && !isWonByRival(result)) || !result.ok) continue;
+    if ((result.method !== "lemmas" && !isWonByRival(result)) || !isAsExpected(result)) continue;
     const fired = firedRulesOf(marked);
     const isMissing = marked.some(({ rules }) => rules.some(({ rule }) => !fired.has(rule)));
     // A shard cannot know which rules the other shards miss.

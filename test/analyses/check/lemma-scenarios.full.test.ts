@@ -29,7 +29,7 @@ const modelText = (jumpsFrom: number, searched = "small: { parameters: { nodes: 
       "ends-low": atQuiescence(counts, ({ node }) => node[0] < 2),
     },
     scenarios: {
-      large: { parameters: { nodes: 2 }, method: "lemmas", skip: ["ends-low"] },
+      large: { parameters: { nodes: 2 }, method: "lemmas", skip: ["ends-low"], accepts: ["always-true"] },
       ${searched}
     },
   });`;
@@ -61,6 +61,14 @@ it("check --all reports a rule that fires in no scenario", async () => {
   const args = ["check", "jumps.mjs", "--all", "--jobs", "1"];
   const { status, report } = await reported<CheckAllReport>(args, { cwd });
   expect([status, deadRulesIn(report)]).toEqual([1, ["node.Jump"]]);
+});
+
+it("check --all does not call a rule dead that fires only in a refused check", async () => {
+  const cwd = project({ "jumps.mjs": modelText(2).replace(', accepts: ["always-true"]', "") });
+  const args = ["check", "jumps.mjs", "--all", "--jobs", "1"];
+  const { report } = await reported<CheckAllReport>(args, { cwd });
+  expect(report.results[0]).toMatchObject({ refused: [{ kind: "always-true" }] });
+  expect(deadRulesIn(report)).toEqual([]);
 });
 
 it("merge accepts a rule that fires only in the scenario with lemmas", async () => {

@@ -191,7 +191,7 @@ describe("a liveness property in synchronous rounds", () => {
   const model: Model = {
     ...oralMessages,
     properties: { safe: always({}, () => true), live },
-    scenarios: { loyal: { parameters: { nodes: 3, traitors: 0 } } },
+    scenarios: { loyal: { parameters: { nodes: 3, traitors: 0 }, accepts: ["always-true"] } },
     bugs: {},
   };
 

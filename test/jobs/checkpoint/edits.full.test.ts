@@ -31,7 +31,7 @@ export default model({
     Next: ({ step }, _, { parameters }) => step < parameters.last ? become({ step: after(step) }) : null,
   }) },
   properties: { fits: always(length, ({ node }) => node[0] <= CAPACITY) },
-  scenarios: { only: { parameters: {} } },
+  scenarios: { only: { accepts: ["always-true"], parameters: {} } },
 });`,
 };
 

@@ -75,7 +75,8 @@ describe("a checkpoint", () => {
     ["reads in a property", COMPUTED],
     ["copies", buffer("const { CAPACITY } = structuredClone(process.env);")],
   ])("is resumed only with the same variable, which the model %s", async (_, text) => {
-    const cwd = project({ "a.ts": text });
+    // No state of the buffer exceeds a capacity of 3.
+    const cwd = project({ "a.ts": text.replace("only: {", 'only: { accepts: ["always-true"],') });
     await run(cwd, ["a.ts", ...STOP], { CAPACITY: "3" });
     expect(await run(cwd, ["a.ts"], { CAPACITY: "1" })).toMatchObject(
       refusal("the environment variable CAPACITY has changed"),

@@ -118,12 +118,14 @@ describe("a checkpoint that the program wrote in format 1", () => {
   };
 
   it.each([
-    ["two-phase-commit", null],
-    ["named", NAMED],
-  ])("is resumed for %s", async (name, text) => {
-    const { status, out, err } = await resumed(name, text);
-    expect([status, err]).toEqual([0, expect.stringContaining("resuming from")]);
-    expect(JSON.parse(out).assumptions).toBeUndefined();
+    ["two-phase-commit", null, undefined],
+    // No state of the buffer exceeds a capacity of 3, so a fresh check is vacuous too.
+    ["named", NAMED, [expect.objectContaining({ kind: "always-true" })]],
+  ])("is resumed for %s", async (name, text, refusals) => {
+    const { out, err } = await resumed(name, text);
+    const { verdict, assumptions, refused } = JSON.parse(out);
+    expect(err).toContain("resuming from");
+    expect([verdict, assumptions, refused]).toEqual(["holds-within-bounds", undefined, refusals]);
   });
 
   it.each([

@@ -228,7 +228,8 @@ describe("the command", () => {
   });
 
   it("prints a command that finishes within the same limit, and has it in JSON", async () => {
-    const words = ["check", fileOf("many.js", MANY_NODES), "--param=nodes=8", "--max-states=300"];
+    const file = fileOf("many.js", { ...MANY_NODES, scenario: 'accepts: ["always-true"]' });
+    const words = ["check", file, "--param=nodes=8", "--max-states=300"];
     const { out } = await strategosHere(words);
     const [, command = ""] = /npx strategos (check .* --param nodes=\d.*)\n/.exec(out) ?? [];
     const again = await reported([...command.split(" "), "--max-states=300"]);
