@@ -183,7 +183,7 @@ describe("the editor", () => {
     expect(await page.locator(".ending").innerText()).toContain("errors.ts:8: clock.Tick");
   });
 
-  it("qualifies a doubtful pass", async () => {
+  it("refuses a doubtful pass, and names each doubt", async () => {
     const { page } = await open(url, { hash: await linkTo("doubts", "") });
     const expected = 'expect: { verdict: "violated", property: "early" }';
     const text = CLOCK.replace("! < 2", ' !== "2"')
@@ -191,7 +191,7 @@ describe("the editor", () => {
       .replace("day: {", `night: { parameters: {}, ${expected} }, day: {`);
 
     const ending = await check(page, text);
-    expect(ending).toMatch(/^PASS, 3 warnings[^]*also holds\s+in day/);
+    expect(ending).toMatch(/^INCOMPLETE, 2 warnings[^]*also holds\s+in day/);
     expect(ending).toContain("doubts.ts:8: clock.Tick calls become(...) here but never returns");
     expect(ending).toContain("early may be unable to fail");
     expect(ending).toContain("a failure is expected of scenario night");
