@@ -195,9 +195,9 @@ const hasOnlyUnansweredReads = (
   (object === "register" || object === "store") &&
   nilReads.length === 0 &&
   [operations, failed].some((calls) => calls.some(({ call }) => call.do === "read")) &&
-  operations.every(({ call, answer }) => answer === undefined || BLIND_WRITES.includes(call.do));
+  operations.every(({ call, answer }) => answer === undefined || BLIND_WRITES.has(call.do));
 
-const BLIND_WRITES: readonly string[] = ["write", "append"];
+const BLIND_WRITES: ReadonlySet<string> = new Set(["write", "append"]);
 
 /** The options of `checkHistory` after all defaults have been filled in. */
 type OrderOptions = CheckHistoryOptions & HistorySpec & { seconds: number; memory: number };

@@ -195,7 +195,13 @@ describe("a host that waits for ever in some runs", () => {
   it.for<[string, (host: Host) => unknown]>([
     ["an interval", () => setInterval(() => {}, 1000)],
     ["a timer that sets itself again", beat],
-    ["periodic calls", (host) => setInterval(host.remote("metrics", { put() {} }).put, 500)],
+    [
+      "periodic calls",
+      (host) => {
+        const metrics = host.remote("metrics", { put() {} });
+        setInterval(() => void metrics.put(), 500);
+      },
+    ],
   ])("is open in spite of %s", async ([, start]) =>
     expect(await refusedIn(withHeartbeat(start), { runs: 50 })).toEqual(["hung-host"]),
   );
@@ -243,7 +249,8 @@ describe("a host whose function never returns", () => {
   it("is open if only its callbacks take steps", async () => {
     const stuck = world((w) =>
       w.host("a", async (host) => {
-        setInterval(async () => await host.sleep(5), 100);
+        const nap = async () => await host.sleep(5);
+        setInterval(() => void nap(), 100);
         await new Promise(() => {});
       }),
     );
@@ -278,7 +285,7 @@ describe("a history that tests nothing", () => {
       w.linearizable("kept", { object: "set" as never });
       w.host("a", async (host) => {
         await w.record("a", { do: "read" }, () => []);
-        await w.record("a", { do: "add", value: 1 } as never, () => host.sleep(1));
+        await w.record("a", { do: "add", value: 1 }, () => host.sleep(1));
       });
     });
     expect((await simulate(unread, FEW)).vacuity).toEqual([expect.stringContaining("final read")]);
