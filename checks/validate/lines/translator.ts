@@ -6,7 +6,7 @@
  */
 import { equal } from "../../../models/language/protocol.ts";
 import { unlessThrows, UsageError } from "../../base/errors.ts";
-import { parseDate } from "../../base/host/dates.ts";
+import { parseDate } from "../../base/host/host.ts";
 import { unknownName } from "../../base/names.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { fieldNamesOf } from "../../model/faults/restarts.ts";

@@ -98,7 +98,7 @@ it.each([{}, { roundsVersion: 1 }, { roundsVersion: 2 }])(
 
     const { ok, differences, states } = await pinned(1);
     expect([ok, differences]).toEqual([false, [`states: expected 1, actual ${states}`]]);
-    expect((await pinned(states)).ok).toBe(true);
+    expect((await pinned(states)).differences).toEqual([]);
   },
 );
 
