@@ -1,7 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { adviceFor } from "../../../checks/analyses/check/advice.ts";
+import { selectionOf } from "../../../checks/analyses/check/identity.ts";
 import { range } from "../../../checks/base/collections.ts";
+import { host } from "../../../checks/base/host/host.ts";
+import { proveByAbstraction } from "../../../checks/engine/abstraction/abstraction.ts";
+import { limitsOf } from "../../../checks/engine/search/limits.ts";
+import { tablesOf } from "../../../checks/engine/states/tables.ts";
 import { bounds, check } from "../../../checks/index.ts";
+import { instanceOf } from "../../../checks/model/instance.ts";
+import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
 import type { CheckOptions } from "../../../checks/results/check-options.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import {
@@ -24,6 +31,18 @@ const abstracted = (model: Model, options: CheckOptions = {}) =>
   check(model, { ...options, method: "abstraction" });
 
 /**
+ * Whether the abstraction alone proves the properties. `check` follows it with searches that verify
+ * other things, and those would hide a violation that the abstraction has missed.
+ */
+const isProved = async (model: Model, options: CheckOptions = {}): Promise<boolean> => {
+  const instance = instanceOf(model, selectionOf(options));
+  const properties = propertiesOf(instance, options.properties, false);
+  const tables = tablesOf(instance, false);
+  const proof = await proveByAbstraction(tables, properties, limitsOf(options, host), host);
+  return proof?.stopped === null;
+};
+
+/**
  * Records the states and the final states of the abstraction, and searches for a reachable one that
  * is not among them. The verdict is null if there is no abstraction, or it reaches a limit.
  */
@@ -31,22 +50,23 @@ const coverageOf = async (model: Model, options: CheckOptions) => {
   const [states, finals] = [new Set<string>(), new Set<string>()];
   const look = (state: object, context: Context): string => nameOf(context, state);
   const all = Object.fromEntries(Object.keys(model.vocabulary.roles).map((role) => [role, look]));
-  const checked = (method: "abstraction" | "search", recorders: Model["properties"]) =>
-    check(
-      { ...model, properties: { ...model.properties, ...recorders } },
-      { ...options, method, properties: Object.keys(recorders) },
-    );
+  const recording = (recorders: Model["properties"]): Model => ({
+    ...model,
+    properties: { ...model.properties, ...recorders },
+  });
+  const selection = { ...options, properties: ["covered", "ends"] };
 
-  const { method, verdict } = await checked("abstraction", {
+  const recorder = recording({
     covered: always(all, (seen) => states.add(JSON.stringify(seen)).size > 0),
     ends: atQuiescence(all, (seen) => finals.add(JSON.stringify(seen)).size > 0),
   });
-  if (method !== "abstraction" || verdict !== "holds-within-bounds") return null;
+  if (!(await isProved(recorder, selection))) return null;
 
-  const search = await checked("search", {
+  const verifier = recording({
     covered: always(all, (seen) => states.has(JSON.stringify(seen))),
     ends: atQuiescence(all, (seen) => finals.has(JSON.stringify(seen))),
   });
+  const search = await check(verifier, { ...selection, method: "search" });
   return search.verdict;
 };
 
@@ -91,12 +111,23 @@ describe("an abstraction of rounds", () => {
   );
 
   it.each([
-    [1, "abstraction", "holds-within-bounds"],
-    [2, "search", "violated"],
-    [4, "search", "violated"],
-  ])("knows when traitors can use a signature: in round %i", async (opensIn, method, verdict) => {
+    [1, true],
+    [2, false],
+    [4, false],
+  ])("knows when traitors can use a signature: in round %i", async (opensIn, staysShut) => {
     const shut = always(guards, ({ guard }) => guard.every(({ isOpen }) => !isOpen));
-    expect(await abstracted(embassy({ shut }, opensIn))).toMatchObject({ method, verdict });
+    const model = embassy({ shut }, opensIn);
+
+    expect(await isProved(model)).toBe(staysShut);
+    expect((await abstracted(model)).verdict).toBe(staysShut ? "holds-within-bounds" : "violated");
+  });
+
+  it("has the states within a round", async () => {
+    const together = always(
+      guards,
+      ({ guard }) => guard[0]!.heard === null || guard[1]!.heard !== null,
+    );
+    expect(await isProved(embassy({ together }))).toBe(false);
   });
 });
 
