@@ -10,6 +10,7 @@ import { firstByCost } from "../../../checks/engine/search/cheapest.ts";
 import { countingTables, tablesOf } from "../../../checks/engine/states/tables.ts";
 import { initialOutcomes } from "../../../checks/model/initial.ts";
 import { instanceOf, type Instance } from "../../../checks/model/instance.ts";
+import { LAST_AWAITED_ROUND } from "../../../checks/results/constants.ts";
 import { readsIn, RoundRun } from "../../../checks/semantics/rounds/run.ts";
 import { always, become, int, vocabulary, type Model } from "../../../models/language/protocol.ts";
 import { calls } from "../../semantics/round-toys.ts";
@@ -93,7 +94,7 @@ const sequencesOf = (menu: readonly StrategyMessage[], max: number): StrategyMes
     : menu.flatMap((first) => sequencesOf(menu, max - 1).map((rest) => [first, ...rest]))),
 ];
 
-// Toy model of a switch: it toggles in round 0, and accepts a message in round 1 if it is off.
+// Toy model of a switch: it toggles in one round, and accepts a message in the next if it is off.
 
 const language = vocabulary({
   parameters: S.Struct({ traitors: int(0, 1) }),
@@ -108,33 +109,37 @@ const language = vocabulary({
 });
 const { observe, rules } = language;
 
-const switches: Model = language.model({
-  name: "switches",
-  source: "a corridor",
-  population: () => ({ clerk: 2, switch: 1 }),
-  traitors: "traitors",
-  initial: {
-    clerk: () => [become({})],
-    switch: () => [become({ on: false, noted: false })],
-  },
-  rules: {
-    clerk: rules.clerk({ Round: () => null }),
-    switch: rules.switch({
-      Note: ({ on, noted }, { round }) =>
-        round === 1 && !on && !noted ? become({ on, noted: true }) : null,
-      Up: (node, { round }) => (round === 0 && !node.on ? become({ ...node, on: true }) : null),
-      Down: (node, { round }) => (round === 0 && node.on ? become({ ...node, on: false }) : null),
-      Round: () => null,
-    }),
-  },
-  properties: {
-    unnoted: always(
-      observe({ switch: ({ noted }) => noted }),
-      (seen) => !seen.switch.includes(true),
-    ),
-  },
-  scenarios: { only: { parameters: { traitors: 1 } } },
-});
+const switchesIn = (first: number): Model =>
+  language.model({
+    name: "switches",
+    source: "a corridor",
+    population: () => ({ clerk: 2, switch: 1 }),
+    traitors: "traitors",
+    initial: {
+      clerk: () => [become({})],
+      switch: () => [become({ on: false, noted: false })],
+    },
+    rules: {
+      clerk: rules.clerk({ Round: () => null }),
+      switch: rules.switch({
+        Note: ({ on, noted }, { round }) =>
+          round === first + 1 && !on && !noted ? become({ on, noted: true }) : null,
+        Up: (node, { round }) =>
+          round === first && !node.on ? become({ ...node, on: true }) : null,
+        Down: (node, { round }) =>
+          round === first && node.on ? become({ ...node, on: false }) : null,
+        Round: () => null,
+      }),
+    },
+    properties: {
+      unnoted: always(
+        observe({ switch: ({ noted }) => noted }),
+        (seen) => !seen.switch.includes(true),
+      ),
+    },
+    scenarios: { only: { parameters: { traitors: 1 } } },
+  });
+const switches = switchesIn(0);
 
 // Toy model: a node counts the messages of round 1, and resets the count in round 2.
 
@@ -235,13 +240,25 @@ describe("a rule that fires prolongs a synchronous run, even if the round's net 
     expect(states).toBe(15 + 2 * 2);
   });
 
-  it("but a traitor that can wait for a rule need not toggle", async () => {
-    const { verdict, counterexample } = await check(switches);
-    expect(verdict).toBe("violated");
-    expect(counterexample).toMatchObject({ lies: 1, length: 1, minimal: true });
+  const messagesOf = async (model: Model) => {
+    const { counterexample } = await check(model);
     const said = counterexample!.steps.flatMap(({ round, reads }) =>
       reads.map(({ message }) => `${round} ${message!.tag}`),
     );
-    expect(said).toEqual(["1 Note"]);
+    expect(counterexample).toMatchObject({ lies: said.length, length: said.length, minimal: true });
+    return said;
+  };
+
+  it("so a traitor can toggle a switch to reach a round for which it cannot wait", async () => {
+    const last = LAST_AWAITED_ROUND;
+    expect(await messagesOf(switchesIn(last))).toEqual([
+      `${last} Up`,
+      `${last} Down`,
+      `${last + 1} Note`,
+    ]);
+  });
+
+  it("but a traitor that can wait for a rule need not toggle", async () => {
+    expect(await messagesOf(switches)).toEqual(["1 Note"]);
   });
 });

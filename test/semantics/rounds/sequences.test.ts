@@ -12,7 +12,12 @@ const never = (...log: readonly string[]) => ({
   never: always(heard, ({ listener }) => listener.every((other) => other.join() !== log.join())),
 });
 const TWICE = { notes: [[1]], listeners: 2, traitors: 1, copies: 2 };
-const REPEATED = calls({ ...TWICE, properties: never("speaker:1", "speaker:1") });
+/** Listeners accept only one note, so repetition matters here although order does not. */
+const REPEATED = calls({
+  ...TWICE,
+  takes: (_, note, round) => note === 1 && round === 1,
+  properties: never("speaker:1", "speaker:1"),
+});
 const REORDERED = calls({
   notes: [[0, 1]],
   listeners: 2,
@@ -30,6 +35,8 @@ describe.each([
   it("has the fewest lies, and marks them", async () => {
     const { counterexample } = await check(model);
     expect(counterexample).toMatchObject({ lies, length: 2, minimal: true });
+    // The first search must find it, and not a later one that verifies the order of inboxes.
+    expect(counterexample!.relaxed).toBeUndefined();
     expect(
       counterexample!.steps.flatMap(({ reads }) => reads).filter(({ lie }) => lie),
     ).toHaveLength(lies);
