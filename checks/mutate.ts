@@ -21,8 +21,9 @@ import type { CheckReport } from "./results/report.ts";
  */
 export const checkAndMutate = async (
   model: Model,
-  options: CheckOptions = {},
+  given: CheckOptions = {},
 ): Promise<CheckReport> => {
+  const options = { ...given, probeProperties: given.probeProperties ?? true };
   if (options.mutate !== true) return check(model, options);
 
   const { assertMutable, withMutation } = await import("./analyses/mutation/mutation.ts");

@@ -53,5 +53,6 @@ export async function simulateSubject(
     throw new UsageError(
       "faults: simulate takes a model's faults from its scenario; add them there",
     );
-  return simulate(subject, options);
+  const { probeProperties = true }: SimulateOptions = options;
+  return simulate(subject, { ...options, probeProperties });
 }

@@ -173,7 +173,6 @@ export const agreements: readonly Agreement[] = [
       parameters: { nodes: 4, traitors: 0, rounds: 3 },
       limits: { ProposeTimeout: 3, PrevoteTimeout: 5, PrecommitTimeout: 6 },
       countsVotes: true,
-      accepts: ["only-counting"],
     },
     lies: { rounds: 1 },
   },

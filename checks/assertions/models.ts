@@ -227,7 +227,6 @@ const runCheck = async (model: Model, options: AssertionOptions) => {
   const { verbose: _, ...checkOptions } = options;
   const checked = await checkAndMutate(model, {
     onPile: (channel) => warnOfUnboundedChannel(model.name, channel),
-    probeProperties: true,
     ...checkOptions,
   });
   const report = await diagnose(model, checkOptions, checked);

@@ -11,7 +11,7 @@ import type { BoundsReport, Cell } from "../results/bounds-report.ts";
 import type { LimitOptions, CheckOptions, Progress } from "../results/check-options.ts";
 import type { CheckReport, UnboundedChannel } from "../results/report.ts";
 import type { ScenesOptions, ScenesReport } from "../results/scenes-report.ts";
-import { refusedFieldOfChecks } from "../results/model-caveats.ts";
+import { caveatsOfReport, refusalsInScenario } from "../results/model-caveats.ts";
 import { fastestMethod, MAX_SEARCHED_STRATEGIES } from "../analyses/check/method.ts";
 import { scenes } from "../analyses/scenes/scenes.ts";
 import { type CheckRunner, runSequentially, type SuiteCheck } from "../analyses/suite/runner.ts";
@@ -137,8 +137,22 @@ export const boundsWith = async (
     return results.get(plan) ?? { ...plan.blank, verdict: "budget-exceeded", interrupted: true };
   });
   const varied = isNodesByTraitors ? {} : { axes };
-  const refusals = refusedFieldOfChecks(model, [...reports.values()], strict);
+  const refusals = refusalsOfGrid(model, [...reports.values()], strict);
   return { version: 1, model: model.name, bug: options.bug ?? null, ...varied, cells, ...refusals };
+};
+
+/** The smallest sizes of a grid may test nothing, as long as a larger one does. */
+const refusalsOfGrid = (model: Model, reports: readonly CheckReport[], isStrict = false) => {
+  const passes = reports.filter(({ verdict }) => verdict === "holds-within-bounds");
+  if (passes.length === 0) return {};
+
+  const ofPasses = passes.map((report) => caveatsOfReport(model, report, isStrict));
+  const isInAll = (kind: string): boolean =>
+    ofPasses.every((caveats) => caveats.some((caveat) => caveat.kind === kind));
+  const caveats = ofPasses
+    .flat()
+    .filter((caveat) => caveat.class !== "vacuous" || isInAll(caveat.kind));
+  return refusalsInScenario(model, passes[0]!.scenario, caveats);
 };
 
 /**

@@ -94,9 +94,10 @@ export const createCellProver = async (model: Model, options: ProveOptions) => {
     };
     const isPass = report.verdict === "holds-within-bounds";
     const warnings = isPass && warningFields(await session.findWarningsAt(size));
+    const notes = isPass && session.unfailing.length > 0 && { unexercised: session.unfailing };
     const seconds = host.now() - startTime;
     startTime += seconds;
-    return { report: { ...report, seconds, ...warnings }, ...(fields && { fields }) };
+    return { report: { ...report, seconds, ...warnings, ...notes }, ...(fields && { fields }) };
   };
 };
 

@@ -7,7 +7,7 @@ import { RoundKnowledge } from "../semantics/adversary/knowledge.ts";
 import type { StrategyMessage } from "../semantics/adversary/strategy.ts";
 import { messageEvent, NONE, roundEvent } from "../semantics/network/events.ts";
 import { minRounds, MAX_ROUNDS, RoundRun } from "../semantics/rounds/run.ts";
-import { actsLater } from "../semantics/rounds/waiting.ts";
+import { actsLater, firstAwaitableRound } from "../semantics/rounds/waiting.ts";
 import { roundTraceOf } from "../semantics/traces/round-counterexample.ts";
 import type { Comparer } from "./comparer.ts";
 import { Lockstep, type RunStart } from "./lockstep.ts";
@@ -49,6 +49,8 @@ export class LockstepRounds extends Lockstep<LinkLie> {
   #nextInboxes: number[][];
   #round = 0;
   #anyRuleFired = false;
+  /** The traitors keep the run going until this round. */
+  #waitsUntil = 0;
 
   constructor(comparer: Comparer, start: RunStart) {
     super(comparer, start);
@@ -65,8 +67,13 @@ export class LockstepRounds extends Lockstep<LinkLie> {
     }
   }
 
-  /** Executes all rounds, stopping at the first difference between model and implementation. */
-  play(source: LieSource): this {
+  /**
+   * Executes rounds until the run ends, or the implementation differs from the model. After an end,
+   * a further call continues the run.
+   * @param waitsUntil the round until which the traitors wait, through rounds in which no rule fires.
+   */
+  play(source: LieSource, waitsUntil = 0): this {
+    this.#waitsUntil = waitsUntil;
     const { instance } = this.memos;
     while (this.divergence === null && this.#round < MAX_ROUNDS) {
       this.#anyRuleFired = false;
@@ -77,9 +84,25 @@ export class LockstepRounds extends Lockstep<LinkLie> {
       // A round in which no rule fires normally ends the run. But a traitor may be holding a
       // message back for a later round, so play at least as many rounds as the longest run without
       // traitors has.
-      if (!this.#anyRuleFired && this.#round >= minRounds(instance) && !this.#actsLater()) break;
+      const isWaiting = this.#round < minRounds(instance) || this.#round <= waitsUntil;
+      if (!this.#anyRuleFired && !isWaiting && !this.#actsLater()) break;
     }
     return this;
+  }
+
+  /** For a run that has ended, the next round in which a loyal node listens to a traitor, if any. */
+  get awaitableRound(): number | null {
+    if (this.divergence !== null) return null;
+    const { instance, steps } = this.memos;
+    const states = this.byNode.map(({ local }, node) => steps.state(node, local));
+    const signatures = this.#signatures.by(this.#round);
+    return firstAwaitableRound(
+      instance,
+      new Set(this.start.traitors),
+      states,
+      this.#round,
+      signatures,
+    );
   }
 
   #actsLater(): boolean {
@@ -91,7 +114,7 @@ export class LockstepRounds extends Lockstep<LinkLie> {
   }
 
   trace(turns: number): Counterexample {
-    const strategy = { ...this.start, said: this.#traitorMessages };
+    const strategy = { ...this.start, said: this.#traitorMessages, waitsUntil: this.#waitsUntil };
     return roundTraceOf(new RoundRun(this.memos.instance, strategy), turns);
   }
 
@@ -103,7 +126,7 @@ export class LockstepRounds extends Lockstep<LinkLie> {
       envelopes.receiver(envelope) === to;
     const source: LieSource = (link) =>
       lies.filter(({ drop, add }) => isOnLink(link, (drop ?? add)!)).map((lie) => () => lie);
-    return new LockstepRounds(this.comparer, this.start).play(source);
+    return new LockstepRounds(this.comparer, this.start).play(source, this.#waitsUntil);
   }
 
   #playTurn(node: Node, source: LieSource): void {

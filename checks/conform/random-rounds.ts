@@ -1,7 +1,8 @@
 /**
  * Random Byzantine strategies for conformance tests of synchronous models. A traitor follows the
  * protocol except for its deviations: dropped, altered or added messages. Shrinking removes
- * deviations, and so moves towards honest behaviour.
+ * deviations, and so moves towards honest behaviour. When a run has ended, the traitors may wait for
+ * a round in which a loyal node listens to them, as they do in a search.
  */
 import * as fc from "fast-check";
 import type { Instance } from "../model/instance.ts";
@@ -33,7 +34,12 @@ interface Deviation {
 
 interface RandomStrategy extends RandomStart {
   readonly deviations: readonly Deviation[];
+  /** For each time that the traitors wait, their deviations. Round 0 is then the awaited round. */
+  readonly waits: readonly (readonly Deviation[])[];
 }
+
+/** The most times that the traitors wait in one run. */
+const MAX_WAITS = 8;
 
 /**
  * The upper bound of the random index that selects which message a traitor drops, alters or adds.
@@ -49,14 +55,30 @@ export const randomRounds = (
   const coalition = fc.nat(coalitions - 1);
   return {
     arbitraryOf: (steps) =>
-      fc.record({ coalition, starts, deviations: deviationsOf(instance, steps) }),
+      fc.record({
+        coalition,
+        starts,
+        deviations: deviationsOf(instance, steps),
+        waits: fc.array(deviationsOf(instance, steps), { maxLength: MAX_WAITS }),
+      }),
     play: (strategy) => {
       const memos = emptyMemos(instance);
       const start = chosen(strategy);
-      const deviations: Deviation[] = [];
       const run = new LockstepRounds(new Comparer(memos, adapter), start);
-      run.play(liesOf(memos, start, strategy.deviations, deviations));
-      return { run, effective: { ...strategy, deviations } };
+      const playFrom = (round: number, given: readonly Deviation[]): readonly Deviation[] => {
+        const effective: Deviation[] = [];
+        run.play(liesOf(memos, start, round, given, effective), round);
+        return effective;
+      };
+
+      const deviations = playFrom(0, strategy.deviations);
+      const waits: (readonly Deviation[])[] = [];
+      for (const late of strategy.waits) {
+        const round = run.awaitableRound;
+        if (round === null) break;
+        waits.push(playFrom(round, late));
+      }
+      return { run, effective: { ...strategy, deviations, waits } };
     },
   };
 };
@@ -77,11 +99,13 @@ const deviationsOf = (instance: Instance, steps: number): fc.Arbitrary<readonly 
 
 /**
  * Converts random deviations into concrete lies (dropped, altered or added messages).
+ * @param firstRound the round from which the deviations count theirs.
  * @param effective receives the deviations that actually change a message.
  */
 const liesOf = (
   memos: ModelMemos,
   { traitors: traitorList }: RunStart,
+  firstRound: number,
   deviations: readonly Deviation[],
   effective: Deviation[],
 ): LieSource => {
@@ -91,7 +115,9 @@ const liesOf = (
     deviations
       .filter(
         ({ round, from, to }) =>
-          round === link.round && traitorList[from] === link.from && loyal[to] === link.to,
+          firstRound + round === link.round &&
+          traitorList[from] === link.from &&
+          loyal[to] === link.to,
       )
       .map((deviation) => (messages) => {
         const lie = lieOf(memos, traitors, link, messages, deviation);

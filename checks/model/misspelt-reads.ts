@@ -25,7 +25,7 @@ const contextPrototypes = new WeakMap<Set<string>, object>();
 export const misspeltReadsOf = (parameters: object): Set<string> =>
   readsByPrototype.get(Object.getPrototypeOf(parameters) as object) ?? new Set();
 
-/** The same as warnings. They are kept as texts, which is how checkpoints store them. */
+/** Returns the misspelt reads as warnings. The reads are kept as texts, as checkpoints store them. */
 export const misspeltReadWarningsOf = (parameters: object): readonly ModelWarning[] =>
   Array.from(misspeltReadsOf(parameters), (whole) => {
     const at = whole.lastIndexOf("; ");

@@ -302,7 +302,10 @@ const classOf = ({ kind, verification }: Assumption): CaveatClass =>
 /** The assumptions that only random tests support. */
 const SAMPLE_KINDS = new Set<AssumptionKind>(["recursion", "sampled-runs", "sampled-sizes"]);
 
-/** Returns the caveats of a verdict. It reads `assumptions`, since `assumed` also has those of other properties. */
+/**
+ * Returns a caveat for each assumption of a verdict. `assumed` only supplies their kinds, since it
+ * also lists what other properties assume.
+ */
 export const caveatsOfAssumptions = ({
   assumptions = [],
   assumed = [],

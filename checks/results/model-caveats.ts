@@ -5,13 +5,9 @@
  * treats a result from a cache or a queue like a fresh one.
  */
 import type { Model, Scenario } from "../../models/language/protocol.ts";
-import {
-  ASSUMPTION_KINDS,
-  type AssumptionFields,
-  caveatsOfAssumptions,
-  UNNAMED,
-} from "./assumptions.ts";
+import { ASSUMPTION_KINDS, caveatsOfAssumptions, UNNAMED } from "./assumptions.ts";
 import { acceptsLine, type Caveat, refusalsOf } from "./caveats.ts";
+import { conclusionOf } from "./conclusion.ts";
 import { ACCEPTABLE_FINDINGS, caveatsOfFindings, caveatsOfSchedules } from "./model-findings.ts";
 import { UNDECIDED_MUTANT } from "./mutants.ts";
 import type { ProveReport, ResilienceReport } from "./prove-report.ts";
@@ -21,7 +17,7 @@ import type { SimulateReport } from "./simulate-report.ts";
 const SKIPPED = "skipped-properties";
 const UNCHECKED = "unchecked-property";
 
-/** The kinds of entry in a report's field `sampled`. They test the language's contract, and are details. */
+/** The kinds of entry in a report's field `sampled`. They refuse no pass, but `accepts` may list them. */
 const SANITY_CHECKS = ["dense-time", "purity"];
 
 /** The names that a scenario may list in `accepts`. */
@@ -37,71 +33,20 @@ export const ACCEPTABLE_NAMES: readonly string[] = [
 
 type Refusals = Pick<CheckReport, "refused">;
 
+type ModelReport = CheckReport | SimulateReport | ProveReport | ResilienceReport;
+
 /**
- * Returns the field `refused` of a check's report; no field if its verdict stands.
+ * Returns the field `refused` of a report; no field if its verdict stands.
  * @param isStrict whether a property that the scenario skips is left open too.
  */
-export const refusedField = (model: Model, report: CheckReport, isStrict = false): Refusals =>
-  refusedFieldOfChecks(model, [report], isStrict);
-
-/** Like `refusedField`, for checks of one scenario, such as those of a grid. */
-export const refusedFieldOfChecks = (
-  model: Model,
-  reports: readonly CheckReport[],
-  isStrict = false,
-): Refusals => {
-  const name = reports[0]?.scenario;
-  if (name === undefined) return {};
-  const ofPasses = reports
-    .filter(({ verdict }) => verdict === "holds-within-bounds")
-    .map((report) => caveatsOf(report, model.scenarios[name], isStrict));
-  // The smallest sizes of a grid may test nothing, as long as a larger one does.
-  const counts = (caveat: Caveat): boolean =>
-    caveat.class !== "vacuous" ||
-    ofPasses.every((others) => others.some(({ kind }) => kind === caveat.kind));
-  return refusalsInScenario(model, name, ofPasses.flat().filter(counts));
-};
-
-/** Like `refusedField`, for the report of `prove` or of `bounds --for-all`. */
-export const refusedFieldOfProof = (
-  model: Model,
-  report: ProveReport | ResilienceReport,
-): Refusals =>
-  report.verdict === "proved"
-    ? refusalsInScenario(model, report.scenario, [
-        ...caveatsOfFindings(report),
-        ...caveatsOfAssumptions(report),
-      ])
-    : {};
-
-/** Like `refusedField`, for random runs of a model. */
-export const refusedFieldOfSimulation = (model: Model, report: SimulateReport): Refusals =>
-  report.verdict === "nothing-found"
-    ? refusalsInScenario(model, report.scenario, [
-        ...caveatsOfFindings(report),
-        ...caveatsOfAssumptions(report),
-        ...caveatsOfSchedules(report),
-      ])
-    : {};
-
-/** Like `refusedField`, for an analysis that has only the assumptions of a pass. */
-export const refusedFieldOfAssumptions = (
-  model: Model,
-  scenario: string,
-  fields: AssumptionFields,
-): Refusals => refusalsInScenario(model, scenario, caveatsOfAssumptions(fields));
+export const refusedField = (model: Model, report: ModelReport, isStrict = false): Refusals =>
+  refusalsInScenario(model, report.scenario, caveatsOfReport(model, report, isStrict));
 
 /**
- * Like `refusedField`, for a variant that `compare` or `split-brain` has derived from the scenario
- * that it compares. The variant's properties and faults are not the user's, so they may test nothing.
+ * Like `refusedField`, for caveats that the caller has chosen.
+ * @param place what a remedy calls the scenario.
  */
-export const refusedFieldOfVariant = (model: Model, report: CheckReport): Refusals => {
-  const caveats = caveatsOf(report, model.scenarios[report.scenario], false);
-  const ofModel = caveats.filter((caveat) => caveat.class !== "vacuous");
-  return refusalsInScenario(model, report.scenario, ofModel, "the compared scenario");
-};
-
-const refusalsInScenario = (
+export const refusalsInScenario = (
   { scenarios }: Model,
   name: string,
   caveats: readonly Caveat[],
@@ -112,19 +57,22 @@ const refusalsInScenario = (
     edit: (kinds) => `add ${acceptsLine(kinds)} to ${place}`,
   });
 
-const caveatsOf = (
-  report: CheckReport,
-  scenario: Scenario | undefined,
-  isStrict: boolean,
+/** Returns the caveats of a report that has found no violation, and none for any other report. */
+export const caveatsOfReport = (
+  { scenarios }: Model,
+  report: ModelReport,
+  isStrict = false,
 ): readonly Caveat[] => {
-  const { verdict, properties } = report;
-  if (verdict === "budget-exceeded" || verdict === "invalid-model") return [];
-  // An expected failure passes too, but it does not claim that any property holds.
-  if (verdict !== "holds-within-bounds") return caveatsOfFindings(report);
+  if (conclusionOf(report.verdict) !== "passed") return [];
+
+  const common = [...caveatsOfFindings(report), ...caveatsOfAssumptions(report)];
+  if ("random" in report) return [...common, ...caveatsOfSchedules(report)];
+  if ("queries" in report) return common;
+
+  const scenario = scenarios[report.scenario];
   return [
-    ...caveatsOfFindings(report),
-    ...caveatsOfAssumptions(report),
-    ...properties.flatMap((property) => caveatsOfProperty(property, scenario, isStrict)),
+    ...common,
+    ...report.properties.flatMap((property) => caveatsOfProperty(property, scenario, isStrict)),
   ];
 };
 

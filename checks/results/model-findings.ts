@@ -1,6 +1,6 @@
 /** The caveats that come from a report's warnings and notes, as opposed to its assumptions. */
 import { listed } from "../base/text.ts";
-import { type Caveat, type CaveatKind, mistake, open } from "./caveats.ts";
+import { type Caveat, type CaveatKind, mistake, open, refusalsOf } from "./caveats.ts";
 import { type AnyVerdict, conclusionOf } from "./conclusion.ts";
 import { ACCEPTABLE_NOTES, caveatsOfNotes } from "./notes.ts";
 import type { CheckReport } from "./report.ts";
@@ -39,7 +39,7 @@ const findingOf = (kind: keyof typeof FINDINGS, names: readonly string[] = []): 
   ...FINDINGS[kind].word(names),
 });
 
-/** A rule that no check of its model fires cannot be accepted: its code is untested. */
+/** The caveat for rules that no check of their model fires. `accepts` cannot list it. */
 export const caveatOfDeadRules = (rules: readonly string[]): Caveat => ({
   kind: "dead-rule",
   class: "vacuous",
@@ -54,7 +54,7 @@ export const caveatOfPossiblyDeadRules = (rules: readonly string[]): Caveat => (
   remedy: "raise the limit that ended the full search, or check without --fastest",
 });
 
-/** The kinds of warning and note that a scenario may list in `accepts`. */
+/** The kinds of warning, note and finding that a scenario may list in `accepts`. */
 export const ACCEPTABLE_FINDINGS: readonly string[] = [
   ...new Set([
     ...ACCEPTABLE_WARNINGS,
@@ -64,7 +64,9 @@ export const ACCEPTABLE_FINDINGS: readonly string[] = [
 ];
 
 /** The fields that reports of `check`, `simulate` and `prove` have for their findings. */
-interface Findings extends Partial<Pick<CheckReport, "bug" | "mutant" | "warned" | "unexercised">> {
+export interface Findings extends Partial<
+  Pick<CheckReport, "bug" | "mutant" | "warned" | "unexercised" | "refused">
+> {
   readonly verdict: AnyVerdict;
   readonly rounding?: Readings;
 }
@@ -89,6 +91,14 @@ export const caveatsOfFindings = (report: Findings): readonly Caveat[] => {
     ...(rounding === undefined ? [] : caveatsOfReadings(rounding)),
   ];
 };
+
+/** Returns the findings that would refuse a report's pass, had its scenario not accepted them. */
+export const acceptedFindingsOf = (report: Findings): readonly Caveat[] =>
+  caveatsOfFindings(report).filter(
+    (caveat) =>
+      refusalsOf([caveat]).refused !== undefined &&
+      !report.refused?.some(({ kind }) => kind === caveat.kind),
+  );
 
 /** A formula with two readings is harmless only if both are known to give the same result. */
 const caveatsOfReadings = ({ exact, integer }: Readings): readonly Caveat[] => {

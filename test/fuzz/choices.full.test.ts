@@ -1,6 +1,6 @@
 /** Tests the engine against the reference explorer, on random models whose rules choose. */
 import { expect, it } from "vitest";
-import { check } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
 import { runs } from "../support/tiers.ts";
 import { runAllLiveness } from "./liveness/runs.ts";
 import { choosingRecipes, randomByzantineRecipe, randomRecipe } from "./models.ts";

@@ -2,7 +2,7 @@
  * Tests the engine against brute-force enumeration of Byzantine messages, on a few random models.
  */
 import { describe, expect, it } from "vitest";
-import { check } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
 import { referenceResult, differencesIn } from "./rounds/compare.ts";
 import { FEATURES } from "./rounds/features.ts";
 import type { Recipe } from "./rounds/recipe.ts";

@@ -1,6 +1,6 @@
 /** Tests the engine against the reference explorer, on a few random models of `npm run fuzz`. */
 import { describe, expect, it } from "vitest";
-import { check } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
 import { compare, type InjectedBug } from "./compare.ts";
 import { runAll } from "./runs.ts";
 import { FEATURES } from "./features.ts";

@@ -1,6 +1,6 @@
 /** Tests the `lossy` reduction against explicit drop actions, on the same random models. */
 import { describe, expect, it } from "vitest";
-import { check } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
 import type { Model, Scenario } from "../../models/language/protocol.ts";
 import { prngOf } from "./prng.ts";
 import { modelOf } from "./interpret.ts";

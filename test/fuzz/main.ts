@@ -13,7 +13,7 @@
  *     npm run fuzz -- --promises            only liveness properties
  */
 import { parseArgs } from "node:util";
-import { check } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
 import { compare } from "./compare.ts";
 import { FEATURES, TIME_FEATURES, TRAITOR_FEATURES } from "./features.ts";
 import { explain, type ModelFamily } from "./explain.ts";

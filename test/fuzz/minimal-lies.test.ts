@@ -1,7 +1,7 @@
 /** Tests the fewest lies, of the engine and of its oracle, against hand-computed counts. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { check } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
 import {
   always,
   become,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { check, type CheckReport } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
+import type { CheckReport } from "../../checks/index.ts";
 import { prngOf } from "./prng.ts";
 import { modelOf } from "./interpret.ts";
 import { randomRecipe, randomByzantineRecipe } from "./models.ts";

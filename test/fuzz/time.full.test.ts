@@ -1,6 +1,6 @@
 /** Tests the engine against the reference explorer, on a few models of `npm run fuzz -- --time`. */
 import { expect, it } from "vitest";
-import { check } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
 import { runs } from "../support/tiers.ts";
 import { TIME_FEATURES } from "./features.ts";
 import { runAll } from "./runs.ts";

@@ -1,6 +1,7 @@
 /** Laws that compare the search with the naive adversary, and with itself in another layout. */
 import { strict as assert } from "node:assert";
-import { check, type CheckOptions, type CheckReport, replay } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
+import { type CheckOptions, type CheckReport, replay } from "../../checks/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { exploreNaively } from "../naive/adversary.ts";
 import { TooMuchWork } from "../naive/closure.ts";

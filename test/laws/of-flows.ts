@@ -1,7 +1,7 @@
 /** The law of proofs by flows: across rounds, the solver allows all that the plain search reaches. */
 import { strict as assert } from "node:assert";
 import { groupedBy } from "../../checks/base/collections.ts";
-import { check } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
 import { findPossibleSteps } from "../../checks/proofs/prove/activity/possible-steps.ts";
 import { isSize } from "../../checks/proofs/prove/encoding/terms.ts";
 import { Family } from "../../checks/proofs/prove/family.ts";

@@ -1,6 +1,7 @@
 /** Metamorphic laws of temporal formulas. */
 import { strict as assert } from "node:assert";
-import { check, type CheckReport, follow, simulate } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
+import { type CheckReport, follow, simulate } from "../../checks/index.ts";
 import type { Model, Property } from "../../models/language/protocol.ts";
 import { formulaOver, randomTree, treeText } from "../fuzz/liveness/formulas.ts";
 import { randomGraph } from "../fuzz/liveness/graphs.ts";

@@ -1,6 +1,6 @@
 /** The laws of the method of lemmas: it proves nothing that the plain search refutes. */
 import { strict as assert } from "node:assert";
-import { check } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
 import {
   always,
   alwaysStep,

@@ -1,6 +1,7 @@
 /** Metamorphic laws of strong fairness, `eventuallyAlways` and `forEach`. */
 import { strict as assert } from "node:assert";
-import { check, follow, simulate, type CheckReport } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
+import { follow, simulate, type CheckReport } from "../../checks/index.ts";
 import type { Model, Property } from "../../models/language/protocol.ts";
 import type { Prng } from "../fuzz/prng.ts";
 import { eagerLiveness } from "../support/looks.ts";

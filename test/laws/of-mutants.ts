@@ -6,7 +6,7 @@
 import { strict as assert } from "node:assert";
 import { cached } from "../../checks/base/collections.ts";
 import { picked } from "../../checks/base/values.ts";
-import { check } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
 import { sourceOfLoaded } from "../../checks/io/mutants/model-source.ts";
 import { withRulesOf } from "../../checks/model/mutant.ts";
 import type { Model } from "../../models/language/protocol.ts";

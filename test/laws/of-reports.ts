@@ -1,7 +1,8 @@
 /** Metamorphic laws of what follows a violation: its exported test, and the other properties. */
 import { strict as assert } from "node:assert";
 import { PropertyViolated } from "../../checks/assertions/runs/errors.ts";
-import { check, type CheckOptions, type CheckReport } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
+import type { CheckOptions, CheckReport } from "../../checks/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { exportedTest, runExported } from "../assertions/runs/exported.ts";
 import type { Prng } from "../fuzz/prng.ts";

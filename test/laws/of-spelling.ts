@@ -1,6 +1,7 @@
 /** Laws of the methods that read a model's source: how it is spelt decides no verdict. */
 import { strict as assert } from "node:assert";
-import { check, prove } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
+import { prove } from "../../checks/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import type { Prng } from "../fuzz/prng.ts";
 import { law } from "./law.ts";

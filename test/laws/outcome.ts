@@ -2,7 +2,8 @@
 import { strict as assert } from "node:assert";
 import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
 import { replayTrace } from "../../checks/semantics/traces/replay.ts";
-import { check, type CheckOptions, type CheckReport } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
+import type { CheckOptions, CheckReport } from "../../checks/index.ts";
 import type { Model, Scenario } from "../../models/language/protocol.ts";
 import { exceedsLimits } from "../fuzz/compare.ts";
 import { excessClaims, NOTES_ON_STEPS } from "./claims.ts";

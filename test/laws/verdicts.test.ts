@@ -2,7 +2,8 @@
  * Pins the verdict and its wording for one small model at each edge case of the metamorphic tests.
  */
 import { describe, expect, it } from "vitest";
-import { check, simulate } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
+import { simulate } from "../../checks/index.ts";
 import { assumingText, caveatNotes } from "../../checks/reports/check/caveats.ts";
 import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
 import { always } from "../../models/language/protocol.ts";

@@ -90,6 +90,11 @@ describe("a model without countsInCertificates is refused", () => {
       },
     ],
     ["a copy", (proof) => new Set(proof).size === 1],
+    ["the size of its clone", (proof) => structuredClone(proof).size === 1],
+    [
+      "the members of a nested clone",
+      (proof) => [...structuredClone({ held: new Map([[1, [proof]]]) }).held.get(1)![0]!].some(isB),
+    ],
     ["has", (proof) => proof.has({ value: "b" })],
     ["equal", (proof) => equal(proof, new Set([{ value: "b" }]))],
     ["remove", (proof) => remove(proof, { value: "b" }).size === 0],
@@ -210,6 +215,7 @@ it("gives a size the meaning that the model has declared", async () => {
 describe("a model needs no countsInCertificates", () => {
   it.each<[string, Test]>([
     ["stores a certificate", () => true],
+    ["clones a certificate", (proof) => atLeast(1, structuredClone({ proof }).proof, isB)],
     ["looks for one vote", (proof) => atLeast(1, proof, isB)],
     ["drops votes", (proof) => !atLeast(1, dropVotes(proof, isB), isB)],
     ["takes the highest vote", (proof) => highest(proof, isB, Number) === true],

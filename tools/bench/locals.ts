@@ -1,6 +1,6 @@
 /** Prints the cost of a new local state, from a counter that has one in every step. */
 import { Schema as S } from "@effect/schema";
-import { check } from "../../checks/index.ts";
+import { check } from "../../checks/analyses/check/check.ts";
 import { always, become, int, vocabulary } from "../../models/language/protocol.ts";
 import { cpuSeconds } from "./usage.ts";
 

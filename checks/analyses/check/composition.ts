@@ -117,7 +117,8 @@ const holdAgainstRules = async (
   const mayPass = !undecided.some(({ property }) => property.decides);
   const small = mayPass ? await searchSmallestSize(task, simulated) : null;
   if (small !== null) {
-    // The small run is none of this scenario, but it shows random traitors how much to repeat.
+    // A counterexample of the smallest size is no run of this scenario. But it suggests how often
+    // the random traitors should repeat a message.
     const difference = `they violate ${small.property}, as ${small.flags} shows`;
     const guided = { ...premises, difference, burst: small.burst };
     const { violation } = await testRecursion(task, composition, guided);

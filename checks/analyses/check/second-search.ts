@@ -27,7 +27,7 @@ interface SecondSearch {
   readonly fallback?: Fallback;
   /** What the pass assumes if the second search is incomplete. */
   readonly assumption: Assumption;
-  /** Replaces `MIN_STATES`. */
+  /** The states that the search may store, however small the first one was. Default: `MIN_STATES`. */
   readonly minStates?: number;
   readonly onSearched?: CheckTask["observers"]["onSearched"];
 }

@@ -21,7 +21,7 @@ import { type CheckTask, limitedTo, searchSettingsOf } from "./task.ts";
 /** The search stops at this many states, or partial results of turns, which take a few seconds. */
 const MAX_STATES = 50_000;
 const MAX_READINGS = 200_000;
-/** No parameter needs a higher value at the smallest size. */
+/** The highest value of a parameter that is tried in looking for the smallest size. */
 const MAX_VALUE = 4;
 
 export interface SmallViolation {

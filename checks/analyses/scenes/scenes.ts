@@ -22,10 +22,10 @@ import {
 } from "../../model/properties/checked-property.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { unlessStuck } from "../../model/stuck.ts";
-import { assumptionText } from "../../results/assumptions.ts";
+import { assumptionText, caveatsOfAssumptions } from "../../results/assumptions.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
-import { refusedFieldOfAssumptions } from "../../results/model-caveats.ts";
+import { refusalsInScenario } from "../../results/model-caveats.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import { confirmTurns } from "../check/rounds/verify-rounds.ts";
 import { confirmFaults } from "../check/caveats.ts";
@@ -234,6 +234,6 @@ const verdictOfModel = (
     ...(verdict === "vacuous" && { vacuity: vacuityReasonsOf(ledger) }),
     ...(assumptions.length > 0 && { assumptions }),
     ...(verdict === "holds-within-bounds" &&
-      refusedFieldOfAssumptions(model, scenarioName, { assumptions, assumed })),
+      refusalsInScenario(model, scenarioName, caveatsOfAssumptions({ assumptions, assumed }))),
   };
 };

@@ -70,6 +70,7 @@ const runSuiteCheck = async (
   let memory = 0;
   const { exhaustions } = Pacer;
   const report = await check(model, {
+    probeProperties: true,
     ...options,
     ...(signal && { signal }),
     onProgress: (progress) => {

@@ -21,7 +21,7 @@ import type { Ending } from "../../reports/render/ending.ts";
 import { withRefusals } from "../../reports/render/refusals.ts";
 import { wrapText } from "../../reports/render/terminal.ts";
 import { conclusionWithRefusals } from "../../results/conclusion.ts";
-import { refusedFieldOfVariant } from "../../results/model-caveats.ts";
+import { caveatsOfReport, refusalsInScenario } from "../../results/model-caveats.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { checkWithProgress } from "../run-checks.ts";
@@ -101,7 +101,15 @@ export const executeComparison = <Result>(
     const checks = analysed.flatMap((analysis) => analysis.checks);
     const assumptions = distinctAssumptions(checks);
     const refused = distinctBy(
-      checks.flatMap(({ model, report }) => refusedFieldOfVariant(model, report).refused ?? []),
+      checks.flatMap(({ model, report }) => {
+        // The properties and faults of these checks are not the user's, so they may test nothing.
+        const caveats = caveatsOfReport(model, report).filter(
+          (caveat) => caveat.class !== "vacuous",
+        );
+        return (
+          refusalsInScenario(model, report.scenario, caveats, "the compared scenario").refused ?? []
+        );
+      }),
       (refusal) => refusal.text,
     );
     const uncheckedNote = unchecked.length === 0 ? "" : `Not checked: ${unchecked.join("; ")}.`;

@@ -18,13 +18,6 @@ import { type JobKind, type JobOf, nameOfModule } from "../job.ts";
 import { secondProcessFor } from "./check-beside.ts";
 import { modelJobLoader, referenceTo } from "./model-jobs.ts";
 
-/**
- * Runs a check with `probeProperties` on, so that its report points out properties that can never
- * fail. The command line wants this for every check, and nothing else runs jobs.
- */
-const runProbing: typeof runWithMemoryShare = ({ model, options }, processes, signal) =>
-  runWithMemoryShare({ model, options: { ...options, probeProperties: true } }, processes, signal);
-
 export const checks: JobKind<JobOf<"check">, CheckOutcome> = {
   isRepeatable: false,
   load: modelJobLoader((model) => async (job, context) => {
@@ -38,7 +31,7 @@ export const checks: JobKind<JobOf<"check">, CheckOutcome> = {
       const { reviveCheckpoints } = await import("../checkpoint/checkpoints.ts");
       options.checkpoints = reviveCheckpoints(options.checkpoints, job.model);
     }
-    return runProbing({ model, options }, processes, signal);
+    return runWithMemoryShare({ model, options }, processes, signal);
   }),
   statusOf: () => "complete",
   isLasting: ({ isReproducible }) => isReproducible === true,
@@ -82,7 +75,7 @@ export const checkRunnerFor = (
           loadServices: async () => (canForkWorkers() ? secondProcessFor(jobAt(index)) : {}),
           ...(onProgress && { onProgress }),
         };
-        return runProbing({ model, options: shared }, processes, jobSignal);
+        return runWithMemoryShare({ model, options: shared }, processes, jobSignal);
       },
       unfinished: (index) => interruptedOutcome(suite[index]!),
       nameOf: (index, outcome) => nameOfCheck(suite[index]!, outcome),

@@ -2,6 +2,7 @@
 import type { Model, Within, Scenario } from "../../../models/language/protocol.ts";
 import { readFairEntry } from "../fair-outcomes.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
+import { nearestOf } from "../../base/names.ts";
 import { isCompound, isRecord } from "../../base/values.ts";
 import { faultKeys } from "../../results/faults.ts";
 import { ACCEPTABLE_NAMES } from "../../results/model-caveats.ts";
@@ -252,8 +253,14 @@ export const validateScenario = (model: Model, name: string): void => {
   for (const witness of outOfReach) expectKnown("witness", witness, witnesses);
   validateMethod(model, name);
 
-  for (const kind of scenario.accepts ?? [])
-    expectKnown("caveat in accepts", kind, ACCEPTABLE_NAMES);
+  const unknown = scenario.accepts?.find((kind) => !ACCEPTABLE_NAMES.includes(kind));
+  if (unknown !== undefined) {
+    const near = nearestOf(unknown, ACCEPTABLE_NAMES);
+    refuserIn(`scenario ${name}`)(
+      `unknown caveat "${unknown}" in accepts${near === null ? "" : `; did you mean "${near}"?`} ` +
+        "(a refused pass prints the name to accept; see docs/reference/assumptions.md)",
+    );
+  }
 };
 
 const validateMethod = (model: Model, name: string): void => {

@@ -4,6 +4,7 @@
  */
 import { globalScope } from "../../base/host/host.ts";
 import { callModel } from "../apply.ts";
+import { cloneInModel } from "../determinism.ts";
 import { canonicalCopy } from "../freeze.ts";
 import type { AnyFunction } from "../functions/syntax/hooked-copy.ts";
 import type { VersionJudge } from "./judge.ts";
@@ -174,7 +175,7 @@ const ROWS: readonly (readonly [readonly object[], string, Entry])[] = [
   [[Math], "abs", dropsSign],
   [[{ Boolean }], "Boolean", ({ judge, values }) => judge.equate(values[0], 0)],
   [[{ Object }], "Object", boxes],
-  [[globalScope], "structuredClone", copies],
+  [[globalScope, { structuredClone: cloneInModel }], "structuredClone", copies],
   // A restart encodes and decodes the node's state. That arithmetic is the checker's, not the model's.
   [[{ canonicalCopy }], "canonicalCopy", copies],
   // The checker's own predicates, such as those of facts, call the model through this.

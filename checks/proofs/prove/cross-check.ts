@@ -79,7 +79,7 @@ const compareAt = async (prover: Prover, size: FaultSize): Promise<CheckReport |
     verifyReductions: "never",
   });
   if (report === null || report.states === 0) return null;
-  // The solver has only the runs of the scenario's defaults.
+  // This violation needs a default of the scenario turned off, and the solver has no such runs.
   if (report.counterexample?.relaxed !== undefined) return null;
 
   for (const goal of goals) {

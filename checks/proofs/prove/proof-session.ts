@@ -20,7 +20,7 @@ import type {
   FaultSize,
   PropertyProof,
 } from "../../results/prove-report.ts";
-import type { CheckReport } from "../../results/report.ts";
+import type { CheckReport, Unexercised } from "../../results/report.ts";
 import { type ModelWarning, modelWarning, warningFields } from "../../results/warnings.ts";
 import { type Narrowing, findDomainNarrowing } from "../solver/domain.ts";
 import { and, type Formula, TRUE } from "../solver/formula.ts";
@@ -41,6 +41,7 @@ import { Family } from "./family.ts";
 import { Prover, type ProofMethod, type ProverOptions } from "./prover.ts";
 import { decidePremise, type PremiseStatus } from "./premises.ts";
 import { faultSizeText } from "./sizes.ts";
+import { unfailingPropertiesUnder } from "./unfailing-properties.ts";
 import type { ProofReview } from "./verdict.ts";
 
 /** The default time limit of a proof, in seconds. Without it the solver might run indefinitely. */
@@ -60,6 +61,8 @@ export class ProofSession {
   prover: Prover | null = null;
   /** Why only the model's invariants can be proved, if an attempt at more has been refused. */
   livenessObstacle: string | null = null;
+  /** The notes on properties that seem unable to fail. `crossCheck` finds them. */
+  unfailing: readonly Unexercised[] = [];
   readonly #options: ProverOptions;
   #deadline: Deadline;
   #queries = 0;
@@ -249,12 +252,15 @@ export class ProofSession {
   }
 
   /**
-   * Compares the solver with the explicit-state search at a few small sizes. Returns null if the
-   * comparison could not finish, as after a timeout.
+   * Compares the solver with the explicit-state search at a few small sizes, and tests whether the
+   * properties can fail at all. Returns null if that could not finish, as after a timeout.
    */
   async crossCheck(condition: Formula): Promise<Confirmation | null> {
     const result = await this.attempt(
-      (prover) => crossCheck(prover, condition),
+      (prover) => {
+        this.unfailing = unfailingPropertiesUnder(this.family, condition);
+        return crossCheck(prover, condition);
+      },
       () => null,
     );
     this.#crossChecks = result?.searches ?? null;
@@ -332,13 +338,16 @@ export class ProofSession {
     const extent = extentOf(this.family, this.prover, steps);
     const searchedSizes = distinctBy(this.prover?.searchedSizes ?? [], faultSizeText);
     const warnings = this.#warnings;
+    const inactivity = steps ? inactivityOf(this.family, steps, extent.rounds) : {};
+    const unexercised = [...(inactivity.unexercised ?? []), ...this.unfailing];
     return {
       ...reportIdentityOf(model, this.#options),
       parameters: toJsonRecord(this.family.constants),
       faults,
       ...this.#environment,
       ...extent,
-      ...(steps && inactivityOf(this.family, steps, extent.rounds)),
+      ...inactivity,
+      ...(unexercised.length > 0 && { unexercised }),
       ...(searchedSizes.length > 0 && { searchedSizes }),
       ...(warnings.length > 0 && warningFields(warnings)),
       ...(leftOut.length > 0 && { leftOut }),

@@ -42,7 +42,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { rewordUsageError, UsageError } from "../../base/errors.ts";
 import type { PropertyProof, ProveOptions, ProveReport } from "../../results/prove-report.ts";
-import { refusedFieldOfProof } from "../../results/model-caveats.ts";
+import { refusedField } from "../../results/model-caveats.ts";
 import { narrowedText, refuseExceeded } from "../solver/domain.ts";
 import { and, type Formula, ge } from "../solver/formula.ts";
 import { decideReadings, type ReadingResult } from "../solver/readings.ts";
@@ -84,7 +84,7 @@ export const proveWith = async (model: Model, given: ProverOptions): Promise<Pro
   const options = withProofDeadline(given);
   try {
     const report = await proveBySolver(model, options);
-    return { ...report, ...refusedFieldOfProof(model, report) };
+    return { ...report, ...refusedField(model, report) };
   } catch (error) {
     const isDeclaredBug = options.bug !== undefined && model.proof !== undefined;
     if (!(error instanceof OutsideFragment) || !isDeclaredBug) throw error;

@@ -14,7 +14,7 @@ import type {
   ProveOptions,
   ResilienceReport,
 } from "../../results/prove-report.ts";
-import { refusedFieldOfProof } from "../../results/model-caveats.ts";
+import { refusedField } from "../../results/model-caveats.ts";
 import { narrowedText, refuseExceeded } from "../solver/domain.ts";
 import { and, type Formula, not } from "../solver/formula.ts";
 import { decideReadings, type ReadingResult } from "../solver/readings.ts";
@@ -69,7 +69,7 @@ export const resilienceWith = async (
   });
   const violation = refutation && (await session.reportViolation(refutation));
   const report = { ...session.report, ...result, ...(violation && { violation }), ...readings };
-  return { ...report, ...refusedFieldOfProof(model, report) };
+  return { ...report, ...refusedField(model, report) };
 };
 
 type ResilienceResult = Omit<ResilienceReport, keyof FamilyReport>;

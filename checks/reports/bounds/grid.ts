@@ -13,7 +13,7 @@ import { print } from "../../model/schema/print.ts";
 import { chosenScenario } from "../../model/validation/named.ts";
 import { partText } from "../../proofs/prove/fragment.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
-import { boundsOf } from "../check/bounds-text.ts";
+import { boundsOf, WAITING_BOUND } from "../check/bounds-text.ts";
 import { lengthUnit, liesText, secondsText } from "../render/numbers.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { layoutOf, valueOn } from "./layout.ts";
@@ -56,6 +56,7 @@ export const gridOf = (
     cells,
     bounds: [
       ...boundsOf(model, { scenario, parameters: constantParameters(cells) }),
+      ...(model.vocabulary.synchronous ? [WAITING_BOUND] : []),
       ...(timeout === null ? [] : [limit]),
     ],
     unit: lengthUnit(model.vocabulary.synchronous),

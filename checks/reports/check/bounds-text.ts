@@ -166,6 +166,9 @@ const reductionsText = ({ countsVotes, symmetric }: Bounds): readonly string[] =
     symmetric === true && "symmetry reduction over nodes",
   ]);
 
+/** The bound of every pass in synchronous rounds. */
+export const WAITING_BOUND = `no waiting beyond round ${LAST_AWAITED_ROUND}`;
+
 const CONNECTION_PHRASES = [
   ["of", "a crash breaks the connections of"],
   ["closesFirst", "closes before it reconnects:"],
@@ -188,7 +191,7 @@ const clausesOf = (given: Bounds, isOfPass = false): readonly string[] => {
     bounds.inboxOrder === "any" && "inboxes in any order",
     bounds.inboxOrder === "fixed" && "inboxes in the fixed order",
     ...(network === "rounds" ? [] : faultsText(bounds, isOfPass)),
-    network === "rounds" && isOfPass && `no waiting beyond round ${LAST_AWAITED_ROUND}`,
+    network === "rounds" && isOfPass && WAITING_BOUND,
     ...CONNECTION_PHRASES.map(
       ([key, what]) => roles[key] && `${what} ${roles[key].join(", ") || "no role"}`,
     ),

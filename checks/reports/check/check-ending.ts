@@ -7,6 +7,7 @@ import { type Ending, extendEnding, type NextStep } from "../render/ending.ts";
 import { statesText } from "../render/numbers.ts";
 import { namedProperties } from "../render/property-names.ts";
 import { specificationText } from "../trace/refinement-view.ts";
+import { splitAccepted } from "./accepted.ts";
 import { isVacuousForLoyalty } from "./adversary-text.ts";
 import { adviceParts } from "./advice-text.ts";
 import { caveatPhrases, warningParts } from "./caveats.ts";
@@ -26,7 +27,8 @@ export const checkEnding = (
   options: CheckTextOptions,
   further: Partial<Ending> = {},
 ): Ending => {
-  const unexercised = unexercisedParts(report);
+  const { rest, assumed } = splitAccepted(report);
+  const unexercised = unexercisedParts(rest);
   const isValid = report.problem === null;
   const ending = extendEnding(
     withEarlyAnswer(verdictEnding(report, options), report),
@@ -39,7 +41,8 @@ export const checkEnding = (
     // The assumptions of these parts must follow those of `caveatPhrases`, because the next step of
     // `beyondPass` refers to "the first assumption".
     report.verdict === "holds-within-bounds" ? scopeParts(report, options) : {},
-    warningParts(report.warnings),
+    { assumed },
+    warningParts(rest.warnings),
     // The next step is that of a warning, if there is one.
     ...(unexercised.warnings.length > 0 && !further.warnings?.length
       ? [unexercised, further]

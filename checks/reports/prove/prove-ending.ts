@@ -9,6 +9,7 @@ import type {
   ResilienceReport,
 } from "../../results/prove-report.ts";
 import type { Unexercised } from "../../results/report.ts";
+import { splitAccepted } from "../check/accepted.ts";
 import { warningParts } from "../check/caveats.ts";
 import { subjectOfCheck } from "../check/titles.ts";
 import { type Ending, extendEnding, type NextStep } from "../render/ending.ts";
@@ -65,6 +66,7 @@ const endingOf = (
 ): Ending => {
   const { model, scenario, bug } = report;
   const trace = report.violation?.counterexample;
+  const { rest, assumed } = splitAccepted(report);
   return extendEnding(
     {
       subject: subjectOfCheck({ model, scenario, bug }),
@@ -75,7 +77,8 @@ const endingOf = (
       next,
     },
     roundingParts(report, integerExtentText(report)),
-    isAnyProved(report) ? caveatParts(report) : {},
+    isAnyProved(report) ? caveatParts(rest) : {},
+    { assumed },
     { next: { text: adviceOf(report, operand) } },
   );
 };

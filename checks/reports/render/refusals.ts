@@ -14,11 +14,11 @@ export const withRefusals = (ending: Ending, refused: readonly RefusedCaveat[] =
     ...ending,
     result: `${ending.result}, but ${first.text}`,
     details: [...(ending.details ?? []), ...others.map(({ text }) => `Also, ${text}.`)],
-    // A refusal ends with the assumption that it refuses, which need not be said twice.
+    // Leave out each assumption that the text of a refusal already quotes.
     assumed: (ending.assumed ?? []).filter(
       (said) => !refused.some(({ text }) => text.endsWith(said)),
     ),
-    // A warning begins with the text of its refusal. Only the first refusal's remedy is in `next`.
+    // Leave out the warning that the result and `next` repeat. The others still give their remedies.
     warnings: (ending.warnings ?? []).filter((said) => !said.startsWith(first.text)),
     next: first.remedy === "" ? undefined : { text: first.remedy },
   };

@@ -5,6 +5,7 @@ import { isNamed } from "../../model/instance/for-each.ts";
 import { hasCheckedNothing } from "../../results/conclusion.ts";
 import { NOT_CHECKED_REASONS } from "../../results/constants.ts";
 import type { NotChecked, SimulateReport } from "../../results/simulate-report.ts";
+import { splitAccepted } from "../check/accepted.ts";
 import { caveatPhrases, warningParts } from "../check/caveats.ts";
 import { type StatedExpectation, withExpectation } from "../check/expectation-ending.ts";
 import { stopText } from "../check/stop-text.ts";
@@ -16,13 +17,14 @@ import { withRefusals } from "../render/refusals.ts";
 import type { SimulateTextOptions } from "./simulate-text.ts";
 
 export const simulateEnding = (report: SimulateReport, options: SimulateTextOptions): Ending => {
+  const { rest, assumed } = splitAccepted(report);
   const ending = extendEnding(
     verdictEnding(report, options),
     { notCovered: uncheckedPhrases(report), assumed: caveatPhrases(report) },
     report.verdict === "nothing-found" ? scopeParts(report, options) : {},
-    { notes: unspentNotes(report) },
-    warningParts(report.warnings),
-    unexercisedParts({ ...report, adversary: null }),
+    { notes: unspentNotes(report), assumed },
+    warningParts(rest.warnings),
+    unexercisedParts({ ...rest, adversary: null }),
     { next: { text: moreSchedulesText(report) } },
     options.beyondPass ?? {},
   );

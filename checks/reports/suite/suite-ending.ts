@@ -7,6 +7,7 @@ import { CONCLUSIONS } from "../../results/conclusion.ts";
 import { adviceParts } from "../check/advice-text.ts";
 import { withoutDetails } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";
+import { splitAccepted } from "../check/accepted.ts";
 import { unexercisedParts } from "../check/unexercised-text.ts";
 import type { Ending, NextStep } from "../render/ending.ts";
 import type { RerunCommand, SuiteContext } from "./reporter.ts";
@@ -186,7 +187,7 @@ const nextAfterPass = (
     };
   if (hasWarnings) {
     const doubt = passesOf(results)
-      .map(unexercisedParts)
+      .map((result) => unexercisedParts(splitAccepted(result).rest))
       .find(({ warnings }) => warnings.length > 0);
     return doubt?.next ?? { text: "resolve each warning" };
   }

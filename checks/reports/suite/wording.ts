@@ -16,6 +16,7 @@ import { caveatNotes, qualifiersOf } from "../check/caveats.ts";
 import { failingRunLines } from "../check/failure-text.ts";
 import { problemLine } from "../check/stop-text.ts";
 import { refusalText } from "../render/refusals.ts";
+import { splitAccepted } from "../check/accepted.ts";
 import { unexercisedParts } from "../check/unexercised-text.ts";
 import { memoryText, secondsText, statesText } from "../render/numbers.ts";
 import { stripColours } from "../render/terminal.ts";
@@ -59,11 +60,15 @@ export const warningTexts = ({ results }: CheckAllReport): readonly string[] => 
     // `--fastest` tries reductions on its own, so it is not worth a warning if one is disabled.
     const requested = result.fastest === undefined ? (result.fallbacks ?? []) : [];
     const fallbacks = requested.filter(({ property }) => property === null);
-    return [...result.warnings, ...caveatNotes({ fallbacks })].map((text) => ({ result, text }));
+    return [...splitAccepted(result).rest.warnings, ...caveatNotes({ fallbacks })].map((text) => ({
+      result,
+      text,
+    }));
   });
 
   for (const result of passesOf(results))
-    for (const text of unexercisedParts(result).warnings) entries.push({ result, text });
+    for (const text of unexercisedParts(splitAccepted(result).rest).warnings)
+      entries.push({ result, text });
 
   const groups = groupedBy(entries, ({ result, text }) => `${result.model} ${text}`);
   const warnings = [...groups.values()].map(
@@ -129,7 +134,9 @@ export const noteTexts = ({ results, shard }: CheckAllReport): readonly string[]
 export const assumedOfCode = ({ results }: CheckAllReport): readonly string[] => [
   ...new Set(
     results.flatMap((result) =>
-      unexercisedParts(result).assumed.map((text) => sanitize(`in ${result.model}, ${text}`)),
+      [...unexercisedParts(result).assumed, ...splitAccepted(result).assumed].map((text) =>
+        sanitize(`in ${result.model}, ${text}`),
+      ),
     ),
   ),
 ];

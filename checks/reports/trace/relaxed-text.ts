@@ -25,9 +25,13 @@ const DEFAULTS: Record<
   "turn-order": () => [assume("turn-order"), acceptsLine(["turn-order"])],
 };
 
+/** In a run of a store, no message is read late: one stays unread, and so its call never fails. */
+const AT_THE_CLOSE = " (its messages are then dropped, and any call of a store on it fails)";
+
 /** Only the last relaxation is named, since the check has passed with all the others. */
 export const relaxedTexts = ({ relaxed = [] }: Counterexample): readonly string[] =>
   relaxed.slice(-1).map(({ kind, roles = [] }) => {
     const [assumption, line] = DEFAULTS[kind](roles);
-    return `This run contradicts the default that ${assumptionText(assumption)}; if your system guarantees that, add ${line} to the scenario.`;
+    const gloss = kind === "no-read-after-close" ? AT_THE_CLOSE : "";
+    return `This run contradicts the default that ${assumptionText(assumption)}${gloss}; if your system guarantees that, add ${line} to the scenario.`;
   });

@@ -18,11 +18,10 @@ import {
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import { RoundKnowledge } from "../adversary/knowledge.ts";
-import { forgeriesBy } from "../adversary/signing.ts";
 import type { StrategyMessage, Strategy } from "../adversary/strategy.ts";
 import { EnvelopeTable } from "../network/envelopes.ts";
 import { findLies, type JudgedMessage } from "./lies.ts";
-import { actsLater, nextListeningRound } from "./waiting.ts";
+import { actsLater, firstAwaitableRound } from "./waiting.ts";
 
 export class RoundRun {
   readonly instance: Instance;
@@ -124,24 +123,9 @@ export class RoundRun {
    * node listens to them in it; null if there is none.
    */
   get awaitableRound(): number | null {
-    const { instance, strategy, states, round } = this;
-    if (!this.hasEnded || this.#traitors.size === 0) return null;
-
-    const collected = this.#signatures.by(round);
-    const rounds = this.#loyal.flatMap((node) => {
-      const forgeries = forgeriesBy(this.#traitors, collected, instance, node);
-      return strategy.traitors.map((traitor) =>
-        nextListeningRound(
-          node,
-          states[node.index]!,
-          round - 1,
-          instance.nodes[traitor]!,
-          forgeries,
-        ),
-      );
-    });
-    const first = Math.min(...rounds);
-    return first < Infinity ? first : null;
+    const { instance, states, round } = this;
+    if (!this.hasEnded) return null;
+    return firstAwaitableRound(instance, this.#traitors, states, round, this.#signatures.by(round));
   }
 
   /** A snapshot of the current state for evaluating properties; later steps do not change it. */

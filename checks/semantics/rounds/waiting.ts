@@ -8,9 +8,11 @@
  */
 import { equal } from "../../../models/language/protocol.ts";
 import { asModelCode, type NamedRule } from "../../model/apply.ts";
-import type { Node } from "../../model/instance.ts";
+import type { SignedValue } from "../../model/byzantine/signatures.ts";
+import type { Instance, Node } from "../../model/instance.ts";
 import { LAST_AWAITED_ROUND } from "../../results/constants.ts";
 import type { Forgery } from "../adversary/forgeries.ts";
+import { forgeriesBy } from "../adversary/signing.ts";
 
 /** Whether the rule `Round` changes a node's state, or sends, in some round after `round`. */
 export const actsLater = (node: Node, state: object, round: number): boolean =>
@@ -34,6 +36,31 @@ export const nextListeningRound = (
     return firstEffect(node, handler, state, messages, round);
   });
   return Math.min(...firstRounds);
+};
+
+/**
+ * Returns the first round, from `round` on, in which a loyal node listens to a traitor; null if
+ * there is none.
+ * @param collected the signatures that the traitors have.
+ */
+export const firstAwaitableRound = (
+  instance: Instance,
+  traitors: ReadonlySet<number>,
+  states: readonly object[],
+  round: number,
+  collected: readonly SignedValue[],
+): number | null => {
+  if (traitors.size === 0) return null;
+
+  const loyal = instance.nodes.filter(({ index }) => !traitors.has(index));
+  const rounds = loyal.flatMap((node) => {
+    const forgeries = forgeriesBy(traitors, collected, instance, node);
+    return [...traitors].map((traitor) =>
+      nextListeningRound(node, states[node.index]!, round - 1, instance.nodes[traitor]!, forgeries),
+    );
+  });
+  const first = Math.min(...rounds);
+  return first < Infinity ? first : null;
 };
 
 /** An error counts as an effect, so that a run reaches the call and reports it with a trace. */

@@ -3,7 +3,7 @@
  * is meant to do, so many are false or vacuous.
  */
 import { groupedBy } from "../../../checks/base/collections.ts";
-import { check } from "../../../checks/index.ts";
+import { check } from "../../../checks/analyses/check/check.ts";
 import { KINDS, type PropertyKind } from "../../../checks/model/kinds.ts";
 import * as language from "../../../models/language/protocol.ts";
 import {

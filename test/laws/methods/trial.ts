@@ -1,5 +1,6 @@
 /** Decides one question with some variants, and compares the result with the plain search. */
-import { check, type CheckOptions, type CheckReport, UsageError } from "../../../checks/index.ts";
+import { check } from "../../../checks/analyses/check/check.ts";
+import { type CheckOptions, type CheckReport, UsageError } from "../../../checks/index.ts";
 import { RELAXABLE_DEFAULTS } from "../../../checks/results/constants.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { exceedsLimits } from "../../fuzz/compare.ts";

@@ -1,6 +1,8 @@
 /** A pass by the solver has the warnings and notes that a search would give. */
 import { expect, it } from "vitest";
 import { bounds, type CheckReport, prove } from "../../../checks/index.ts";
+import { Family } from "../../../checks/proofs/prove/family.ts";
+import { unfailingPropertiesUnder } from "../../../checks/proofs/prove/unfailing-properties.ts";
 import {
   always,
   atQuiescence,
@@ -21,6 +23,26 @@ it("reviews a proof whose only properties are witnesses", async () => {
     unexercised: expect.arrayContaining([{ kind: "unsent", name: "Unsent" }]),
     crossChecks: expect.arrayContaining([expect.objectContaining({ complete: true })]),
   });
+});
+
+it("refuses the proof of a property that cannot fail, in prove and in a proved cell", async () => {
+  const one = always(done, (seen) => seen.collector.length === 1);
+  const model: Model = { ...collector, properties: { one } };
+  const refused = [{ kind: "always-true", conclusion: "vacuous" }];
+
+  expect(await prove(model, { assume: "n > 2" })).toMatchObject({ verdict: "proved", refused });
+  expect(await bounds(model, { nodes: 5 })).toMatchObject({
+    cells: [{ method: "proof" }],
+    refused,
+  });
+});
+
+it("does not take a property that only a larger size could violate for one that cannot fail", async () => {
+  const votes = { collector: ({ votes }: { votes: ReadonlySet<string> }) => votes.size > 2 };
+  const few = always(votes, (seen) => !seen.collector.includes(true));
+  const family = new Family({ ...collector, properties: { few } }, {});
+
+  expect(unfailingPropertiesUnder(family, family.condition("n >= 2"))).toEqual([]);
 });
 
 it("warns of integer division with the values of each proved cell, and of no other size", async () => {

@@ -3,9 +3,10 @@ import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { Game } from "../../../checks/analyses/play/game.ts";
 import { searchOutlook } from "../../../checks/analyses/play/outlook.ts";
-import { check, replay, simulate } from "../../../checks/index.ts";
+import { check, conform, replay, simulate } from "../../../checks/index.ts";
 import { scopeOf } from "../../../checks/reports/check/bounds-text.ts";
 import { LAST_AWAITED_ROUND } from "../../../checks/results/constants.ts";
+import type { Adapter } from "../../../impl/adapter.ts";
 import {
   always,
   atQuiescence,
@@ -123,4 +124,36 @@ it("the playground offers the turn for which a traitor can wait, and its hint le
     moves: outlook.moves!.slice(-1),
   });
   expect(game.play(outlook.moves!).end?.property.name).toBe("shut");
+});
+
+it("a traitor waits in random tests of conformance too", async () => {
+  const guardListeningIn = (listensIn: number): Adapter => ({
+    roles: {
+      spy: () => ({ take: () => [], state: () => ({}) }),
+      clerk: ({ self, nodes }) => ({
+        take: ({ round }) =>
+          round === 0 ? [{ to: nodes["spy"]!, tag: "Show", payload: { pass: { by: self } } }] : [],
+        state: () => ({}),
+      }),
+      guard: ({ nodes }) => {
+        let isOpen = false;
+        return {
+          take: ({ kind, round, fields }) => {
+            const { by } = (fields["pass"] ?? {}) as { by?: string };
+            isOpen ||= kind === "message" && round === listensIn && by === nodes["clerk"]![0];
+            return [];
+          },
+          state: () => ({ isOpen }),
+        };
+      },
+    },
+  });
+  const resultOf = (listensIn: number) =>
+    conform(door({ listensIn: 5 }), guardListeningIn(listensIn), { runs: 50, seed: 1 });
+
+  expect((await resultOf(5)).verdict).toBe("no-difference-found");
+  expect(await resultOf(Infinity)).toMatchObject({
+    verdict: "differs",
+    difference: { event: { tag: "Show", round: 5 } },
+  });
 });

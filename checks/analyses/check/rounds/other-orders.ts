@@ -20,9 +20,9 @@ import { isAccepted, runSecondSearch, withReachedLimit } from "../second-search.
 import type { CheckTask } from "../task.ts";
 import { maxReadingsOf, unlessTooManyReadings } from "./reading-limit.ts";
 
-/** Each order of the roles takes a search. This many roles are always reordered. */
+/** Each order of the roles takes a search. With up to this many roles, all orders are searched. */
 const FEW_ROLES = 3;
-/** More roles are reordered up to this number, if all searches have at most `MAX_STATES` states. */
+/** With up to this many roles, the orders are searched only if that takes at most `MAX_STATES` states. */
 const MAX_ROLES = 5;
 const MAX_STATES = 50_000;
 
@@ -61,7 +61,7 @@ export const verifyTurnOrder = async (
     if (next.verdict !== first.verdict)
       return blamesStatedInboxOrder(next, task.instance) ? assuming(first, assumption) : next;
 
-    // An order that leaves an assumption is reported, but a later order may have a violation.
+    // Go on after an order that could not be verified, since a later one may have a violation.
     if (result === first) result = next;
     if (result !== first && isAccepted(task.instance, assumption)) break;
   }

@@ -6,7 +6,8 @@
  *
  * Each node gets a pool of local states. They are states that the search has reached, with some
  * fields replaced by random values of their schemas. A made-up global state takes one local state
- * from each pool. The history variable has a pool of its own.
+ * from each pool. The history variable has a pool of its own. Properties over facts are tested in
+ * `made-up-facts.ts`.
  */
 import { range } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
@@ -19,7 +20,9 @@ import { declaredName } from "../../../model/instance/for-each.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
 import { type ObserveFunction, runObservation } from "../../../model/observed.ts";
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
+import { canBreakClaim } from "./made-up-facts.ts";
 import { madeUpHistories, madeUpState } from "./made-up.ts";
+import { mergingDrawer } from "./merged-values.ts";
 
 /**
  * The sizes of successive attempts to make a property false on random states. Each attempt makes up
@@ -31,6 +34,9 @@ const ROUNDS = [
   { locals: 64, states: 256 },
   { locals: 256, states: 1_024 },
 ];
+
+/** A further attempt for a property over the history, whose violations may need many matching records. */
+const ROUND_OF_HISTORY = { locals: 1_024, states: 4_096 };
 
 /**
  * Whether a safety property is never false on randomly generated states. It may throw on some of
@@ -45,12 +51,22 @@ export const isFalsified = (tables: Tables, property: CheckedProperty): boolean 
 
 const probe = (tables: Tables, property: CheckedProperty): "always-true" | "falsified" | null => {
   const { definition, name } = property;
-  const functions = [Reflect.get(definition, "holds"), ...Object.values(definition.observation)];
+  const { model } = tables.instance;
+  const { claim } = model.properties[declaredName(model, name)] ?? {};
+  const functions = claim
+    ? [claim.conflict, claim.unique, claim.never, ...Object.values(claim.facts.observation)]
+    : [Reflect.get(definition, "holds"), ...Object.values(definition.observation)];
   // Made-up states would mislead whoever reads what such a function logs or collects.
   if (functions.some((part) => typeof part === "function" && seemsToHaveSideEffects(part)))
     return null;
 
   const random = new Random(1);
+  if (claim) {
+    const canBreak = canBreakClaim(tables, name, claim, random);
+    if (canBreak === null) return null;
+    return canBreak ? "falsified" : "always-true";
+  }
+
   const roles = Object.keys(definition.observation);
   // A node that is a traitor in every run has no local state, and no property observes it.
   const nodes = tables.instance.nodes.filter(
@@ -65,16 +81,13 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
       { ...node.context, up: random.below(4) > 0, inboxEmpty: random.below(4) > 0 },
     ],
   }));
-  if (roles.includes("history")) {
-    // A property over facts observes a generated history, whose recorders are not the author's.
-    const { model } = tables.instance;
-    if (model.properties[declaredName(model, name)]?.claim !== undefined) return null;
+  const readsHistory = roles.includes("history");
+  if (readsHistory) {
     const drawHistory = madeUpHistories(tables, random);
-    if (drawHistory === null) return null;
     sources.push({ role: "history", draw: () => [drawHistory(), tables.instance.setting] });
   }
 
-  for (const { locals, states } of ROUNDS) {
+  for (const { locals, states } of readsHistory ? [...ROUNDS, ROUND_OF_HISTORY] : ROUNDS) {
     const size = Math.max(2, Math.ceil(locals / sources.length));
     const pools = observedPools(property, sources, size);
     if (pools === null) return null;
@@ -83,9 +96,10 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
       pools
         .filter((_, at) => sources[at]!.role === role)
         .map((pool) => pool[random.below(pool.length)]);
+    const drawHistory = readsHistory ? mergingDrawer(pools.at(-1)!, random) : null;
     const drawState = (): object =>
       Object.fromEntries(
-        roles.map((role) => [role, role === "history" ? drawValues(role)[0] : drawValues(role)]),
+        roles.map((role) => [role, role === "history" ? drawHistory!() : drawValues(role)]),
       );
     const inputs = range(states).map(() => range(arity).map(drawState));
     const results = callAllInTime(`property ${name}`, inputs, (seen) => definition.holds(...seen));

@@ -12,6 +12,7 @@ import { randomValueOf } from "../../../model/schema/random-value.ts";
 import { shapeOf } from "../../../model/schema/read.ts";
 import type { Shape } from "../../../model/schema/shape.ts";
 import { callAllInTime } from "../../../model/timed-calls.ts";
+import { relatedValueOf } from "./related-values.ts";
 
 /** The numbers of made-up steps for each recorded event of a role, in successive attempts. */
 const STEPS = [16, 512];
@@ -39,47 +40,27 @@ export const madeUpState = ({ instance, steps }: Tables, node: Node, random: Ran
  * Returns a generator of values of the history variable. If no step seems able to change that
  * variable, the only value is the initial one. That no run changes it is not enough: a correct
  * protocol never sets a flag that records a violation.
- *
- * Returns null if the history collects records. A violation then needs several that match, such as
- * two quorums of votes, which random values almost never have.
  */
-export const madeUpHistories = (tables: Tables, random: Random): (() => object) | null => {
+export const madeUpHistories = (tables: Tables, random: Random): (() => object) => {
   const { instance, history } = tables;
   const { model, parameters, setting } = instance;
   const initial = model.history?.initial ?? {};
   if (history.size === 1 && !mayRecord(tables, initial)) return () => initial;
 
   const shape = shapeOf(model.vocabulary.history!, parameters);
-  if (collectsRecords(shape)) return null;
   const codec = instance.history!;
+  const drawers = [
+    (known: object) => mutated(instance, known, shape, random),
+    () => randomValueOf(shape, setting.everyone, random),
+    (known: object) => relatedValueOf(known, shape, setting.everyone, random),
+    () => relatedValueOf(initial, shape, setting.everyone, random),
+  ];
   return () => {
     const known = history.isKept ? history.value(random.below(history.size)) : initial;
-    const value =
-      random.below(2) === 0
-        ? mutated(instance, known, shape, random)
-        : randomValueOf(shape, setting.everyone, random);
-    return orNull(() => deepFreeze(codec.decode(codec.encode(value)) as object)) ?? known;
+    const draw = drawers[random.below(drawers.length)]!;
+    return orNull(() => deepFreeze(codec.decode(codec.encode(draw(known))) as object)) ?? known;
   };
 };
-
-const partsOf = (shape: Shape): readonly Shape[] => {
-  if (shape.kind === "struct") return shape.fields.map((field) => field.shape);
-  if (shape.kind === "tuple") return shape.items;
-  if (shape.kind === "union") return shape.members;
-  if (shape.kind === "refined") return [shape.of];
-  if (shape.kind === "map") return [shape.key, shape.value];
-  return shape.kind === "list" || shape.kind === "set" ? [shape.item] : [];
-};
-
-const isScalar = (shape: Shape): boolean =>
-  shape.kind === "union" || shape.kind === "refined"
-    ? partsOf(shape).every(isScalar)
-    : partsOf(shape).length === 0;
-
-const collectsRecords = (shape: Shape): boolean =>
-  ["list", "set", "map"].includes(shape.kind)
-    ? !partsOf(shape).every(isScalar)
-    : partsOf(shape).some(collectsRecords);
 
 /** False if the recorders leave the initial history as it is, even in made-up steps. */
 const mayRecord = (tables: Tables, initial: object): boolean => {
@@ -128,6 +109,6 @@ const mayRecord = (tables: Tables, initial: object): boolean => {
   return STEPS.some((count) => roles.some((role) => mayRecordIn(role, count)));
 };
 
-/** The labels of a rule's outcomes have no schema, so they cannot be made up. */
+/** A recorder that reads the label of an outcome cannot be tried, since labels have no schema. */
 const canTry = (recorder: Recorder): boolean =>
   !seemsToHaveSideEffects(recorder) && !/\boutcome\b/.test(String(recorder));

@@ -30,13 +30,14 @@ export const scenarioThatCanViolate = (
 
   const canViolate = (scenario: string): boolean => {
     const instance = instanceOf(written, { scenario });
-    const isFalsifiedIn = (tables: Tables): boolean =>
-      propertiesOf(instance, [property], false).some((checked) => isFalsified(tables, checked));
     // Reached states make better guesses, but only the scenario of a bug is sure to be small.
     return (
-      isFalsifiedIn(tablesOfInitialStates(instance)) ||
+      canFailAt(instance, property) ||
       (ofBugs.includes(scenario) &&
-        isFalsifiedIn(sampleSchedules(instance, SAMPLE, () => !mayProbe())))
+        isFalsifiedIn(
+          sampleSchedules(instance, SAMPLE, () => !mayProbe()),
+          property,
+        ))
     );
   };
   return distinctBy(others, (name) => print(scenarios[name]?.parameters)).find(
@@ -45,6 +46,13 @@ export const scenarioThatCanViolate = (
       unlessThrows(UsageError, () => unlessThrows(InvalidModel, () => canViolate(name))),
   );
 };
+
+/** Whether a property is false in some state that is made up from an instance's initial states. */
+export const canFailAt = (instance: Instance, property: string): boolean =>
+  isFalsifiedIn(tablesOfInitialStates(instance), property);
+
+const isFalsifiedIn = (tables: Tables, property: string): boolean =>
+  propertiesOf(tables.instance, [property], false).some((checked) => isFalsified(tables, checked));
 
 /** Omits the traitors, since tables list every coalition, and there may be billions. */
 const tablesOfInitialStates = (instance: Instance): Tables => {

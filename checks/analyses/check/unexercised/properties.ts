@@ -69,7 +69,7 @@ export const weakProperties = (
     if (note.kind !== "always-true") return [note];
     const of = scenarioThatCanViolate(tables.instance, note.name, mayProbe);
     if (of !== undefined) return [{ ...note, kind: "true-here", of }];
-    // A limit may have kept another scenario from being tried.
+    // If a limit has kept the other scenarios from being tried, the note would be a guess.
     return Object.keys(model.scenarios).length === 1 || mayProbe() ? [note] : [];
   });
 };

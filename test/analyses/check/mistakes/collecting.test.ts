@@ -3,16 +3,16 @@ import { assertHolds, check } from "../../../../checks/index.ts";
 import { always } from "../../../../models/language/protocol.ts";
 import { graph, seen } from "../../../support/toys.ts";
 
-it("shows an invariant only reachable states, unless probing is asked for", async () => {
+it("shows an invariant only reachable states, if probing is switched off", async () => {
   const places = new Set<string>();
   const record = (place: string): boolean => places.add(place).size > 0;
   const collects = always(seen, ({ walker }) => record(walker[0]!));
   const model = graph({ a: ["b"] }, { properties: { collects } });
 
-  await check(model);
+  await check(model, { probeProperties: false });
   expect([...places].toSorted()).toEqual(["a", "b"]);
 
-  const { unexercised } = await check(model, { probeProperties: true });
+  const { unexercised } = await check(model);
   expect(unexercised).toContainEqual({ kind: "always-true", name: "collects" });
 });
 
@@ -20,7 +20,7 @@ it("does not probe an invariant whose own text collects its input", async () => 
   const places = new Set<string>();
   const collects = always(seen, ({ walker }) => places.add(walker[0]!).size > 0);
 
-  await check(graph({ a: ["b"] }, { properties: { collects } }), { probeProperties: true });
+  await check(graph({ a: ["b"] }, { properties: { collects } }));
   expect([...places].toSorted()).toEqual(["a", "b"]);
 });
 

@@ -1,6 +1,6 @@
 /** A mistake in a model, a property that cannot fail and a sample that misses a witness are no pass. */
 import { describe, expect, it } from "vitest";
-import { assertHolds, check, simulate } from "../../../../checks/index.ts";
+import { assertHolds, check, checkAll, simulate } from "../../../../checks/index.ts";
 import { conclusionOfReport } from "../../../../checks/results/conclusion.ts";
 import tryConfirmCancel from "../../../../models/commit/try-confirm-cancel.ts";
 import { strategos, temporaryFolder, write } from "../../../cli/strategos.ts";
@@ -15,7 +15,7 @@ const accepting = (kind: string): Edit => ["faults: {", `accepts: ["${kind}"], f
 
 /** Returns the conclusion of a check, followed by the kinds that refuse it. */
 const outcomeOf = async (source: string, options = {}): Promise<readonly string[]> => {
-  const report = await check(await modelOf(source), { probeProperties: true, ...options });
+  const report = await check(await modelOf(source), options);
   expect(report.verdict).toBe("holds-within-bounds");
   return [conclusionOfReport(report), ...(report.refused ?? []).map(({ kind }) => kind)];
 };
@@ -41,6 +41,13 @@ describe("a discarded message", () => {
   });
 });
 
+it("an unknown name in accepts gets a suggestion, and no list of all names", async () => {
+  const model = await modelOf(edited(WEBHOOK, accepting("allways-true")));
+  await expect(check(model)).rejects.toThrow(
+    /"allways-true" in accepts; did you mean "always-true"\? \([^,]*assumptions\.md\)$/,
+  );
+});
+
 it("a resumed check refuses a misspelt read that only states before its checkpoint show", async () => {
   const reading = `(node.last === 0 && context.pears, ((node, _, { nodes }) => ${RETRY})(node, _, context))`;
   const source = edited(WEBHOOK, [`{ nodes }) => ${RETRY}`, `context) => ${reading}`]);
@@ -61,9 +68,25 @@ describe("a property that cannot fail", () => {
     expect(await outcomeOf(edited(source, accepting("always-true")))).toEqual(["passed"]);
   });
 
+  it.each([["check"], ["check", "--all", "--jobs", "1"], ["simulate", "--runs", "100"]])(
+    "is printed as accepted by %s, which asks for no correction",
+    async (...command) => {
+      const source = edited(WEBHOOK, UNFAILING, accepting("always-true"));
+      const { status, text } = await runOn(source, ...(command as [string]));
+      expect(text.replaceAll(/\s+/g, " ")).toContain("(accepted as always-true)");
+      expect(text).not.toMatch(/correct once|warning/);
+      expect(status).toBe(0);
+    },
+  );
+
+  it("is vacuous in the library's checkAll too", async () => {
+    const { results } = await checkAll(await modelOf(edited(WEBHOOK, UNFAILING)));
+    expect(results[0]!.refused).toMatchObject([{ kind: "always-true" }]);
+  });
+
   it("is vacuous in a simulation too", async () => {
     const model = await modelOf(edited(WEBHOOK, UNFAILING));
-    const report = await simulate(model, { runs: 100, probeProperties: true });
+    const report = await simulate(model, { runs: 100 });
     expect(report.refused).toMatchObject([{ kind: "always-true", conclusion: "vacuous" }]);
   });
 
@@ -72,11 +95,11 @@ describe("a property that cannot fail", () => {
     const [name, scenario] = Object.entries(lease.scenarios)[0]!;
     const alone = { ...scenario, parameters: { ...scenario.parameters, clients: 1 } };
     const model = { ...lease, scenarios: { alone, [name]: scenario } };
-    expect(conclusionOfReport(await check(model, { probeProperties: true }))).toBe("vacuous");
+    expect(conclusionOfReport(await check(model))).toBe("vacuous");
   });
 
   it("is only noted if it can fail in another scenario, and another property can here", async () => {
-    const report = await check(tryConfirmCancel, { scenario: "one-branch", probeProperties: true });
+    const report = await check(tryConfirmCancel, { scenario: "one-branch" });
     expect(report.unexercised).toContainEqual({
       kind: "true-here",
       name: "atomic",
@@ -151,6 +174,63 @@ describe("a property over the history", () => {
       ['after.phase === "holding"', 'before.phase === "idle" && after.phase === "holding"'],
     );
     expect(await outcomeOf(source)).toEqual(["passed"]);
+  });
+});
+
+/** The lock server, which now grants one request, with a property over facts or over records. */
+const withProperty = (property: string): string =>
+  edited(
+    GRANTS_ALL,
+    ["{ always,", "{ add, always, consistent, empty, facts, NodeId,"],
+    ["server: { state: S.Struct({})", "server: { state: S.Struct({ isFree: S.Boolean })"],
+    ["server: () => [become({})]", "server: () => [become({ isFree: true })]"],
+    [
+      'become(node, to(from, "Grant"))',
+      '(node.isFree ? become({ isFree: false }, to(from, "Grant")) : null)',
+    ],
+    ["{ holders: int(0, 2) }", "{ log: S.ReadonlySet(S.Struct({ by: NodeId, did: S.String })) }"],
+    ["{ holders: 0 }", "{ log: empty }"],
+    ["{ after }", "{ after, self }"],
+    ["{ holders: past.holders + 1 }", '{ log: add(past.log, { by: self, did: "a" }) }'],
+    [
+      "always(observe({ history: ({ holders }) => holders }), ({ history }) => history <= 1)",
+      property,
+    ],
+  );
+
+describe.each<[string, string, readonly Edit[]]>([
+  [
+    "facts that must be unique",
+    'consistent(facts(S.String, observe({ client: ({ phase }, { self }) => (phase === "holding" ? ["lock"] : []) })), { unique: true })',
+    [
+      ['=== "holding" ? ["lock"]', '=== "held" ? ["lock"]'],
+      ['["lock"]', "[self]"],
+      ["})), {", "}), { holders: 3 }), {"],
+    ],
+  ],
+  [
+    "facts that may conflict",
+    'consistent(facts(S.Struct({ by: NodeId }), observe({ client: ({ phase }, { self }) => (phase === "holding" ? [{ by: self }] : []) })), { conflict: (a, b) => a.by !== b.by })',
+    [["a.by !== b.by", "a.node !== b.node"]],
+  ],
+  [
+    "collected records",
+    'always(observe({ history: ({ log }) => [...log].filter(({ did }) => did === "a") }), ({ history }) => history.length <= 1)',
+    [
+      ['did === "a")', 'did === "A")'],
+      ["history.length <= 1", "!(history.size > 1)"],
+    ],
+  ],
+])("a property over %s", (_, property, slips) => {
+  it("passes if it can fail", async () => {
+    expect(await outcomeOf(withProperty(property))).toEqual(["passed"]);
+  });
+
+  it.each(slips)("is vacuous with %s written as %s", async (...slip) => {
+    expect(await outcomeOf(withProperty(edited(property, slip)))).toEqual([
+      "vacuous",
+      "always-true",
+    ]);
   });
 });
 
