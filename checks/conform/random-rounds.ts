@@ -59,7 +59,9 @@ export const randomRounds = (
         coalition,
         starts,
         deviations: deviationsOf(instance, steps),
-        waits: fc.array(deviationsOf(instance, steps), { maxLength: MAX_WAITS }),
+        waits: fc.array(deviationsOf(instance, Math.ceil(steps / MAX_WAITS)), {
+          maxLength: MAX_WAITS,
+        }),
       }),
     play: (strategy) => {
       const memos = emptyMemos(instance);

@@ -129,12 +129,8 @@ it("the playground offers the turn for which a traitor can wait, and its hint le
 it("a traitor waits in random tests of conformance too", async () => {
   const guardListeningIn = (listensIn: number): Adapter => ({
     roles: {
-      spy: () => ({ take: () => [], state: () => ({}) }),
-      clerk: ({ self, nodes }) => ({
-        take: ({ round }) =>
-          round === 0 ? [{ to: nodes["spy"]!, tag: "Show", payload: { pass: { by: self } } }] : [],
-        state: () => ({}),
-      }),
+      spy: "model",
+      clerk: "model",
       guard: ({ nodes }) => {
         let isOpen = false;
         return {
@@ -149,7 +145,9 @@ it("a traitor waits in random tests of conformance too", async () => {
     },
   });
   const resultOf = (listensIn: number) =>
-    conform(door({ listensIn: 5 }), guardListeningIn(listensIn), { runs: 50, seed: 1 });
+    conform(door({ listensIn: 5 }), guardListeningIn(listensIn), {
+      random: { runs: 30, seed: 1 },
+    });
 
   expect((await resultOf(5)).verdict).toBe("no-difference-found");
   expect(await resultOf(Infinity)).toMatchObject({

@@ -68,12 +68,12 @@ describe("a property that cannot fail", () => {
     expect(await outcomeOf(edited(source, accepting("always-true")))).toEqual(["passed"]);
   });
 
-  it.each([["check"], ["check", "--all", "--jobs", "1"], ["simulate", "--runs", "100"]])(
+  it.each(["check", "check --all --jobs 1", "simulate --runs 100"])(
     "is printed as accepted by %s, which asks for no correction",
-    async (...command) => {
+    async (command) => {
       const source = edited(WEBHOOK, UNFAILING, accepting("always-true"));
-      const { status, text } = await runOn(source, ...(command as [string]));
-      expect(text.replaceAll(/\s+/g, " ")).toContain("(accepted as always-true)");
+      const { status, text } = await runOn(source, ...(command.split(" ") as [string]));
+      expect(text).toContain("(accepted as always-true)");
       expect(text).not.toMatch(/correct once|warning/);
       expect(status).toBe(0);
     },
