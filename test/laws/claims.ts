@@ -2,6 +2,7 @@
  * Compares all that a user reads in a result with the report of the plain search. A result may
  * leave anything unknown, and may add caveats. It must not contradict the search, or lose a caveat.
  */
+import { isUnfailing } from "../../checks/analyses/check/unexercised/properties.ts";
 import type { CheckReport, PropertyReport, Unexercised } from "../../checks/index.ts";
 import { isLiveness } from "../../checks/model/kinds.ts";
 
@@ -145,6 +146,11 @@ const admitsLossOf = ({ kind, name }: Unexercised, { unexamined = [], warnings =
   (unexamined.includes(kind) ||
     warnings.some((text) => text.split("no run was found that ")[1]?.split(/;? /).includes(name)));
 
+/** A property that seems unable to fail gets that note in place of those on its observations. */
+const isSuperseded = ({ kind, name }: Unexercised, { unexercised = [] }: Claims): boolean =>
+  kind === "constant-observation" &&
+  unexercised.some((note) => note.name === name && isUnfailing(note));
+
 /** Whether a note is about the role that `withBystander` adds, or the message `Unsent`. */
 const isAboutBystander = ({ kind, name, of }: Unexercised): boolean =>
   name === "Unsent" ||
@@ -171,7 +177,7 @@ const lostNotes = (result: Claims, plain: CheckReport): readonly string[] => {
   // No step at all uses the parts of the bystander, so unreachable steps are no excuse there.
   // A proof covers many sizes, so it need not repeat the other notes of one size.
   const required = (plain.unexercised ?? [])
-    .filter(({ kind }) => !OF_PLAIN_SEARCH.has(kind))
+    .filter((note) => !OF_PLAIN_SEARCH.has(note.kind) && !isSuperseded(note, result))
     .filter(
       (note) =>
         isAboutBystander(note) || (result.method !== "proof" && !admitsLossOf(note, result)),
