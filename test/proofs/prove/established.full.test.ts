@@ -77,11 +77,13 @@ const changingViews = ({ field = "view", ahead = 1, asksAll = true, quorum = "n 
 };
 
 describe("a proof", () => {
-  it("has no remark if every view is reached", async () => {
+  it("has no remark on rounds or rules if every view is reached", async () => {
     const { verdict, unreachedRounds, unexercised } = await prove(changingViews({}), {
       bounded: true,
     });
-    expect([verdict, unreachedRounds, unexercised]).toEqual(["proved", undefined, undefined]);
+    expect([verdict, unreachedRounds]).toEqual(["proved", undefined]);
+    // The schema of a view already implies the property.
+    expect(unexercised).toEqual([{ kind: "always-true", name: "bounded" }]);
   });
 
   it.each([{ ahead: 0 }, { asksAll: false }, { quorum: "n + 1", field: "v" }])(
