@@ -2,7 +2,7 @@
 import { canFailAt } from "../../analyses/check/unexercised/other-scenarios.ts";
 import { weakProperties } from "../../analyses/check/unexercised/properties.ts";
 import { sampleSchedules } from "../../analyses/simulate/sample-schedules.ts";
-import { unlessThrows, UsageError } from "../../base/errors.ts";
+import { InvalidModel, unlessThrows, UsageError } from "../../base/errors.ts";
 import { propertiesOf } from "../../model/properties/checked-property.ts";
 import type { Unexercised } from "../../results/report.ts";
 import { and, type Formula, gt } from "../solver/formula.ts";
@@ -26,7 +26,9 @@ export const unfailingPropertiesUnder = (
   const canFailInLarger = (name: string): boolean =>
     GROWTH.some((factor) => {
       const size = smallestFaultySize(and(condition, gt("n", factor * smallest.n)));
-      return size && unlessThrows(UsageError, () => canFailAt(family.instanceAt(size), name));
+      if (size === null) return false;
+      const canFail = () => canFailAt(family.instanceAt(size), name);
+      return unlessThrows(UsageError, () => unlessThrows(InvalidModel, canFail));
     });
   const tables = sampleSchedules(instance, SAMPLE, () => false);
   return weakProperties(tables, propertiesOf(instance, family.properties, true), () => true).filter(
