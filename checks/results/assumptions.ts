@@ -340,7 +340,7 @@ export const listAssumptions = (
     .toSorted((a, b) => rankOf(a) - rankOf(b));
 };
 
-export interface AssumptionFields {
+interface AssumptionFields {
   readonly assumptions?: readonly string[];
   readonly assumed?: readonly Assumption[];
 }

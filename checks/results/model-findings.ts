@@ -64,7 +64,7 @@ export const ACCEPTABLE_FINDINGS: readonly string[] = [
 ];
 
 /** The fields that reports of `check`, `simulate` and `prove` have for their findings. */
-export interface Findings extends Partial<
+export interface ModelFindings extends Partial<
   Pick<CheckReport, "bug" | "mutant" | "warned" | "unexercised" | "refused">
 > {
   readonly verdict: AnyVerdict;
@@ -75,10 +75,10 @@ export interface Findings extends Partial<
  * Only a pass of the model's own rules has such caveats. A declared bug or a mutant may well discard
  * a message, and is judged by its verdict alone.
  */
-const isOwnPass = ({ verdict, bug = null, mutant }: Findings): boolean =>
+const isOwnPass = ({ verdict, bug = null, mutant }: ModelFindings): boolean =>
   conclusionOf(verdict) === "passed" && bug === null && mutant === undefined;
 
-export const caveatsOfFindings = (report: Findings): readonly Caveat[] => {
+export const caveatsOfFindings = (report: ModelFindings): readonly Caveat[] => {
   if (!isOwnPass(report)) return [];
 
   const { warned = [], unexercised = [], rounding } = report;
@@ -93,7 +93,7 @@ export const caveatsOfFindings = (report: Findings): readonly Caveat[] => {
 };
 
 /** Returns the findings that would refuse a report's pass, had its scenario not accepted them. */
-export const acceptedFindingsOf = (report: Findings): readonly Caveat[] =>
+export const acceptedFindingsOf = (report: ModelFindings): readonly Caveat[] =>
   caveatsOfFindings(report).filter(
     (caveat) =>
       refusalsOf([caveat]).refused !== undefined &&

@@ -1,9 +1,11 @@
 /** Moves the warnings that a scenario has accepted to the row `assumed`, where they ask for no remedy. */
-import { acceptedFindingsOf, type Findings } from "../../results/model-findings.ts";
+import { acceptedFindingsOf, type ModelFindings } from "../../results/model-findings.ts";
 import { modelWarningText } from "../../results/warnings.ts";
 
 /** Returns a report without its accepted warnings and notes, and a phrase for each of them. */
-export const splitAccepted = <Report extends Findings & { readonly warnings?: readonly string[] }>(
+export const splitAccepted = <
+  Report extends ModelFindings & { readonly warnings?: readonly string[] },
+>(
   report: Report,
 ): { readonly rest: Report; readonly assumed: readonly string[] } => {
   const accepted = acceptedFindingsOf(report);
