@@ -1,7 +1,13 @@
 /** The option `accepts` of histories, logs and tests of real systems, which is also `--accepts`. */
 import { UsageError } from "../base/errors.ts";
 import { unknownName } from "../base/names.ts";
-import { acceptsLine, type Caveat, type CaveatKind, refusalsOf } from "./caveats.ts";
+import {
+  acceptsLine,
+  type Caveat,
+  type CaveatKind,
+  type RefusedCaveat,
+  refusalsOf,
+} from "./caveats.ts";
 
 /** The field `refused` of a report, given the kinds of caveat that its option `accepts` lists. */
 export const refusalsUnlessAccepted = (
@@ -12,6 +18,31 @@ export const refusalsUnlessAccepted = (
     accepts,
     edit: (kinds) => `add --accepts ${kinds.join(",")} (in code, ${acceptsLine(kinds)})`,
   });
+
+/**
+ * Joins the refusals of several checks that share one option `accepts`. Each check offers a line
+ * that accepts only its own caveats, and this replaces those by one line that accepts them all.
+ */
+export const joinRefusals = (
+  refusals: readonly RefusedCaveat[],
+  accepts: readonly string[] | undefined,
+): ReturnType<typeof refusalsOf> =>
+  refusalsUnlessAccepted(
+    refusals.map(({ kind, text, remedy, conclusion = "incomplete" }) => ({
+      kind,
+      text,
+      class: CLASSES[conclusion],
+      remedy: remedy.replace(/(?:^|; )to accept it, .*$/, ""),
+    })),
+    accepts,
+  );
+
+const CLASSES = {
+  incomplete: "open",
+  vacuous: "vacuous",
+  failed: "refuted",
+  invalid: "mistake",
+} as const;
 
 /** The kinds of a table of caveats that refuse a pass until they are accepted. */
 export const acceptableKindsOf = (

@@ -10,9 +10,12 @@ type Wording = readonly [assumed: string, text?: string, remedy?: string];
 
 const FINAL_READS = "end the history with a final read on every node";
 
-/** The caveats that arise in reading a file, whatever its calls are. */
-const OF_READING = {
-  "initial-value": bound((value: string) => [`the initial value is ${value}`]),
+const OF_ANY_HISTORY = {
+  "no-reads": vacuous(() => [
+    "reads would have shown no anomaly (there are none)",
+    "it has no successful read that could show a violation",
+    "record calls that read",
+  ]),
   "file-guess": open((warning: string) => [
     `the warning hides no violation (line ${warning})`,
     `that rests on a guess in reading the file (line ${warning})`,
@@ -21,11 +24,17 @@ const OF_READING = {
 } satisfies Table;
 
 const OF_CALLS = {
+  "initial-value": bound((value: string) => [`the initial value is ${value}`]),
   "skipped-responses": bound((responses: string) => [`skipping ${responses} hides no violation`]),
   "reads-of-nil": open((otherwise: string) => [
     "a read of nil says nothing about the value",
     `only if reads of nil are skipped: ${otherwise}`,
     "if nil means that there was no value, add --reads-of-nil observed",
+  ]),
+  "failed-cas": open((otherwise: string) => [
+    "a failed compare-and-set says nothing about the value",
+    `only if failed compare-and-sets are skipped: ${otherwise}`,
+    "if they fail only when the value differs, add --failed-cas observed",
   ]),
 
   "last-read-as-final": bound(() => ["all replicas agree with the last read"]),
@@ -44,8 +53,13 @@ const OF_CALLS = {
   "initial-total": bound((total: string) => [`the initial total is ${total}`]),
   "uncompared-total": open((total: string) => [
     `the initial total is ${total}`,
-    `the total of the only read, ${total}, was compared with nothing`,
+    `the total of the reads, ${total}, was not compared across any transfer`,
     "give the initial total with --initial",
+  ]),
+  "no-transfers": vacuous(() => [
+    "transfers would have kept the total (none succeeded)",
+    "no transfer succeeded",
+    "record transfers that succeed",
   ]),
   "only-total": bound(() => ["the balances match the transfers (only their total was checked)"]),
   "uncompared-balances": open((reason: string) => [
@@ -77,13 +91,15 @@ const OF_TRANSACTIONS = {
     "no valid order of the writes was found, and the history is too long to try them all",
     "check a shorter history, or one that appends to lists",
   ]),
-  "unrecorded-writes": bound(() => [
-    "the values that were read are initial, or come from unrecorded writes",
+  "unwritten-value": open((value: string) => [
+    `the initial value is ${value}`,
+    `only if the registers start as ${value}, which was read but never written`,
+    "state the initial value with --initial",
   ]),
-  "no-reads": vacuous(() => [
-    "reads would have shown no anomaly (there are none)",
-    "it has no read that could show one",
-    "record transactions that read",
+  "unrecorded-writes": open(() => [
+    "the values that were read are initial, or come from unrecorded writes",
+    "it has no writes, so its reads were compared only with each other",
+    "record the writes",
   ]),
   "altered-steps": open(() => [
     "the steps that a completion lacks did not take effect",
@@ -104,11 +120,11 @@ const OF_TRANSACTIONS = {
 
 type Table = Record<string, CaveatKind<(...about: string[]) => Wording>>;
 
-const CAVEATS = { ...OF_READING, ...OF_CALLS, ...OF_TRANSACTIONS };
+const CAVEATS = { ...OF_ANY_HISTORY, ...OF_CALLS, ...OF_TRANSACTIONS };
 
 /** The names that `accepts` takes for a history of calls, and for one of transactions. */
-export const HISTORY_ACCEPTS = acceptableKindsOf({ ...OF_READING, ...OF_CALLS });
-export const TRANSACTIONS_ACCEPTS = acceptableKindsOf({ ...OF_READING, ...OF_TRANSACTIONS });
+export const HISTORY_ACCEPTS = acceptableKindsOf({ ...OF_ANY_HISTORY, ...OF_CALLS });
+export const TRANSACTIONS_ACCEPTS = acceptableKindsOf({ ...OF_ANY_HISTORY, ...OF_TRANSACTIONS });
 
 export interface HistoryCaveat extends Caveat {
   readonly assumed: string;

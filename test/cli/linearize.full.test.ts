@@ -80,11 +80,13 @@ describe("linearize", () => {
     ];
     write(folder, "failed.jsonl", ...failed);
     const skipped = "linearizable (register, 1 call of 1 client, 1 ambiguous response skipped)";
-    expect((await run("failed.jsonl")).out.replaceAll(/\s+/g, " ")).toBe(
+    expect((await run("failed.jsonl")).status).toBe(3);
+    const skipping = ["--failed-cas", "skipped", "--accepts", "no-reads"];
+    expect((await run("failed.jsonl", ...skipping)).out.replaceAll(/\s+/g, " ")).toBe(
       `PASS failed.jsonl: the history is ${skipped} ` +
-        "assumed skipping 1 ambiguous response hides no violation ",
+        "assumed reads would have shown no anomaly (there are none); skipping 1 ambiguous response hides no violation ",
     );
-    expect((await run("failed.jsonl", "good.jsonl")).out).toMatch(
+    expect((await run("failed.jsonl", "good.jsonl", ...skipping)).out).toMatch(
       /PASS +2 histories: 2 passed\n +assumed +see above for failed.jsonl\n/,
     );
     expect(await run("failed.jsonl", "--failed-cas", "observed")).toMatchObject({

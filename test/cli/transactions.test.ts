@@ -93,12 +93,13 @@ describe("transactions", () => {
     expect(out).toMatch(/1 nemesis event skipped.*G1a.*T1 {2}operation 12.*T2 {2}operation 10/s);
   });
 
-  it("names a guessed initial value in its verdict, unless --initial states one", async () => {
+  it("leaves a guessed initial value open, until --initial states one", async () => {
     const file = saved("garbage.json", [operation("x<1"), operation("x>1 y>7")]);
     const run = (...flags: string[]) => strategos(["transactions", file, ...flags]);
-    expect((await run()).out).toMatch(
-      /\nPASS [^]* forbids\n[^]*assumed +the initial value is 7\n$/,
-    );
+    expect(await run()).toMatchObject({
+      status: 3,
+      out: expect.stringMatching(/start\s+as\s+7[^]*--initial/),
+    });
     expect((await run("--initial", "7")).out).toMatch(/\nPASS [^]* forbids\n$/);
     expect(await run("--initial", "null")).toMatchObject({
       status: 1,

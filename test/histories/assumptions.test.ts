@@ -48,7 +48,13 @@ describe("a linearizable history", () => {
     ["a transaction", {}, ["initial value is 0"], ["txn", "[[:r 1 nil]]", "[[:r 1 0]]"]],
     ["a lost write", {}, ["a read of nil says nothing"], ["write", "1"], ["read", "nil"]],
     ["a read of nil that passes either way", {}, [], ["read", "nil"], ["write", "1"]],
-    ["a guess of the reader", {}, ["line 2: a completion has"], ["write", "1", "2"]],
+    [
+      "a guess of the reader",
+      {},
+      ["line 2: a completion has"],
+      ["write", "1", "2"],
+      ["read", "nil", "2"],
+    ],
   ])("with %s and %j assumes %j", async (_, options, parts, ...ops) => {
     const history = readHistory(edn(...ops), options);
     const { verdict, assumptions } = await checkHistory(history.operations, {

@@ -75,9 +75,40 @@ describe("reads of nil", () => {
   });
 });
 
+describe("a failed compare-and-set", () => {
+  const failing = (from: number): Op => ["cas", `[${from} 9]`, `[${from} 9]`, "fail"];
+  const LOST_READ: Op = ["read", "nil"];
+
+  it.each<[string, string[], ...Op[]]>([
+    ["another value", [], failing(2)],
+    ["the current value", ["failed-cas"], failing(1)],
+    ["another value, before a lost write", ["reads-of-nil"], failing(2), LOST_READ],
+  ])("from %s leaves open %j", async (_, kinds, ...ops) => {
+    expect(await check(edn(["write", "1"], ...ops))).toEqual(["yes", ...kinds]);
+  });
+
+  it("is settled by its option", async () => {
+    const text = edn(["write", "1"], failing(1), ["read", "nil", "1"]);
+    expect(await check(text, { failedCas: "skipped" })).toEqual(["yes"]);
+    expect(await check(text, { failedCas: "observed" })).toEqual(["no"]);
+  });
+});
+
+it.each<Op>([
+  ["write", "1"],
+  ["put", "[7 1]"],
+  ["enqueue", "1"],
+  ["txn", "[[:w :x 1]]"],
+])("a history whose only call is %s %s tests nothing", async (...op) => {
+  expect(await check(edn(op))).toEqual(["yes", "no-reads"]);
+});
+
 describe("a guess in reading a file", () => {
   it("is open", async () => {
-    expect(await check(edn(["write", "1", "2"]))).toEqual(["yes", "file-guess"]);
+    expect(await check(edn(["write", "1", "2"], ["read", "nil", "2"]))).toEqual([
+      "yes",
+      "file-guess",
+    ]);
   });
 
   /** By the lines, the read of 1 overlaps the write of 2, which lasts from time 30 to 40. */
@@ -140,6 +171,14 @@ describe("a check without search", () => {
       read({ a: 2, b: 0 }),
     ],
     [{ object: "bank" }, ["uncompared-total"], transfer, read({ a: 0, b: 2 })],
+    [
+      { object: "bank" },
+      ["uncompared-total"],
+      transfer,
+      read({ a: 0, b: 1 }),
+      read({ a: 0, b: 1 }),
+    ],
+    [{ object: "bank", initial: 2 }, ["no-transfers"], read({ a: 1, b: 1 })],
     [{ object: "bank" }, [], read({ a: 1, b: 1 }), transfer, read({ a: 0, b: 2 })],
     [{ object: "log" }, ["no-final-read"], send(1), poll(1), send(2)],
     [{ object: "log" }, ["retention"], send(1), send(2), poll(1, 2), commit, poll(2)],
@@ -156,7 +195,7 @@ it.each(["fail", "info"])("a history whose only read ends with %s is vacuous", a
     ["write", "1"],
     ["read", "nil", "nil", type],
   ];
-  expect(await check(edn(...ops))).toEqual(["vacuous"]);
+  expect(await check(edn(...ops))).toEqual(["yes", "no-reads"]);
   expect(await check(edn(...ops, ["read", "nil", "1"]))).toEqual(["yes"]);
 });
 
@@ -174,6 +213,11 @@ describe("transactions", () => {
   it.each<[TransactionsOptions, string[], readonly Operation[]]>([
     [{}, [], committed("x<1", "x>1")],
     [{}, ["no-reads"], committed("x<1")],
+    [{}, ["unwritten-value"], committed("x<1", "x>999")],
+    [{ initial: 999 }, [], committed("x<1", "x>999")],
+    [{}, ["unrecorded-writes"], committed("x>1")],
+    [SNAPSHOTS, [], committed("x> y<1", "y> x<1", ...PADDING)],
+    [SNAPSHOTS, ["unordered-writes"], committed(...UNORDERED, ...PADDING)],
     [{}, ["unordered-writes"], committed(...UNORDERED, ...PADDING)],
     [{ level: "read-committed" }, [], committed(...UNORDERED, ...PADDING)],
     [{}, [], committed("x<1", "x<2", "x>1", "x>2", ...PADDING)],

@@ -122,7 +122,7 @@ describe("the report of any history", () => {
 
   it("has the reader's warnings on its page, and counts what was left out", async () => {
     const reading = { warnings: ["3: time runs backwards"], ignored: { "nemesis event": 2 } };
-    const report = { ...(await reportOf("register", write(1))), ...reading };
+    const report = { ...(await reportOf("register", write(1), read(1))), ...reading };
     expect(pageOfHistories([report], "").histories[0]!.remarks).toEqual([
       "line 3: time runs backwards",
       "left out: 2 nemesis events",

@@ -177,7 +177,7 @@ const loadHistory = async (
       ...readOptions,
       ...choices,
     });
-    const { operations, object, failed, skipped, nilReads, warnings, byTime } = history;
+    const { operations, object, failed, skipped, ambiguous, warnings, byTime } = history;
     validateOperations(operations, object);
 
     const name = typeof object === "string" ? object : "an object of your own";
@@ -192,7 +192,7 @@ const loadHistory = async (
       object,
       failed,
       skipped,
-      nilReads,
+      ambiguous,
       warnings,
       byTime,
       ...withoutUndefined({ seconds: timeout, memory: maxMemory }),

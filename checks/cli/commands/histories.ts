@@ -27,7 +27,7 @@ const linearize = {
     failedCas: option(
       "--failed-cas <V>",
       "how to treat a failed compare-and-set of Jepsen: observed (it saw another value) or skipped " +
-        "(ignored, as in Knossos); default: as its error says, else observed in logs, skipped elsewhere",
+        "(ignored, as in Knossos); default: as its error says, else observed in logs, both elsewhere",
       choice(INTERPRETATIONS),
     ),
     readsOfNil: option(
@@ -72,7 +72,7 @@ const transactions = {
     ),
     initial: withHelpNote(
       shared.initial,
-      "(default: null, or in Jepsen's formats the one value that is read but never written)",
+      "(default: null; a pass that needs another value is left open)",
     ),
     accepts: shared.acceptedCaveats(TRANSACTIONS_ACCEPTS),
     encoding: shared.encoding,

@@ -3,7 +3,7 @@
  * what the run has left untested.
  */
 import { listed } from "../../base/text.ts";
-import { refusalsUnlessAccepted } from "../../results/accepts-option.ts";
+import { joinRefusals, refusalsUnlessAccepted } from "../../results/accepts-option.ts";
 import type { Caveat } from "../../results/caveats.ts";
 import { runCaveat } from "../../results/run-caveats.ts";
 import type { RunReport } from "./report.ts";
@@ -41,16 +41,18 @@ export const assumptionsOfSystem = (run: RunReport): readonly string[] => {
   return (run.assumptions ?? []).filter((assumption) => !others.has(assumption));
 };
 
-/** Adds what a run has left untested to its warnings, and to `refused` if it refuses a pass. */
+/**
+ * Adds what a run has left untested to its warnings, and to `refused` if it refuses a pass. All
+ * refusals of the run, those of its history and logs too, then offer one line that accepts them.
+ */
 export const withCaveats = <R extends RunReport>(
   run: R,
   caveats: readonly Caveat[],
   accepts: readonly string[] | undefined,
 ): R => {
   const { refused: added = [] } = refusalsUnlessAccepted(caveats, accepts);
-  const refused = [...added, ...(run.refused ?? [])];
   const warnings = [...new Set([...run.warnings, ...caveats.map(({ text }) => text)])];
-  return { ...run, warnings, ...(refused.length > 0 && { refused }) };
+  return { ...run, warnings, ...joinRefusals([...added, ...(run.refused ?? [])], accepts) };
 };
 
 /**

@@ -159,7 +159,7 @@ export const driveWorkload = async <R extends Request>(
       version: 1,
       workload: workload.name,
       ...checked,
-      warnings: checked.transactions.flatMap(({ notes = [] }) => notes),
+      warnings: [],
       bounds: { seed, seconds, rate: rateLimit, concurrency, nodes, faults: faultNames, interval },
       faults: periods,
     };

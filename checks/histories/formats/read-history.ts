@@ -13,7 +13,7 @@ import {
   type Operation,
   type OwnObject,
 } from "../linearizability/history.ts";
-import { isNilStep } from "../linearizability/nil-reads.ts";
+import { isNilStep } from "../linearizability/ambiguous-calls.ts";
 import { callsOf } from "../linearizability/validate.ts";
 import { isRead } from "../linearizability/values.ts";
 import { isAboutRivalOrder } from "../time-warnings.ts";
@@ -31,7 +31,8 @@ export interface ReadHistoryOptions {
   readonly object?: ObjectKind | OwnObject;
   /**
    * Whether a failed compare-and-set in a Jepsen history shows that the value differed (`observed`)
-   * or is dropped (`skipped`). The default depends on the format and the error.
+   * or is dropped (`skipped`). The default depends on the format and the error. Where it is to
+   * drop them, `checkHistory` tries both readings.
    */
   readonly failedCas?: Interpretation;
   /**
@@ -59,10 +60,10 @@ export interface History {
    */
   readonly skipped: number;
   /**
-   * The calls from which a read of nil was dropped although `readsOfNil` was not given.
+   * The calls with a response that was left out by default, and not because an option said so.
    * `checkHistory` checks the history with them too.
    */
-  readonly nilReads: readonly Operation[];
+  readonly ambiguous: readonly Operation[];
   /** Counts of the other records that are not checked, such as `{ "nemesis event": 4 }`. */
   readonly ignored: Ignored;
   /** Guesses that the reader made and that the verdict depends on, such as sorting by timestamp. */
@@ -122,16 +123,16 @@ const historyOf = (
     options.object ??
     inferObject(others.length === 0 ? result.operations : [...result.operations, ...others]);
   const { operations, failed, skipped, strays } = classifyAbsentReads(result, object, options);
-  const nilReads = options.readsOfNil === undefined ? result.nilReads : [];
+  const { ambiguous } = result;
   if (typeof object === "string")
-    for (const group of [operations, failed, nilReads]) adaptTo(object, group);
+    for (const group of [operations, failed, ambiguous]) adaptTo(object, group);
 
   const ignored = {
     ...(failed.length > 0 && { "failed call": failed.length }),
     ...(strays > 0 && { "unpaired outcome": strays }),
     ...read.ignored,
   };
-  return { operations, object, failed, skipped, nilReads, ignored, warnings: read.warnings };
+  return { operations, object, failed, skipped, ambiguous, ignored, warnings: read.warnings };
 };
 
 /**
@@ -155,7 +156,7 @@ const classifyAbsentReads = (
     : { ...paired, operations: byInvocation([...operations, ...absences]) };
 };
 
-interface Operations extends Pick<History, "operations" | "failed" | "skipped" | "nilReads"> {
+interface Operations extends Pick<History, "operations" | "failed" | "skipped" | "ambiguous"> {
   /** The reads that failed because their key does not exist, recorded with the response null. */
   readonly absences: readonly Operation[];
   /**
@@ -169,9 +170,18 @@ const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Oper
   const operations: Operation[] = [];
   const failed: Operation[] = [];
   const absences: Operation[] = [];
-  const nilReads: Operation[] = [];
+  const ambiguous: Operation[] = [];
   let skipped = 0;
   let strays = 0;
+
+  const addFailedCas = (operation: Operation, byDefault: Interpretation): void => {
+    if ((policy.failedCas ?? byDefault) === "observed") return void operations.push(operation);
+    skipped++;
+    if (policy.failedCas === undefined) ambiguous.push(operation);
+  };
+  const addNilRead = (operation: Operation): void => {
+    if (policy.readsOfNil === undefined) ambiguous.push(operation);
+  };
 
   const add = ({ invoked, completed }: EventPair): void => {
     if (completed === null || completed.event.kind === "unknown") {
@@ -191,19 +201,22 @@ const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Oper
       if (isAbsent && isRead(call.do)) absences.push(createOperation(invoked, null, at));
       else if (defaultInterpretation === undefined)
         failed.push({ ...createOperation(invoked, undefined, at), isFailed: true });
-      else if ((policy.failedCas ?? defaultInterpretation) === "skipped") skipped++;
-      else operations.push(createOperation(invoked, isAbsent ? "absent" : false, at));
+      else
+        addFailedCas(
+          createOperation(invoked, isAbsent ? "absent" : false, at),
+          defaultInterpretation,
+        );
     } else if ((policy.readsOfNil ?? defaultInterpretation) !== "skipped")
       operations.push(createOperation(invoked, answer, at, call));
     else if (answer === null && isRead(call.do)) {
       skipped++;
-      nilReads.push(createOperation(invoked, answer, at, call));
+      addNilRead(createOperation(invoked, answer, at, call));
     } else if (call.do === "txn" && isJsonList(answer) && isJsonList(call["value"])) {
       const isKept = (step: Json, place: number): boolean =>
         !(isJsonList(step) && step[0] === "r" && isNilStep(answer[place]));
       const steps = answer.filter(isKept);
       skipped += answer.length - steps.length;
-      if (steps.length < answer.length) nilReads.push(createOperation(invoked, answer, at, call));
+      if (steps.length < answer.length) addNilRead(createOperation(invoked, answer, at, call));
       if (steps.length > 0 || answer.length === 0)
         operations.push(
           createOperation(invoked, steps, at, { ...call, value: call["value"].filter(isKept) }),
@@ -212,7 +225,7 @@ const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Oper
   };
 
   forEachPair(events, add, rejectOverlap);
-  return { operations: sortByStart(operations), failed, absences, skipped, nilReads, strays };
+  return { operations: sortByStart(operations), failed, absences, skipped, ambiguous, strays };
 };
 
 /**

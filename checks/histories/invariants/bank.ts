@@ -30,13 +30,22 @@ interface Expected<T> {
   readonly reads: readonly Operation[];
 }
 
+const isTransfer = ({ call, end }: Operation): boolean => call.do === "transfer" && end !== null;
+
+/** Whether some successful transfer may lie between two of the reads, so that they test it. */
+const spansTransfer = (reads: readonly Operation[], operations: readonly Operation[]): boolean => {
+  const first = reads.reduce((earliest, { start }) => Math.min(earliest, start), Infinity);
+  const last = reads.reduce((latest, { end }) => Math.max(latest, end!), -Infinity);
+  const isBetween = ({ start, end }: Operation): boolean => first < end! && start < last;
+  return reads.length > 1 && operations.filter(isTransfer).some(isBetween);
+};
+
 export const bankChecker: InvariantChecker<Name> = {
   anomalies: ANOMALIES,
   vacuity: "no read returned a balance, or none showed a transfer",
   check(operations, findings, { initial, negativeBalances = false }) {
     const balances = initialBalances(initial);
     const givenTotal = typeof initial === "number" ? initial : balances && totalOf(balances);
-    const isInitial = ({ answer }: Operation) => sortedJson(answer!) === sortedJson(balances);
 
     for (const part of byKey(operations)) {
       const reads = successfulReads(part);
@@ -52,7 +61,7 @@ export const bankChecker: InvariantChecker<Name> = {
       if (givenTotal === null) {
         if (completeReads.length > 1)
           findings.note(`no initial total is given: ${total.value} was inferred from the reads`);
-        const kind = completeReads.length === 1 ? "uncompared-total" : "initial-total";
+        const kind = spansTransfer(completeReads, part) ? "initial-total" : "uncompared-total";
         findings.assume(historyCaveat(kind, String(total.value)));
       }
 
@@ -62,12 +71,13 @@ export const bankChecker: InvariantChecker<Name> = {
       checkTransfers(part, balancedReads, balances, findings);
     }
 
-    if (!operations.some(({ call, end }) => call.do === "transfer" && end !== null))
-      findings.note("no transfer succeeded");
+    const seen = new Set(successfulReads(operations).map(({ answer }) => sortedJson(answer!)));
+    if (balances !== null) seen.add(sortedJson(balances));
+    if (seen.size > 1) return;
+    if (!operations.some(isTransfer)) findings.assume(historyCaveat("no-transfers"));
     // If every read shows the initial balances, the pass is vacuous: a bank that ignored all
     // transfers would keep its total too.
-    else if (balances !== null && successfulReads(operations).every(isInitial))
-      findings.hasChecked = false;
+    else if (balances !== null) findings.hasChecked = false;
   },
 };
 

@@ -12,6 +12,7 @@
  *
  * A violation found by steps 2 to 4 is reduced to a smallest set of operations (`conflicts`).
  */
+import { groupedBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
@@ -29,6 +30,7 @@ import {
 import type { Json } from "../../results/trace.ts";
 import { checkInvariants, defaultGuarantee } from "../invariants/check-invariants.ts";
 import { isAboutRivalOrder } from "../time-warnings.ts";
+import { ambiguityOf, countAmbiguousResponses, withAmbiguousCalls } from "./ambiguous-calls.ts";
 import { smallestConflict } from "./conflicts/smallest.ts";
 import { searchParts, type OrderLimits, takeTurn } from "./decide.ts";
 import { isSessionGuarantee, refuteWithoutSearch, searchFor } from "./dispatch.ts";
@@ -42,7 +44,6 @@ import {
   takesInitial,
 } from "./history.ts";
 import type { RegisterStep } from "./multi-register.ts";
-import { countNilReads, withNilReads } from "./nil-reads.ts";
 import { normalFormOf } from "./normal-form.ts";
 import { validateOwnObject } from "./own-object.ts";
 import { unsupportedReason } from "./sessions.ts";
@@ -108,10 +109,9 @@ export const checkValidHistory = async (
     const reason = `no call succeeded, so it is trivially ${holds}`;
     return { ...result, verdict: "vacuous", reason };
   }
-  if (hasOnlyUnansweredReads(operations, options))
-    return { ...result, verdict: "vacuous", reason: "no read succeeded, so no write was checked" };
 
   const all = [
+    ...(lacksReads(operations, options) ? [historyCaveat("no-reads")] : []),
     ...caveats,
     ...(await caveatsOfSkipping(operations, options)),
     ...(await unsettledGuesses(options)).map((warning) => historyCaveat("file-guess", warning)),
@@ -125,7 +125,10 @@ const checkReading = async (
 ): Promise<QualifiedResult> =>
   checkInvariants(operations, options) ?? checkOrder(operations, options);
 
-/** The reader's guesses, except that of the order if the history passes in the other order too. */
+/**
+ * The guesses of `readHistory` on which a pass depends. If the lines and the timestamps give different
+ * orders, and the history passes in both, the choice between them is no such guess.
+ */
 const unsettledGuesses = async ({
   byTime,
   warnings = [],
@@ -134,46 +137,54 @@ const unsettledGuesses = async ({
   if (byTime === undefined) return warnings;
   const other = await checkValidHistory(byTime.operations, {
     ...options,
-    ...picked(byTime, "failed", "skipped", "nilReads"),
+    ...picked(byTime, "failed", "skipped", "ambiguous"),
   });
   const isSettled = conclusionOfReport(other) === "passed";
   return isSettled ? warnings.filter((warning) => !isAboutRivalOrder(warning)) : warnings;
 };
 
 /**
- * The caveats of a pass for which ambiguous responses were dropped. Reads of nil cause none if the
- * history passes with them too.
+ * The caveats of a pass for which ambiguous responses were dropped. Those that were dropped by
+ * default cause none if the history passes with them too.
  */
 const caveatsOfSkipping = async (
   operations: readonly Operation[],
   options: ValidOptions,
 ): Promise<readonly HistoryCaveat[]> => {
-  const { skipped = 0, nilReads = [] } = options;
-  const others = skipped - countNilReads(nilReads);
+  const { skipped = 0, ambiguous = [] } = options;
+  const others = skipped - countAmbiguousResponses(ambiguous);
   const caveats =
     others > 0 ? [historyCaveat("skipped-responses", counted(others, "ambiguous response"))] : [];
-  if (nilReads.length === 0) return caveats;
+  const doubt = ambiguous.length > 0 ? await doubtWith(ambiguous, operations, options) : null;
+  if (doubt === null) return caveats;
 
-  const doubt = await doubtWithNilReads(operations, nilReads, options);
-  return doubt === null ? caveats : [historyCaveat("reads-of-nil", doubt), ...caveats];
+  // Name only the kind of response that causes the doubt, if one does so alone.
+  const kinds = [...groupedBy(ambiguous, ambiguityOf)];
+  const culprits: HistoryCaveat[] = [];
+  for (const [kind, calls] of kinds.length > 1 ? kinds : []) {
+    const alone = await doubtWith(calls, operations, options);
+    if (alone !== null) culprits.push(historyCaveat(kind, alone));
+  }
+  const open = culprits.length > 0 ? culprits : kinds.map(([kind]) => historyCaveat(kind, doubt));
+  return [...open, ...caveats];
 };
 
-/** Says why a history does not pass with its reads of nil; null if it does. */
-const doubtWithNilReads = async (
+/** Says why a history does not pass once these skipped calls are restored; null if it does. */
+const doubtWith = async (
+  skipped: readonly Operation[],
   operations: readonly Operation[],
-  nilReads: readonly Operation[],
   options: ValidOptions,
 ): Promise<string | null> => {
   try {
-    validateOperations(nilReads, options.object);
-    const restored = withNilReads(operations, nilReads);
+    validateOperations(skipped, options.object);
+    const restored = withAmbiguousCalls(operations, skipped);
     const { verdict, conflict, reason } = await checkReading(restored, options);
     if (verdict === "yes") return null;
     if (verdict !== "no") return `with them it is undecided (${reason})`;
 
     const inConflict = new Set(conflict);
-    const read = nilReads.find((operation) => inConflict.has(operation));
-    return read ? `the one in line ${read.line} is a violation` : "with them it has a violation";
+    const call = skipped.find((operation) => inConflict.has(operation));
+    return call ? `the one in line ${call.line} is a violation` : "with them it has a violation";
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     return `with them it is invalid (line ${error.message})`;
@@ -187,17 +198,19 @@ const doubtWithNilReads = async (
 const hasSucceeded = ({ call, answer }: Operation): boolean =>
   call.do === "compare-and-set" ? answer === true : answer !== undefined;
 
-/** Whether reads were tried, but only plain writes got a response, which fit any order. */
-const hasOnlyUnansweredReads = (
+/** Whether the only calls with a response are writes that return nothing, which fit any order. */
+const lacksReads = (
   operations: readonly Operation[],
-  { object, failed = [], nilReads = [] }: ValidOptions,
+  { object, ambiguous = [] }: ValidOptions,
 ): boolean =>
-  (object === "register" || object === "store") &&
-  nilReads.length === 0 &&
-  [operations, failed].some((calls) => calls.some(({ call }) => call.do === "read")) &&
-  operations.every(({ call, answer }) => answer === undefined || BLIND_WRITES.has(call.do));
+  (takesInitial(object) || object === "queue") &&
+  ambiguous.length === 0 &&
+  operations.every((operation) => operation.answer === undefined || isBlindWrite(operation));
 
-const BLIND_WRITES: ReadonlySet<string> = new Set(["write", "append"]);
+const isBlindWrite = ({ call, answer }: Operation): boolean =>
+  call.do === "txn"
+    ? (answer as readonly RegisterStep[]).every(([kind]) => kind !== "r")
+    : ["write", "put", "append", "delete", "enqueue"].includes(call.do);
 
 /** The options of `checkHistory` after all defaults have been filled in. */
 type OrderOptions = CheckHistoryOptions & HistorySpec & { seconds: number; memory: number };

@@ -85,15 +85,15 @@ export interface CheckHistoryOptions {
    */
   readonly skipped?: number;
   /**
-   * The calls from which `readHistory` dropped a read of nil although `readsOfNil` was not given. A
+   * The failed compare-and-sets and reads of nil that `readHistory` dropped by default. A
    * pass is refused unless the history passes with them too.
    */
-  readonly nilReads?: readonly Operation[];
+  readonly ambiguous?: readonly Operation[];
   /** The guesses of `readHistory`. Each refuses a pass, unless `accepts` has `file-guess`. */
   readonly warnings?: readonly string[];
   /** The history in the order of its timestamps, if `readHistory` found that order to differ. */
   readonly byTime?:
-    | (Pick<CheckHistoryOptions, "failed" | "skipped" | "nilReads"> & {
+    | (Pick<CheckHistoryOptions, "failed" | "skipped" | "ambiguous"> & {
         readonly operations: readonly Operation[];
       })
     | undefined;

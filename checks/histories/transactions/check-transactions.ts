@@ -37,8 +37,8 @@ export interface TransactionsOptions {
   readonly level?: Level;
   /**
    * The value of each register before its first write. Default: null. In Jepsen's format, if no
-   * read returns null and exactly one value is read but never written, that value is assumed
-   * instead.
+   * read returns null and exactly one value is read but never written, that value is tried
+   * instead, and a pass is left open.
    */
   readonly initial?: Json;
   /** The kinds of caveat that may be left open, such as `no-invocations`. */

@@ -37,7 +37,7 @@ export const lostUpdate = (transactions: number[], read: string, wrote: string):
  * Collects isolation anomalies. Of each kind, it keeps the example with the shortest explanation.
  */
 export class TxnFindings {
-  /** Notes for the report, such as that the history was too long for an exact check. */
+  /** Hints that explain an anomaly. Whatever qualifies a pass is a caveat instead. */
   readonly notes: string[] = [];
   readonly #caveats = new Map<string, readonly [HistoryCaveat, readonly Level[]]>();
   readonly #briefest = new Map<AnomalyName, { finding: TxnFinding; length: number }>();

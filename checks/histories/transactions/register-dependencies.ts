@@ -4,15 +4,15 @@
  */
 import { cached } from "../../base/collections.ts";
 import { historyCaveat } from "../../results/history-caveats.ts";
-import { levelsAtLeast, type Order, ORDERS, strengthOf } from "../../results/levels.ts";
+import { type Level, levelsAtLeast, type Order, ORDERS, strengthOf } from "../../results/levels.ts";
 import { type Dependencies, type TxnEdge, type KeyAnalysis, type Work } from "./dependencies.ts";
 import type { TxnFindings } from "./finding.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
 import { searchOrders } from "./order-search.ts";
+import { findsOrder } from "./order-witness.ts";
 import { findingsInRegister, type Register, tracesReads } from "./registers.ts";
-import { findsSerialOrder } from "./serial-witness.ts";
 import { type Name, nameText, type TxnNames } from "./steps.ts";
-import { INITIAL, type VersionOrder, versionOrderOf } from "./version-order.ts";
+import { INITIAL, type OrderEvidence, type VersionOrder, versionOrderOf } from "./version-order.ts";
 import { indexWrites } from "./writes.ts";
 
 /**
@@ -30,15 +30,13 @@ export function* analyseRegisters(
   const evidence = { history, graph, writers };
   const registerAt = (key: number): Register => ({ ...indexWrites(history, key), initial });
 
-  if (guessedInitial !== null)
+  if (guessedInitial !== null && history.isNative)
     findings.notes.push(
       `${nameText(guessedInitial)} was read but never written, and no read returned null: ` +
-        (history.isNative
-          ? "keys start as null, unless --initial states another value"
-          : "it is taken for the initial value; with --initial null, it is a garbage read"),
+        "keys start as null, unless --initial states another value",
     );
-  if (guessedInitial !== null && !history.isNative)
-    findings.assume(historyCaveat("initial-value", nameText(guessedInitial)));
+  else if (guessedInitial !== null)
+    findings.assume(historyCaveat("unwritten-value", nameText(guessedInitial)));
 
   for (const key of history.keys.keys()) {
     const register = registerAt(key);
@@ -49,7 +47,6 @@ export function* analyseRegisters(
   }
 
   if (!tracesReads(history)) {
-    findings.notes.push(ONLY_READS);
     findings.assume(historyCaveat("unrecorded-writes"));
     return { explain: (edge, txnName) => reasonOfReads(edge, history, txnName) };
   }
@@ -60,26 +57,28 @@ export function* analyseRegisters(
     explain: (edge, txnName) => reasonOf(edge, indexed(edge.key), ordered(edge.key), txnName),
     conclude: () => {
       if (searchOrders(evidence, findings)) return;
-      // A serial order proves every level that demands no more of the order of transactions.
-      const proven = ORDERS.findLastIndex(
-        (order) =>
-          !findings.excludes(levelsAtLeast("serial", order)[0]!) &&
-          findsSerialOrder(evidence, order),
-      );
-      const undecided = levelsAtLeast("snapshots", "none").filter(
-        (level) => ORDERS.indexOf(strengthOf(level)[1]) > proven,
-      );
-      findings.assume(historyCaveat("unordered-writes"), undecided);
+      findings.assume(historyCaveat("unordered-writes"), unprovenLevels(evidence, findings));
     },
   };
 }
 
-const ONLY_READS = "this history has no writes, so its reads are compared only with each other";
+/** The snapshot and serializable levels that are not violated, but for which no order is found. */
+const unprovenLevels = (evidence: OrderEvidence, findings: TxnFindings): readonly Level[] => {
+  let unproven = levelsAtLeast("snapshots", "none").filter((level) => !findings.excludes(level));
+  // An order proves its own level and all weaker ones, so the strongest are tried first.
+  for (const isolation of ["serial", "snapshots"] as const)
+    for (const order of ORDERS.toReversed()) {
+      const level = levelsAtLeast(isolation, order)[0]!;
+      if (unproven.includes(level) && findsOrder(evidence, isolation, order))
+        unproven = unproven.filter((other) => !levelsAtLeast(...strengthOf(other)).includes(level));
+    }
+  return unproven;
+};
 
 /**
  * For each read, finds the transaction that wrote the value. Also guesses the registers' initial
  * value, which is null by default. If all reads without a writer return the same value, say 0, and
- * no transaction writes 0 to any key, the guess is 0. Elle accepts such histories too.
+ * no transaction writes 0 to any key, the guess is 0. A pass that needs the guess is open.
  */
 function* traceReads(
   history: TxnHistory,

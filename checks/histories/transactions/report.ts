@@ -1,5 +1,4 @@
 /** Reports what the anomalies of a history mean for one isolation level. */
-import { counted } from "../../base/text.ts";
 import {
   type HistoryCaveat,
   historyCaveat,
@@ -34,7 +33,7 @@ export const transactionsReport = (
 
   const reason = stopped ?? vacuityOf(history);
   const undecided = stopped === null ? "vacuous" : "unknown";
-  const notes = reason === null ? [...findings.notes, ...gapsOf(history, level)] : [];
+  const notes = reason === null ? findings.notes : [];
   const caveats = reason === null && !isExcluded ? caveatsOf(analysis, level) : [];
   const rankOf = (finding: TxnFinding): number => (forbiddenBy(finding).includes(level) ? 0 : 1);
 
@@ -73,28 +72,6 @@ const withoutRedundantCycles = (findings: readonly TxnFinding[], levels: readonl
 const vacuityOf = ({ counts, hasReads, hasFailedReads, altered }: TxnHistory): string | null => {
   if (counts.committed === 0) return "no transaction committed";
   return !hasReads && (hasFailedReads || altered > 0) ? "no read succeeded" : null;
-};
-
-/**
- * Notes for the report on what could not be checked because the history does not record it, such as
- * real-time order without invocations.
- */
-const gapsOf = (history: TxnHistory, level: Level): readonly string[] => {
-  const [, order] = strengthOf(level);
-  const hasProcesses = (): boolean =>
-    history.operations.some((_, txn) => history.processes.get(txn) !== MISSING);
-  return [
-    !history.hasReads && "no committed transaction has a read, so no anomaly can show",
-    history.altered > 0 &&
-      `in ${counted(history.altered, "transaction")} the completion has more or fewer steps than ` +
-        "the invocation; only those of the completion are checked",
-    order === "real-time" &&
-      !history.hasInvocations &&
-      "this history has no invocations, so real-time order is not checked",
-    order === "process" &&
-      !hasProcesses() &&
-      "this history names no processes, so their order is not checked",
-  ].filter((gap) => gap !== false);
 };
 
 /**

@@ -230,10 +230,13 @@ const gapsOfExhaustiveSearch = (report: WorldReport): readonly string[] => {
 const hasUnexhaustedBudgets = ({ search: { budgets = [], complete } }: WorldReport): boolean =>
   budgets.reduce((sum, { budget }) => sum + (budget ?? Infinity), 0) > (complete ?? 0);
 
-/** A consensus test needs no witness, since it is vacuous without a commit or a leader. */
+/**
+ * Whether hosts that do nothing could pass. An `eventually` that holds shows what they achieve, and
+ * `w.races` and a consensus test are vacuous without an effect.
+ */
 const lacksWitness = ({ properties, coverage }: WorldReport): boolean =>
   coverage.consensus === undefined &&
-  !properties.some(({ kind }) => kind === "sometimes" || kind === "races");
+  !properties.some(({ kind }) => ["sometimes", "eventually", "races"].includes(kind));
 
 const stopAdvice = ({ stopped }: WorldReport, caller: WorldCaller): string => {
   if (stopped === "history") return "record fewer concurrent calls";

@@ -424,16 +424,18 @@ const WARNINGS = {
     ({ name }: Text<"name">) =>
       `"${name}" in \`replace\` has no effect: nothing imported it in any run`,
   ),
-  "unfinished-host": open(
-    ({ host, isWaiting }: Text<"host"> & { isWaiting: boolean }) =>
-      `the function of ${host} ${isWaiting ? "was left waiting in every run" : "did not return in any run"}`,
-  ),
+  "unfinished-host": open((main: Text<"host"> & { isWaiting: boolean; isWorking: boolean }) => [
+    `the function of ${main.host} ${main.isWaiting ? "was left waiting in every run" : "did not return in any run"}`,
+    main.isWorking
+      ? "if it is meant to loop for ever, state with w.sometimes what it achieves"
+      : "find what it waits for, or if it is meant to wait for ever, do not await that",
+  ]),
   "hung-host": open(({ host, token }: Text<"host" | "token">) => [
     `${host} hangs in the run "${token}"`,
     "replay that run, or state with w.eventually what must happen",
   ]),
   "unreached-timer": open(({ host, ms }: Text<"host"> & Amount<"ms">) => [
-    `the fault-free run ends before ${host}'s timer of ${grouped(ms)} ms fires`,
+    `a run ends before ${host}'s timer of ${grouped(ms)} ms fires`,
     "a longer `duration` reaches it",
   ]),
   "aborted-start": open(({ message }: Text<"message">) => message),

@@ -38,6 +38,8 @@ export interface RunSchedule {
   readonly trial?: RaceTrial;
   /** The number of distinct failures past which the run goes on. Default: 0. */
   readonly past?: number | undefined;
+  /** The virtual time up to which the run is prolonged after its usual end, without any choice. */
+  readonly until?: number | undefined;
 }
 
 /**

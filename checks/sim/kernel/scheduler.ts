@@ -70,7 +70,12 @@ export interface RunLimits {
   readonly settle: number;
   /** A run with more steps than this is reported as an infinite loop. */
   readonly steps: number;
+  /** The virtual time up to which the run is prolonged after its usual end; 0 if it is not. */
+  readonly until: number;
 }
+
+/** A prolonged run takes up to four times its usual steps, and this many more. */
+const PROLONGED_STEPS = 5_000;
 
 /**
  * Without the option `duration`, no fault or delay begins after this virtual time, in ms, however
@@ -99,6 +104,8 @@ export class Scheduler {
    */
   #extraSteps = 0;
   #faultsStoppedAt = 0;
+  /** The last step that a prolonged run may take; null until it has reached its usual end. */
+  #lastStep: number | null = null;
 
   constructor(run: Run, monitor: Monitor, limits: RunLimits) {
     this.#run = run;
@@ -217,12 +224,12 @@ export class Scheduler {
     const run = this.#run;
     const event = this.#skipToLiveEvent();
     if (event === undefined) {
-      this.#monitor.checkLiveness(true);
+      if (this.#lastStep === null) this.#monitor.checkLiveness(true);
       return undefined;
     }
 
     if (run.choices.isOpen) this.#stopFaultsAfterDuration(event.due);
-    if (!run.choices.isOpen && this.#tryEndRun(event.due)) return undefined;
+    if (!run.choices.isOpen && this.#tryEndProlongedRun(event.due)) return undefined;
     if (run.isSuspended) return undefined;
 
     run.queue.shift();
@@ -256,6 +263,17 @@ export class Scheduler {
 
     this.#run.choices.isOpen = false;
     this.#faultsStoppedAt = Math.max(this.#run.now, setUpUntil + this.#duration);
+  }
+
+  /** Like `tryEndRun`, but goes on up to `limits.until`. Liveness is decided at the usual end. */
+  #tryEndProlongedRun(nextDue: number): boolean {
+    const run = this.#run;
+    if (this.#lastStep === null) {
+      if (!this.#tryEndRun(nextDue)) return false;
+      if (run.isSuspended) return true;
+      this.#lastStep = Math.min(4 * run.steps + PROLONGED_STEPS, this.#limits.steps);
+    }
+    return nextDue > this.#limits.until || run.steps >= this.#lastStep;
   }
 
   /**

@@ -6,8 +6,10 @@
  * second event. Version 1 has no prefix. A seed alone is the fault-free run of version 4.
  * With `w.races`, the requests follow the seed, as in `1; race pay+cancel`.
  * A run that goes on past its first failure, to show a second, has `past 1` there, from version 4.
+ * A prolonged run then has its end in ms, as in `v4; 1; until 160000`.
  */
 import { optionError } from "../../base/errors.ts";
+import { nonEmptyTexts } from "../../base/text.ts";
 import type { Deviation, RunSchedule } from "./choices.ts";
 import { type TokenVersion, WORLD_TOKEN_VERSION } from "./compatibility.ts";
 import { parseTrial } from "./trial.ts";
@@ -23,10 +25,11 @@ const VERSIONS = new Map<string, TokenVersion>([
 export const deviationToken = ({ site, index, value }: Deviation): string =>
   `${site} #${index}=${value}`;
 
-export const tokenOf = ({ seed, deviations, version, trial, past }: RunSchedule): string => {
-  const isSeedAlone = deviations.length === 0 && !past && version <= WORLD_TOKEN_VERSION;
+export const tokenOf = ({ seed, deviations, version, trial, past, until }: RunSchedule): string => {
+  const extent = nonEmptyTexts([!!past && `past ${past}`, !!until && `until ${until}`]);
+  const isSeedAlone = deviations.length + extent.length === 0 && version <= WORLD_TOKEN_VERSION;
   const prefix = version > 1 && !isSeedAlone ? [`v${version}`] : [];
-  const scope = [...(trial ? [trial.key] : []), ...(past ? [`past ${past}`] : [])];
+  const scope = [...(trial ? [trial.key] : []), ...extent];
   return [...prefix, seed, ...scope, ...deviations.map(deviationToken)].join("; ");
 };
 
@@ -46,12 +49,16 @@ export const parseReplayToken = (token: string): RunSchedule => {
 
   const trial = parseTrial(parts[0] ?? "", Number(seed));
   if (trial !== null) parts.shift();
-  const past = /^past \d+$/.test(parts[0] ?? "") && { past: Number(parts.shift()!.split(" ")[1]) };
+  const take = (word: "past" | "until") =>
+    new RegExp(`^${word} \\d+$`).test(parts[0] ?? "") && {
+      [word]: Number(parts.shift()!.split(" ")[1]),
+    };
+  const extent = { ...take("past"), ...take("until") };
   const deviations = parts.filter((part) => part !== "").map(parseDeviation);
   const named = VERSIONS.get(prefix ?? "v1")!;
   const version =
     deviations.length === 0 && named < WORLD_TOKEN_VERSION ? WORLD_TOKEN_VERSION : named;
-  return { seed: Number(seed), deviations, version, ...(trial && { trial }), ...past };
+  return { seed: Number(seed), deviations, version, ...(trial && { trial }), ...extent };
 };
 
 const parseDeviation = (part: string): Deviation => {

@@ -14,6 +14,7 @@ import { marksOf } from "../kernel/marks.ts";
 import { assumptionsOfJudgement } from "../serial/assumptions.ts";
 import { placeOf } from "../kernel/places.ts";
 import { currentFailure } from "../world/failures.ts";
+import { addCutRuns, type CutRuns, noteIfCut } from "./cut-runs.ts";
 import type { RunResult } from "./play.ts";
 import { hungHostsIn } from "./unfinished-hosts.ts";
 import { isUnsetField, type LoggedRun, loggedRunOf } from "./unset-fields.ts";
@@ -104,15 +105,18 @@ export const emptyCounts = () => ({
   restarted: new Set<string>(),
   /** The hosts whose main function waits for ever in some run, each with the first such token. */
   hung: new Map<string, string>(),
+  /** The hosts whose main function is still at work after a prolonged run, each with its token. */
+  busyForEver: new Map<string, string>(),
+  cut: new Map() as CutRuns,
   /** For a consensus test: the `activeNodes` of all runs. */
   activeNodes: new Set<string>(),
   /** The warnings by their texts. */
   warnings: new Map<string, PlacedWarning>(),
   /** The assumptions by their texts. */
   assumptions: new Map<string, WorldAssumption>(),
-  /** The first refusal of each kind by the check of a history or of logs, if one run suffices. */
+  /** The first refusal of each kind from the checks of histories and logs: see `addChecks`. */
   refused: new Map<string, RefusedCaveat>(),
-  /** The runs whose output the model of `w.logs` explains, without repetitions. */
+  /** For `w.logs`: each distinct combination of fired rules and unset fields that a run had. */
   loggedRuns: new Map<string, LoggedRun>(),
   /** For each pair or retry of `w.races`: its runs, serial statuses, and why it has no verdict. */
   trials: new Map<string, number>(),
@@ -170,6 +174,7 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
   }
   for (const name of hungHostsIn(result))
     if (!totals.hung.has(name)) totals.hung.set(name, tokenOf(result.schedule));
+  noteIfCut(totals.cut, result);
 
   for (const [text, { warning, stack }] of run.warnings)
     if (!totals.warnings.has(text)) addWarning(totals, warning, placeOf(stack));
@@ -224,7 +229,10 @@ export const addWarning = (
   warnings.set(text, { warning, place: warnings.get(text)?.place ?? place });
 };
 
-/** A history that tests nothing and an unset field count only if no other run makes up for them. */
+/**
+ * Collects the refusals from the checks of a run's history and logs. Most refuse the whole search.
+ * A vacuous history or an unset field does not, since another run may test what this one has not.
+ */
 const addChecks = (totals: RunCounts, { stage: { history, logs } }: RunResult): void => {
   addRefusals(totals, [
     ...(history.result?.refused ?? []).filter(({ conclusion }) => conclusion !== "vacuous"),
@@ -280,6 +288,7 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
   for (const entry of counts.assumptions) totals.assumptions.set(...entry);
   for (const { warning, place } of counts.warnings.values()) addWarning(totals, warning, place);
   for (const [host, token] of counts.hung) if (!totals.hung.has(host)) totals.hung.set(host, token);
+  for (const [key, runs] of counts.cut) addCutRuns(totals.cut, key, runs);
   for (const [trial, doubt] of counts.doubts) totals.doubts.set(trial, doubt);
   for (const [trial, statuses] of counts.serialStatuses) totals.serialStatuses.set(trial, statuses);
   totals.found ??= counts.found;

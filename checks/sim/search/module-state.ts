@@ -39,7 +39,7 @@ export const statefulModulesOf = (
     for (const imported of imports) if (!isExempt(imported)) files.add(imported);
   }
 
-  // A table may be exported, so its name is sought in all modules.
+  // Any module that imports a constant table could change it, so all are searched for its name.
   const isChanged = ([name, depth]: [string, number]): boolean =>
     [...trees.values()].some((user) => user.mayChange(name, depth));
   return [...files].filter(
@@ -156,7 +156,7 @@ class ModuleTree {
       if ((isFrozen && depth === 1) || callee === "Object.defineProperty") return false;
       if (!isFrozen && !CAST.test(parent.type)) break;
     }
-    // The outermost container answers for those within it.
+    // A nested object or array is classified with the outermost one, and not by itself.
     if (isContainer(parent) || parent.type === "ObjectProperty") return false;
 
     const members = membersOf(container);

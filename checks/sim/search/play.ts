@@ -150,6 +150,7 @@ const playUnjudged = async (
     version = contractOf(subject.world) ? CONSENSUS_TOKEN_VERSION : WORLD_TOKEN_VERSION,
     trial = subject.trial,
     past = 0,
+    until = 0,
   }: Pick<RunSchedule, "seed"> & Partial<RunSchedule>,
   strategyOf: (run: () => Run) => ChoiceStrategy,
   mode: RunMode = "plain",
@@ -189,7 +190,7 @@ const playUnjudged = async (
       // a concurrent search may have a run in progress until `drive` calls this callback.
       if (mode !== "plain") endAudit = audit(run);
       const { duration, steps, settle } = settings;
-      const limits = { duration, steps, settle: subject.settle ?? settle };
+      const limits = { duration, steps, settle: subject.settle ?? settle, until };
       scheduler = new Scheduler(run, monitorOf(stage), limits);
       enter(stage.observer);
       const contract = contractOf(world);
@@ -240,6 +241,7 @@ const playUnjudged = async (
     version,
     ...(sent && { trial: sent }),
     ...(skipped.list.length > 0 && { past: skipped.list.length }),
+    ...(until > 0 && { until }),
   };
   const property = run.problem === null ? violated : null;
   const result = { run, stage, schedule, property, recording };

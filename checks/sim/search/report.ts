@@ -90,14 +90,16 @@ const assembleReport = (
   };
 
   const verdict = verdictOf(result);
-  const warnings = warningsOf(totals, baseline, settings, hasNoFinding && search.replayed === null);
+  const warnings = warningsOf(totals, baseline, hasNoFinding && search.replayed === null);
   const assumptions = [
     ...(result.sharedCode ? sharedCodeAssumptions(result.sharedCode, totals.restarted) : []),
     ...(violation === null
       ? assumptionsOfSearch(result, races)
       : assumptionsOfFailures(result, failures ?? [violation])),
   ];
-  const details = assumptions.filter((one) => classifyWorldCaveat(one).class === "detail");
+  const details = assumptions.filter(
+    (assumption) => classifyWorldCaveat(assumption).class === "detail",
+  );
   const edit = (kinds: readonly string[]) => `give the world the option ${acceptsLine(kinds)}`;
   // The check of a history or of logs has its own `accepts`, and has already applied it.
   const refused = [

@@ -28,6 +28,7 @@ import {
 import { FailureList, isSearchOver } from "./failure-list.ts";
 import { choicesCovered, directedRunsOf, planTrials, planWorldSearch } from "./plan.ts";
 import { RunStopped, untilStopped } from "./play.ts";
+import { prolongCutRuns } from "./prolong.ts";
 import { raceDoubts, raceVacuity } from "./race-report.ts";
 import { checkForLeakedState, diagnoseNondeterminism, rerunAndCompare, rerun } from "./replay.ts";
 import { reportOf, type SearchResult } from "./report.ts";
@@ -158,6 +159,7 @@ const search = async (
     await list.confirmDue();
   }
   const failures = await list.finish();
+  if (totals.found === null && failures.length === 0) await prolongCutRuns(totals, subjectOf);
 
   const complete = hasBaselinePassed ? ends.filter((end) => end <= jobsDone).length : null;
   const choices = choicesCovered(jobs.slice(0, jobsDone), searchers, complete ?? 0);

@@ -6,7 +6,10 @@ import { Timer } from "../builtins/timers.ts";
 import type { Machine, Run, SimEvent } from "../kernel/interfaces.ts";
 import type { RunResult } from "./play.ts";
 
-/** The events that a finished run would still have run. Its processes no longer count as alive. */
+/**
+ * The events that would have run if a run had not ended. The kernel's `isLive` cannot tell, since the
+ * end of a run marks all its processes as dead.
+ */
 export const eventsLeftIn = (run: Run): readonly SimEvent[] =>
   run.queue.pending.filter(
     ({ isCancelled, incarnation }) =>
@@ -34,17 +37,18 @@ const isStuck = (run: Run, { resumedAt }: Machine): boolean => {
 };
 
 /**
- * The hosts that wait in vain at the end of a run. A world that has an `eventually`, as each
- * consensus test does, has itself stated what must finish.
+ * The hosts whose function ought to return, and has not at the end of a run. There are none in a
+ * world with an `eventually` or a consensus test, which has itself stated what must finish.
  */
-export const hungHostsIn = ({ run, stage }: RunResult): readonly string[] => {
+export const unfinishedHostsIn = ({ run, stage }: RunResult): readonly Machine[] => {
   if (stage.properties.statesProgress || stage.consensus || run.uncaught) return [];
   if (stage.isOver && run.queue.peek()) return [];
-  return stage.hosts
-    .filter(({ incarnation, hasStarted, hasFinished }) => incarnation && hasStarted && !hasFinished)
-    .filter((host) => isStuck(run, host))
-    .map(({ name }) => name);
+  return stage.hosts.filter((host) => host.incarnation && host.hasStarted && !host.hasFinished);
 };
+
+/** The unfinished hosts that nothing is likely to resume. */
+export const hungHostsIn = (result: RunResult): readonly string[] =>
+  unfinishedHostsIn(result).flatMap((host) => (isStuck(result.run, host) ? host.name : []));
 
 /**
  * The hosts whose function is still at work at the end of a run, as a worker's loop is. Any loop

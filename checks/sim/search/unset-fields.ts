@@ -20,8 +20,9 @@ export const loggedRunOf = ({ rules, refused = [] }: CheckedLogs): LoggedRun => 
 });
 
 /**
- * The refusals of the fields to which no run has given a value. A run also lacks the refusal if no
- * line mentions the field, so it counts only if it has fired all the rules of a run that has it.
+ * The refusals of the fields to which no run has given a value. A run without the refusal may have
+ * set the field, or may just have no line that mentions it. So it settles the refusal only if it has
+ * fired all the rules of a run that was refused.
  */
 export const unsetFieldsOf = (runs: readonly LoggedRun[]): readonly RefusedCaveat[] => {
   const refusals = runs.flatMap(({ unset }) => unset);

@@ -2,15 +2,13 @@
  * Finds signs that a search without a violation has tested too little. Strong signs, such as a
  * fault that never occurred, make the verdict `vacuous`; weaker signs become warnings.
  */
-import { distinctBy } from "../../base/collections.ts";
 import { WORLD_FAULTS, type WorldFault } from "../../results/constants.ts";
-import { Timer } from "../builtins/timers.ts";
 import { RunBudgets } from "../kernel/budgets.ts";
-import { worldCaveatText, type WorldWarning } from "../kernel/caveats.ts";
+import type { WorldWarning } from "../kernel/caveats.ts";
 import { unusedReplacementWarnings } from "../modules/replacements.ts";
 import type { PlacedWarning, RunCounts } from "./counts.ts";
 import type { RunResult } from "./play.ts";
-import { eventsLeftIn, workingHostsIn } from "./unfinished-hosts.ts";
+import { workingHostsIn } from "./unfinished-hosts.ts";
 import type { Settings } from "./settings.ts";
 
 /** The faults that the settings give a budget above 0. */
@@ -58,47 +56,36 @@ export const vacuityOf = (totals: RunCounts, baseline: RunResult, settings: Sett
 };
 
 /**
- * Warns of each pending timer that is longer than the whole run. Users who set no `duration` expect
- * every timer to fire.
+ * Warns of the hosts whose main function never returned, or hung in some run. A function that loops
+ * for ever may be a worker, or may poll in vain, so only a property can show that it does its job.
  */
-const unreachedTimers = ({ run }: RunResult): readonly WorldWarning[] => {
-  const warnings = eventsLeftIn(run).flatMap(({ task, incarnation }) => {
-    if (incarnation === null) return [];
-    if (!(task instanceof Timer) || !task.hasRef() || task._idleTimeout <= run.now) return [];
-    const host = incarnation.machine.name;
-    return { kind: "unreached-timer", host, ms: task._idleTimeout } as const;
-  });
-  return distinctBy(warnings, worldCaveatText).toSorted((a, b) =>
-    worldCaveatText(a) < worldCaveatText(b) ? -1 : 1,
-  );
+const warningsOfHosts = (totals: RunCounts, baseline: RunResult): readonly WorldWarning[] => {
+  const { started, finished, hung, busyForEver } = totals;
+  const { run, stage } = baseline;
+  const working = workingHostsIn(baseline);
+  const workers = stage.properties.statesAchievement ? working : [];
+
+  const unfinished = [...started].filter((host) => !finished.has(host) && !workers.includes(host));
+  const polling = [...busyForEver].filter(([host]) => !workers.includes(host));
+  const hanging = [...new Map([...polling, ...hung])].filter(([host]) => finished.has(host));
+  return [
+    ...unfinished.map((host): WorldWarning => {
+      const isWorking = working.includes(host);
+      return { kind: "unfinished-host", host, isWaiting: run.choices.isOpen, isWorking };
+    }),
+    ...hanging.map(([host, token]) => ({ kind: "hung-host", host, token }) as const),
+  ];
 };
 
-/**
- * Collects the warnings of all runs. If the search `isComplete`, it also warns of hosts whose main
- * function hung or never returned, and of timers that never fired.
- */
+/** Collects the warnings of all runs, and if the search `isComplete`, those about its hosts. */
 export const warningsOf = (
   totals: RunCounts,
   baseline: RunResult,
-  settings: Settings,
   isComplete: boolean,
 ): readonly PlacedWarning[] => {
-  const { started, finished } = totals;
-  const working = workingHostsIn(baseline);
-  const unfinished = [...started].filter((name) => !finished.has(name) && !working.includes(name));
-  const hung = [...totals.hung].filter(([host]) => finished.has(host));
-  const isWaiting = baseline.run.choices.isOpen;
-  const ofSearch: readonly WorldWarning[] = [
+  const ofSearch = [
     ...unusedReplacementWarnings(baseline.run, totals.assumptions),
-    ...(isComplete ? unfinished : []).map(
-      (host) => ({ kind: "unfinished-host", host, isWaiting }) as const,
-    ),
-    ...(isComplete ? hung : []).map(
-      ([host, token]) => ({ kind: "hung-host", host, token }) as const,
-    ),
-    ...(isComplete && settings.duration === null && !baseline.stage.isOver
-      ? unreachedTimers(baseline)
-      : []),
+    ...(isComplete ? warningsOfHosts(totals, baseline) : []),
   ];
   return [...totals.warnings.values(), ...ofSearch.map((warning) => ({ warning, place: null }))];
 };

@@ -57,7 +57,7 @@ interface Entry<Run> {
   readonly place: string;
   /** The cells that hold a random value which the data has too, such as the current token. */
   readonly copies: string;
-  /** What is compared. */
+  /** The value in the form in which it is compared. */
   readonly text: string;
 }
 

@@ -25,7 +25,7 @@ interface LateRequest {
   /** The index of the late request in its pair. */
   readonly late: number;
   readonly delay: number;
-  /** Whether the reply to a statement waits instead. */
+  /** Whether the reply to the statement is delayed, and not the statement itself. */
   readonly holdsReply?: true;
 }
 

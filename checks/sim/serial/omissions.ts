@@ -5,7 +5,7 @@ import type { SerialCall } from "./refusals.ts";
 import { hasTimestamp, wordTest } from "./texts.ts";
 
 /**
- * - `generated`: times and random values, of which all that is steady is compared.
+ * - `generated`: times and random values. The text around them is still compared.
  * - `tally`: a record of requests in Redis, such as a rate limiter.
  * - `endless`: the table of late work that was not seen to end.
  * - `unknown`: anything else. It can hide a race.
@@ -16,21 +16,21 @@ export type Omission = "generated" | "tally" | "endless" | "unknown";
 const isMeasuredName = wordTest(`took duration elapsed latency delay ttl ms millisecond second
   minute hour time timestamp ts at window nonce code otp pin token seed salt random lock pid number ref`);
 
-const isQuantity = ({ cells, redis }: FlatRow, cell: MaskedCell): boolean => {
+const isNamedLikeMeasurement = ({ cells }: FlatRow, { column }: MaskedCell): boolean => {
   const field = cells.find(({ name }) => name === "field")?.json ?? "";
+  return isNamedLikeId(column) || isMeasuredName(`${column} ${field}`);
+};
+
+const isPlainNumber = ({ redis }: FlatRow, cell: MaskedCell): boolean => {
   // Redis keeps numbers as text, and so does the reader of tables if a double would round them.
   const value = redis || cell.json.includes(".") ? bareValue(cell) : cell.json;
-  return (
-    /^-?\d+(?:\.\d+)?(?:e-\d+)?$/.test(value) &&
-    !hasTimestamp(cell.json) &&
-    !isNamedLikeId(cell.column) &&
-    !isMeasuredName(`${cell.column} ${field}`)
-  );
+  return /^-?\d+(?:\.\d+)?(?:e-\d+)?$/.test(value) && !hasTimestamp(cell.json);
 };
 
 /**
- * Finds the volatile columns in which a lost update would go unseen: quantities that a request
- * writes, such as a balance that grows by a random amount, and unsteady times that each request moves.
+ * Finds the volatile columns in which a lost update would go unseen. A number or an unsteady time
+ * that each request replaces may be computed from its old value, whatever its name, like a balance
+ * that grows by a random amount. Any other number counts unless it is named like a measurement.
  */
 export const findUnpredictable = (
   calls: readonly SerialCall[],
@@ -57,9 +57,10 @@ export const findUnpredictable = (
     moves(column).length === calls.length && moves(column).some((at) => at.isReplaced(column));
   return changes
     .flatMap(({ written }) => written)
-    .filter(
-      ({ row, cell }) =>
-        isQuantity(row, cell) || (unsteady.has(cell.column) && isMoved(cell.column)),
+    .filter(({ row, cell }) =>
+      isPlainNumber(row, cell)
+        ? isMoved(cell.column) || !isNamedLikeMeasurement(row, cell)
+        : unsteady.has(cell.column) && isMoved(cell.column),
     )
     .map(({ cell }) => cell.column);
 };

@@ -97,9 +97,10 @@ export interface RedisPart {
   readonly part: string;
   /**
    * The entries of a `cache` may be missing, and are compared one by one (`caches.ts`). A `tally`
-   * records requests and their timing, so it differs between correct runs.
+   * records requests and their timing, so it differs between correct runs. A key that never
+   * expires and is only named like a tally may as well be data, and is a `named-tally`.
    */
-  readonly role: "cache" | "tally";
+  readonly role: "cache" | "tally" | "named-tally";
 }
 
 /** Learns from serial runs how an application uses its keys. */
@@ -142,10 +143,12 @@ export class RedisUsage {
       const isUpdated = updated.has(table);
       const isCollection = type !== "string" && type !== "hash";
 
+      const tallyByName = expires ? tally : ({ ...cache, role: "named-tally" } as const);
+
       if (this.#isBookkeeping(table)) return tally;
-      if (isCacheName(key)) return isCount && !isRead ? tally : cache;
+      if (isCacheName(key)) return isCount && !isRead ? tallyByName : cache;
       if (hasExtraRequest && (countsRequests(rows[0]!) || (expires && isSessionName(table))))
-        return tally;
+        return tallyByName;
       // A table starts with the name of its host, and a host named `cache` may hold data too.
       if (isCacheName(table) && !isUpdated && !isCollection) return cache;
 
@@ -161,7 +164,7 @@ export class RedisUsage {
         const isData = isCollection ? type !== "zset" : isUpdated;
         const hasSameKeys = countKeys(actual, table) === countKeys(serial, table);
         if (isData && hasSameKeys && !hasExtraRequest) return [];
-        return isCount && !filled.has(table) ? tally : cache;
+        return isCount && !filled.has(table) ? tallyByName : cache;
       }
 
       if (isUpdated) return [];

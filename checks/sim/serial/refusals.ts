@@ -36,7 +36,7 @@ const isMiddlewareName = (table: string): boolean => isAccessLog(table) || isGua
 /** Recognises what a sign-up, a logout or a new password changes, which lead to the login page. */
 const isAccountName = wordTest(`user account member customer profile credential password identity
   identities invite invitation registration sign-up verification reset person people`);
-/** Recognises more pages than `effectiveStatus` does, since a wrong guess here hides no race. */
+/** Recognises login pages. It may guess freely, since a wrong guess only makes a search vacuous. */
 const isGatePage = wordTest("log-on sign-on auth authenticate oauth2? sso saml oidc openid idp");
 /** Matches the parameter with which a login page leads back, as in `/?next=/cart`. */
 const RETURN_PARAMETER = /[?&](?:next|continue|(?:return|redirect|callback)[_-]?(?:to|ur[il]))=/i;

@@ -47,7 +47,7 @@ const CLOCK_SHIFTS = 1_000;
 /** Requests that follow a pair, to show whether the application still uses an entry of a cache. */
 export interface CacheProbe {
   readonly names: readonly string[];
-  /** Whether they follow the late work. */
+  /** Whether the requests are sent only after the wait for late work. */
   readonly isLate: boolean;
 }
 

@@ -61,7 +61,7 @@ export interface RaceViolation {
   readonly ignorable?: readonly string[];
   /** The tables that differ from that order. */
   readonly tables: readonly string[];
-  /** Whether only entries of caches are wrong. */
+  /** Whether the run agrees with a serial order in everything but the entries of its caches. */
   readonly isStale: boolean;
 }
 
@@ -227,9 +227,12 @@ export class SerialOrders {
       else if (hasUndone && this.#compare(net, netSerial, compared).lines.length === 0)
         matches.push(netSerial);
       else misses.push({ ...miss, serial });
-      if (matches.length > 0 && this.#cachesIn(actual, matches).length === 0) return null;
+      if (matches.length > 0 && this.#cachesIn(actual, matches).length === 0) break;
     }
     if (matches.length === 0) return this.#violationOf(replies, misses, false);
+
+    this.#checkNamedTallies(actual, matches[0]!);
+    if (this.#cachesIn(actual, matches).length === 0) return null;
 
     const stale = this.#compareCaches(actual, matches, outcome.probed);
     return stale === null ? null : this.#violationOf(replies, [stale], true);
@@ -262,6 +265,20 @@ export class SerialOrders {
       ignorable,
       isStale,
     };
+  }
+
+  /**
+   * Leaves open each key that only its name marks as a tally, unless some serial order leaves the
+   * same value in it. A counter `views` that a retry increments twice may be a bug.
+   */
+  #checkNamedTallies(actual: Ending, match: Ending): void {
+    for (const { table, role } of actual.hadFault ? [] : this.#redisParts(actual, match)) {
+      const agrees = (serial: Ending): boolean =>
+        this.#compare(actual, serial, [], table).rows.every((row) => row.table !== table);
+      const isComplete = ({ replies }: Ending): boolean => replies.size === this.#names.length;
+      if (role === "named-tally" && ![match, ...this.#endings.filter(isComplete)].some(agrees))
+        this.ignored.set(table, "unknown");
+    }
   }
 
   /** The tables of a run that are caches. After a fault, Redis is not compared. */
@@ -352,9 +369,9 @@ export class SerialOrders {
 
   /**
    * @param compared the indices of the requests whose replies count.
-   * @param cache a cache that is to be compared like data.
+   * @param asData a table of Redis that is compared like data, although it seems to be none.
    */
-  #compare(actual: Ending, serial: Ending, compared: readonly number[], cache?: string) {
+  #compare(actual: Ending, serial: Ending, compared: readonly number[], asData?: string) {
     const statuses = compared.flatMap((at) => {
       const got = actual.replies.get(at)!;
       const expected = serial.replies.get(at)!;
@@ -363,7 +380,7 @@ export class SerialOrders {
       return `${this.#names[at]} got ${raceReplyText(got)} instead of ${raceReplyText(expected)}`;
     });
 
-    const incidental = this.#redisParts(actual, serial).filter(({ table }) => table !== cache);
+    const incidental = this.#redisParts(actual, serial).filter(({ table }) => table !== asData);
     for (const { part, role } of incidental)
       if (role === "cache") this.#caches.add(part);
       else if (!this.ignored.has(part)) this.ignored.set(part, "tally");

@@ -26,8 +26,10 @@ const afterCrash = (host: string, property: string): string =>
 export class Properties implements Monitor {
   /** The names of all declared properties, also of those that are not selected. */
   readonly declared: string[] = [];
-  /** Whether one of them is an `eventually`. */
+  /** Whether the world declares an `eventually`. */
   statesProgress = false;
+  /** Whether it declares a property that hosts which achieve nothing cannot pass: any but `always`. */
+  statesAchievement = false;
   /** The properties that are checked, in the order of declaration. */
   readonly selected: Property[] = [];
   /** The names of the `sometimes` properties (witnesses) that have been true in this run. */
@@ -91,6 +93,7 @@ export class Properties implements Monitor {
 
     this.declared.push(name);
     this.statesProgress ||= property.kind === "eventually";
+    this.statesAchievement ||= property.kind !== "always";
     const isSelected =
       kind === "sometimes" ||
       (this.#only?.some((only) => only === name || neededBy.includes(only)) ?? true);

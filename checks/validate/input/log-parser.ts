@@ -33,7 +33,7 @@ interface UnfinishedLine {
   readonly isOneLine: boolean;
 }
 
-/** Reports a warning of reading, with the caveat that it gives a pass; null if no line is lost. */
+/** Receives each warning about a log, with its caveat for a pass, or null if no line is lost. */
 export type Warn = (warning: string, caveat: LogCaveat | null) => void;
 
 export class LogParser {

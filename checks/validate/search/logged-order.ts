@@ -13,9 +13,9 @@ import type { SentMessage } from "./network.ts";
 import { ExplainingRun, type LogMove, type RunPoint, type RunViolation } from "./run.ts";
 
 interface LineOrder {
-  /** Completes "in the order of". */
+  /** Names the order in a message, after the words "in the order of". */
   readonly name: string;
-  /** A line without a key comes as early as it can. */
+  /** The value by which a line is sorted. A line without one comes as early as it can. */
   readonly keyOf: (line: Line) => number | undefined;
 }
 

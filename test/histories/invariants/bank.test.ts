@@ -39,14 +39,14 @@ describe("a bank", () => {
     const history = inTurn(balances(4, 5), balances(5, 5), balances(4, 6));
     expect(await checkAll(history, BANK)).toMatchObject({
       anomalies: [{ count: 1, explanation: "the balances of a read sum to 9 instead of 10" }],
-      notes: ["no initial total is given: 10 was inferred from the reads", "no transfer succeeded"],
+      notes: ["no initial total is given: 10 was inferred from the reads"],
     });
   });
 
   it("says that the total of a single read was not checked", async () => {
     expect(await checkAll(inTurn(transfer, balances(4, 5)), BANK)).toMatchObject({
       verdict: "yes",
-      refused: [{ text: expect.stringContaining("the only read, 9, was compared with nothing") }],
+      refused: [{ text: expect.stringContaining("9, was not compared across any transfer") }],
     });
   });
 

@@ -64,11 +64,8 @@ describe("a history of registers", () => {
   });
 
   it("of Jepsen may start with one other value than null, if that is never written", () => {
-    const { verdict, notes } = transactions(committed("x>0 y>0 x<1", "x>1"));
-    expect([verdict, notes]).toEqual([
-      "possible",
-      expect.arrayContaining([expect.stringMatching(/^0 .* initial value/)]),
-    ]);
+    const { verdict, assumptions } = transactions(committed("x>0 y>0 x<1", "x>1"));
+    expect([verdict, assumptions]).toEqual(["possible", ["the initial value is 0"]]);
     for (const wrong of ["x>0 y>7 x<1", "x>0 y> x<1", "x>1 y<1"])
       expect(foundIn(committed(wrong))).toBe("read-uncommitted garbage-read");
   });

@@ -206,6 +206,33 @@ describe("a host that waits for ever in some runs", () => {
     expect(await refusedIn(withHeartbeat(start), { runs: 50 })).toEqual(["hung-host"]),
   );
 
+  it.for<[string, (host: Host) => Promise<unknown>]>([
+    [
+      "polls",
+      async (host) => {
+        for (;;) await host.sleep(100);
+      },
+    ],
+    [
+      "waits beside its own loop",
+      (host) => {
+        void (async () => {
+          for (;;) await host.sleep(100);
+        })();
+        return new Promise(() => {});
+      },
+    ],
+  ])("is open if it %s", async ([, wait]) => {
+    const late = world((w) => {
+      w.host("a", async (host) => {
+        await host.remote("db", { ping() {} }).ping();
+        if (w.now > 4) await wait(host);
+      });
+      w.sometimes("time passes", () => w.now > 0);
+    });
+    expect(await refusedIn(late)).toEqual(["hung-host"]);
+  });
+
   it("is none if an interval resumes it some time after a fault", async () => {
     const ticking = world((w) =>
       w.host("a", async () => {
@@ -236,15 +263,24 @@ describe("a host that waits for ever in some runs", () => {
 });
 
 describe("a host whose function never returns", () => {
-  it.for([1, 1000, 20_000])("is no caveat if it loops every %d ms", async (ms) => {
-    const looping = world((w) =>
-      w.host("a", async (host) => {
-        setInterval(() => {}, 100);
-        for (;;) await host.sleep(ms);
-      }),
-    );
-    expect(await refusedIn(looping, { runs: 3 })).toEqual([]);
-  });
+  it.for([5, 1000, 20_000])(
+    "is open if it loops every %d ms, until it has a witness",
+    async (ms) => {
+      const looping = world((w) =>
+        w.host("a", async (host) => {
+          setInterval(() => {}, 100);
+          for (;;) await host.sleep(ms);
+        }),
+      );
+      const { refused } = await simulate(looping, { runs: 3 });
+      expect(refused).toMatchObject([
+        { kind: "unfinished-host", remedy: expect.stringContaining("w.sometimes") },
+      ]);
+
+      const working = world((w) => [looping.setup(w), w.sometimes("works", () => w.now > ms)]);
+      expect(await refusedIn(working, { runs: 3 })).toEqual([]);
+    },
+  );
 
   it("is open if only its callbacks take steps", async () => {
     const stuck = world((w) =>
@@ -256,6 +292,55 @@ describe("a host whose function never returns", () => {
     );
     expect(await refusedIn(stuck, { runs: 3 })).toEqual(["unfinished-host"]);
   });
+});
+
+describe("a timer that is pending at the end of a run", () => {
+  /** The heartbeat ends each run after 30 s. Only after a slow reply is the retry left running. */
+  const billing = (retry: number, isHarmless = false) =>
+    world((w) => {
+      let charges = 0;
+      w.host("a", async (host) => {
+        setInterval(() => {}, 100);
+        await host.remote("db", { ping() {} }).ping();
+        const isSlow = w.now > 4;
+        setTimeout(() => {
+          charges++;
+          if (isSlow) setTimeout(() => isHarmless || charges++, retry);
+        }, 20_000);
+      });
+      w.always("charged once", () => charges <= 1);
+    });
+
+  it.for([20_000, 90_000])(
+    "fires after %d ms in a prolonged run, whose token replays",
+    async (ms) => {
+      const { property, schedule } = await simulate(billing(ms), FEW);
+      expect([property, schedule?.token]).toEqual([
+        "charged once",
+        expect.stringMatching(/; until \d+; /),
+      ]);
+      expect((await simulate(billing(ms), { replay: schedule!.token })).property).toBe(property);
+    },
+  );
+
+  it("is no caveat once it has proved harmless", async () =>
+    expect(await refusedIn(billing(90_000, true))).toEqual([]));
+
+  it("is open if it is out of reach", async () =>
+    expect(await refusedIn(billing(86_400_000))).toEqual(["unreached-timer"]));
+
+  it("does not fire beyond the world's own duration", async () =>
+    expect((await simulate(billing(20_000), { ...FEW, duration: 25_000 })).property).toBeNull());
+});
+
+it("asks for a witness only if no `eventually` shows what the hosts achieve", async () => {
+  const endingOf = async (kind: "always" | "eventually") => {
+    const subject = world((w) => [w.host("a", (host) => host.sleep(5)), w[kind]("p", () => true)]);
+    const caller = { isCommand: true, replayOf: String };
+    return worldEnding(await simulate(subject, FEW), caller).notCovered!.join();
+  };
+  expect(await endingOf("always")).toContain("w.sometimes");
+  expect(await endingOf("eventually")).not.toContain("w.sometimes");
 });
 
 describe("a history that tests nothing", () => {

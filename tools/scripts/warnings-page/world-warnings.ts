@@ -70,20 +70,21 @@ export const EXPLAINED_WORLD_WARNINGS: {
   },
   "unfinished-host": {
     title: "A host that never finishes",
-    example: { kind: "unfinished-host", host: "client", isWaiting: true },
+    example: { kind: "unfinished-host", host: "client", isWaiting: true, isWorking: false },
     meaning:
       "The host's function returned in no run, so its last statements were never tested. The " +
       'text may also say that it "did not return in any run".',
     remedy:
       "Find what the function waits for. If it only needs more time, raise `duration`. " +
-      "If it is meant to wait for ever, as a server does, start it without awaiting it.",
+      "If it is meant to wait for ever, as a server does, start it without awaiting it. " +
+      "If it is a worker's loop, state with `w.sometimes` what it achieves.",
   },
   "hung-host": {
     title: "A host that hangs in some runs",
     example: { kind: "hung-host", host: "worker", token: "TOKEN" },
     meaning:
       "The host's function returns in some runs. In this one it still waits when nothing is " +
-      "left to happen but heartbeats, as after a lost wake-up.",
+      "left to happen but heartbeats, as after a lost wake-up, or it polls for ever.",
     remedy:
       "Replay the token to see what it waits for, or state with `w.eventually` what must happen.",
   },
@@ -91,7 +92,7 @@ export const EXPLAINED_WORLD_WARNINGS: {
     title: "A timer beyond the end of the run",
     example: { kind: "unreached-timer", host: "worker", ms: 3_600_000 },
     meaning:
-      "The run without faults ends while a long timer is pending, so it does not test the " +
+      "A run ends while a long timer is pending, although it was prolonged, so it does not test the " +
       "timer's callback.",
     remedy: "Set a `duration` that is longer than the timer, or shorten the timer in the test.",
   },

@@ -244,7 +244,7 @@ export class SteppedProgram {
   }
 }
 
-/** Whether the death of the process counts as an exception of the node that was handling a line. */
+/** Whether a death of the process is blamed on the node whose request it was handling, as an exception. */
 const blamesNode = ({ status }: ProgramExit, { host }: Exchange): boolean =>
   host !== SIMULATOR && !OUTSIDE_STATUSES.has(status);
 

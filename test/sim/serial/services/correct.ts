@@ -381,6 +381,18 @@ export const UNDECIDED: Record<string, Service> = {
     handle: async () => set("n", (await account()).n + Math.ceil(Math.random() * 1e6)),
     says: "no race shows in accounts.n",
   },
+  "a growing balance that is named like a duration": {
+    handle: async () => {
+      const minutes = Number(await redis("GET", "minutes")) + Math.ceil(Math.random() * 1e6);
+      await redis("SET", "minutes", minutes).then(add);
+    },
+    says: "no race shows in redis:minutes",
+  },
+  "a counter that a retry repeats, and that is named like a statistic": {
+    handle: () => redis("INCR", "views").then(claim),
+    options: RETRY,
+    says: "no race shows in redis:views",
+  },
   "a deadline that moves by a random time": {
     handle: async () =>
       set("until", Number((await account()).until ?? Date.now()) + Math.ceil(Math.random() * 1e9)),

@@ -2,6 +2,10 @@
  * Looks for a serial order of a long history of registers, close to the order in which its
  * transactions began. A correct database usually has one, which takes about linear time to find.
  * Unlike `order-search.ts`, this search is incomplete: if it finds no order, nothing follows.
+ *
+ * Snapshot isolation reduces to the same search (Biswas and Enea, 2019). Each transaction is split
+ * into a begin, which reads, and a commit, which writes. For each key that it writes, its begin
+ * writes a *lock*, an extra key, and its commit reads that back. So writers of a key cannot overlap.
  */
 import type { Order } from "../../results/levels.ts";
 import { MISSING } from "./history.ts";
@@ -19,20 +23,29 @@ interface Version {
   unread: number;
 }
 
+/** A transaction, or for snapshot isolation its begin or its commit. */
 interface Member {
   readonly start: number;
   /** When the transaction is known to have ended, for the purpose of real-time order. */
   readonly end: number;
   readonly reads: readonly (readonly [key: number, Version])[];
   readonly writes: readonly (readonly [key: number, Version])[];
-  /** The previous committed transaction of its process, if that has to come first. */
+  /** The member that has to come first: a commit's begin, or the one before in its process. */
   readonly previous: Member | undefined;
+  /** Whether placing it as soon as it fits loses no order, as for a commit or a mere read. */
+  readonly isHarmless: boolean;
   isPlaced: boolean;
 }
 
-/** Whether the search finds a serial order that explains every read, and respects `order`. */
-export const findsSerialOrder = (evidence: OrderEvidence, order: Order): boolean => {
-  const { members, current } = membersOf(evidence, order);
+type Isolation = "snapshots" | "serial";
+
+/** Whether the search finds an order that explains every read, and respects `order`. */
+export const findsOrder = (
+  evidence: OrderEvidence,
+  isolation: Isolation,
+  order: Order,
+): boolean => {
+  const { members, current } = membersOf(evidence, isolation, order);
   let budget = BUDGET + BUDGET_PER_TXN * members.length;
   /** The remaining members, as a linked list of their indices that starts at `members.length`. */
   const next = Int32Array.from({ length: members.length + 1 }, (_, at) => at + 1);
@@ -67,8 +80,9 @@ export const findsSerialOrder = (evidence: OrderEvidence, order: Order): boolean
     return -1;
   };
 
+  let isDeadEnd = false;
   while (path.length < members.length) {
-    const before = choose();
+    const before: number = isDeadEnd ? -1 : choose();
     if (before !== -1) {
       const at = next[before]!;
       const member = members[at]!;
@@ -90,6 +104,7 @@ export const findsSerialOrder = (evidence: OrderEvidence, order: Order): boolean
     member.isPlaced = false;
     next[last.before] = last.at;
     placed = (placed + MODULUS - hashOf(last.at)) % MODULUS;
+    isDeadEnd = member.isHarmless;
   }
   return true;
 };
@@ -98,10 +113,15 @@ const MODULUS = 2 ** 48;
 
 const hashOf = (at: number): number => Math.floor(Math.abs(Math.sin(at + 1)) * MODULUS) % MODULUS;
 
-/** Lists the committed transactions by their start, and the initial version of each key. */
-const membersOf = ({ history, graph, writers }: OrderEvidence, order: Order) => {
+/** Lists the members by the start of their transactions, and the initial version of each key. */
+const membersOf = (
+  { history, graph, writers }: OrderEvidence,
+  isolation: Isolation,
+  order: Order,
+) => {
   const { starts, ends, processes, outcomes } = history;
-  const versions = Array.from(history.keys.keys(), () => new Map<number, Version>());
+  const keys = [...history.keys.keys()].length;
+  const versions = Array.from({ length: 2 * keys }, () => new Map<number, Version>());
   const versionOf = (key: number, writer: number): readonly [number, Version] => {
     const version = versions[key]!.get(writer) ?? { unread: 0 };
     versions[key]!.set(writer, version);
@@ -122,17 +142,25 @@ const membersOf = ({ history, graph, writers }: OrderEvidence, order: Order) => 
     const start = starts.get(txn);
     const process = order === "none" ? MISSING : processes.get(txn);
     const precedesOthers = order === "real-time" && outcome === "committed" && start !== MISSING;
-    const member = {
+    const writes = [...written].map((key) => versionOf(key, txn));
+    const whole = {
       start,
       end: precedesOthers ? ends.get(txn) : Infinity,
       rank: start === MISSING ? ends.get(txn) : start,
       reads,
-      writes: [...written].map((key) => versionOf(key, txn)),
+      writes,
       previous: latest.get(process),
+      isHarmless: writes.length === 0,
       isPlaced: false,
     };
-    members.push(member);
-    if (process !== MISSING && outcome === "committed") latest.set(process, member);
+    if (isolation === "serial" || writes.length === 0) members.push(whole);
+    else {
+      const locks = [...written].map((key) => versionOf(keys + key, txn));
+      for (const [, lock] of locks) lock.unread++;
+      const begin = { ...whole, writes: locks };
+      members.push(begin, { ...whole, reads: locks, previous: begin, isHarmless: true });
+    }
+    if (process !== MISSING && outcome === "committed") latest.set(process, members.at(-1)!);
   }
 
   return {
