@@ -96,7 +96,7 @@ describe("a failed compare-and-set", () => {
 
 it.each<Op>([
   ["write", "1"],
-  ["put", "[7 1]"],
+  ["write", "[7 1]"],
   ["enqueue", "1"],
   ["txn", "[[:w :x 1]]"],
 ])("a history whose only call is %s %s tests nothing", async (...op) => {
@@ -213,8 +213,8 @@ describe("transactions", () => {
   it.each<[TransactionsOptions, string[], readonly Operation[]]>([
     [{}, [], committed("x<1", "x>1")],
     [{}, ["no-reads"], committed("x<1")],
-    [{}, ["unwritten-value"], committed("x<1", "x>999")],
-    [{ initial: 999 }, [], committed("x<1", "x>999")],
+    [{}, ["unwritten-value"], committed("x<1", "x>7")],
+    [{ initial: 7 }, [], committed("x<1", "x>7")],
     [{}, ["unrecorded-writes"], committed("x>1")],
     [SNAPSHOTS, [], committed("x> y<1", "y> x<1", ...PADDING)],
     [SNAPSHOTS, ["unordered-writes"], committed(...UNORDERED, ...PADDING)],

@@ -32,8 +32,7 @@ interface Member {
   readonly writes: readonly (readonly [key: number, Version])[];
   /** The member that has to come first: a commit's begin, or the one before in its process. */
   readonly previous: Member | undefined;
-  /** Whether placing it as soon as it fits loses no order, as for a commit or a mere read. */
-  readonly isHarmless: boolean;
+  readonly isCommit: boolean;
   isPlaced: boolean;
 }
 
@@ -104,7 +103,9 @@ export const findsOrder = (
     member.isPlaced = false;
     next[last.before] = last.at;
     placed = (placed + MODULUS - hashOf(last.at)) % MODULUS;
-    isDeadEnd = member.isHarmless;
+    // No order is lost by placing a commit, or a member whose writes nobody reads, as soon as it
+    // fits. So if that led to a dead end, any other choice would too.
+    isDeadEnd = member.isCommit || member.writes.every(([, version]) => version.unread === 0);
   }
   return true;
 };
@@ -150,15 +151,16 @@ const membersOf = (
       reads,
       writes,
       previous: latest.get(process),
-      isHarmless: writes.length === 0,
+      isCommit: false,
       isPlaced: false,
     };
-    if (isolation === "serial" || writes.length === 0) members.push(whole);
+    const locks = isolation === "serial" ? [] : [...written].map((key) => versionOf(keys + key, txn));
+    // A transaction that only reads or only writes gains nothing by a gap before its commit.
+    if (locks.length === 0 || reads.length === 0) members.push({ ...whole, writes: [...writes, ...locks] });
     else {
-      const locks = [...written].map((key) => versionOf(keys + key, txn));
       for (const [, lock] of locks) lock.unread++;
       const begin = { ...whole, writes: locks };
-      members.push(begin, { ...whole, reads: locks, previous: begin, isHarmless: true });
+      members.push(begin, { ...whole, reads: locks, previous: begin, isCommit: true });
     }
     if (process !== MISSING && outcome === "committed") latest.set(process, members.at(-1)!);
   }

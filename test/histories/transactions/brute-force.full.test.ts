@@ -117,6 +117,22 @@ describe("with no order, process order and real-time order, brute force agrees",
     expect(missedOf(isolation, true)).toBe(0);
   });
 
+  it("on snapshot isolation of registers, if the history is too long for the exact search", () => {
+    const value = Array.from({ length: 1001 }, (_, at) => ["w", "padding", at]);
+    const padding = ["invoke", "ok"].map((type) => ({ type, process: 9, value, time: 99 }));
+    const random = new Random(2);
+    for (let run = 0; run < runs({ usual: 150, nightly: 5_000 }); run++) {
+      const history = drawn(random);
+      const order = ORDERS[run % ORDERS.length]!;
+      const { verdict, refused = [] } = transactions([...recordsOf(history, true), ...padding], {
+        level: levelsAtLeast("snapshots", order)[0]!,
+      });
+      const passes = verdict !== "excluded" && !refused.some(({ kind }) => kind === "unordered-writes");
+      const rules = { hasRegisters: true, precedes: PRECEDES[order]! };
+      expect([history, passes]).toEqual([history, isSnapshotIsolated(history, rules)]);
+    }
+  });
+
   it("on each violation of snapshot isolation of lists, and finds few more", () => {
     expect(missedOf("snapshots", false)).toBeLessThan(0.02);
   });

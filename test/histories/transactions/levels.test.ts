@@ -42,10 +42,10 @@ describe("levels", () => {
 
   it("say which order a history does not record", () => {
     const history = [{ type: "ok", value: [["r", "x", []]] }];
-    const notesAt = (level: string) => transactions(history, { level: parseLevel(level) }).notes;
-    expect(notesAt("serializable")).toBeUndefined();
-    expect(notesAt("strict-serializable")).toEqual([expect.stringContaining("no invocations")]);
-    expect(notesAt("strong-session-PL-2")).toEqual([expect.stringContaining("no processes")]);
+    const assumedAt = (level: string) => transactions(history, { level: parseLevel(level) }).assumptions;
+    expect(assumedAt("serializable")).toBeUndefined();
+    expect(assumedAt("strict-serializable")).toEqual([expect.stringContaining("without an invocation")]);
+    expect(assumedAt("strong-session-PL-2")).toEqual([expect.stringContaining("without a process")]);
   });
 
   it("are neither possible nor excluded if nothing committed", () => {
@@ -73,9 +73,9 @@ describe("levels", () => {
     });
   });
 
-  it("come with a note if a completion omits a step of its invocation", () => {
+  it("are left open if a completion omits a step of its invocation", () => {
     const history = [operation("x+1 y=", "invoke"), operation("y="), ...inTurn("x=")];
-    expect(transactions(history).notes).toEqual([expect.stringContaining("fewer steps")]);
+    expect(transactions(history).refused).toMatchObject([{ kind: "altered-steps" }]);
   });
 
   it("have Elle's names too, and its other models are called unsupported", () => {
