@@ -71,12 +71,12 @@ export const bankChecker: InvariantChecker<Name> = {
       checkTransfers(part, balancedReads, balances, findings);
     }
 
+    // If the balances never change, the pass is vacuous: a bank that ignored all transfers would
+    // keep its total too.
     const seen = new Set(successfulReads(operations).map(({ answer }) => sortedJson(answer!)));
     if (balances !== null) seen.add(sortedJson(balances));
     if (seen.size > 1) return;
     if (!operations.some(isTransfer)) findings.assume(historyCaveat("no-transfers"));
-    // If every read shows the initial balances, the pass is vacuous: a bank that ignored all
-    // transfers would keep its total too.
     else if (balances !== null) findings.hasChecked = false;
   },
 };

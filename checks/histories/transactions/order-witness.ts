@@ -26,7 +26,7 @@ interface Version {
 /** A transaction, or for snapshot isolation its begin or its commit. */
 interface Member {
   readonly start: number;
-  /** When the transaction is known to have ended, for the purpose of real-time order. */
+  /** When the transaction ended, or Infinity if later ones need not follow it in real time. */
   readonly end: number;
   readonly reads: readonly (readonly [key: number, Version])[];
   readonly writes: readonly (readonly [key: number, Version])[];
@@ -154,9 +154,11 @@ const membersOf = (
       isCommit: false,
       isPlaced: false,
     };
-    const locks = isolation === "serial" ? [] : [...written].map((key) => versionOf(keys + key, txn));
+    const locks =
+      isolation === "serial" ? [] : [...written].map((key) => versionOf(keys + key, txn));
     // A transaction that only reads or only writes gains nothing by a gap before its commit.
-    if (locks.length === 0 || reads.length === 0) members.push({ ...whole, writes: [...writes, ...locks] });
+    if (locks.length === 0 || reads.length === 0)
+      members.push({ ...whole, writes: [...writes, ...locks] });
     else {
       for (const [, lock] of locks) lock.unread++;
       const begin = { ...whole, writes: locks };

@@ -127,7 +127,8 @@ describe("with no order, process order and real-time order, brute force agrees",
       const { verdict, refused = [] } = transactions([...recordsOf(history, true), ...padding], {
         level: levelsAtLeast("snapshots", order)[0]!,
       });
-      const passes = verdict !== "excluded" && !refused.some(({ kind }) => kind === "unordered-writes");
+      const passes =
+        verdict !== "excluded" && !refused.some(({ kind }) => kind === "unordered-writes");
       const rules = { hasRegisters: true, precedes: PRECEDES[order]! };
       expect([history, passes]).toEqual([history, isSnapshotIsolated(history, rules)]);
     }

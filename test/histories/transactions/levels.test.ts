@@ -42,10 +42,15 @@ describe("levels", () => {
 
   it("say which order a history does not record", () => {
     const history = [{ type: "ok", value: [["r", "x", []]] }];
-    const assumedAt = (level: string) => transactions(history, { level: parseLevel(level) }).assumptions;
+    const assumedAt = (level: string) =>
+      transactions(history, { level: parseLevel(level) }).assumptions;
     expect(assumedAt("serializable")).toBeUndefined();
-    expect(assumedAt("strict-serializable")).toEqual([expect.stringContaining("without an invocation")]);
-    expect(assumedAt("strong-session-PL-2")).toEqual([expect.stringContaining("without a process")]);
+    expect(assumedAt("strict-serializable")).toEqual([
+      expect.stringContaining("without an invocation"),
+    ]);
+    expect(assumedAt("strong-session-PL-2")).toEqual([
+      expect.stringContaining("without a process"),
+    ]);
   });
 
   it("are neither possible nor excluded if nothing committed", () => {
