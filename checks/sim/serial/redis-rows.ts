@@ -175,10 +175,11 @@ export class RedisUsage {
     });
   }
 
-  /** Recognises the hit counter of a cache, and the keys of a BullMQ queue other than its jobs. */
+  /** Recognises the counters of a cache's hits and misses, and the keys of a BullMQ queue other than its jobs. */
   #isBookkeeping(table: string): boolean {
     const hasSibling = (name: string) => this.#tables.has(table.replace(/[a-z-]*$/, name));
     if (/hits?$/.test(table)) return ["miss", "misses"].some(hasSibling);
+    if (/miss(?:es)?$/.test(table)) return ["hit", "hits"].some(hasSibling);
     return ["meta", "id", "events"].every(hasSibling);
   }
 }

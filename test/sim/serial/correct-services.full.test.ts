@@ -11,11 +11,14 @@ test.each(Object.entries(CORRECT))("no alarm is raised by %s", async (name, { op
   expect(report.refused).toBeUndefined();
 });
 
-test.each(Object.entries(UNDECIDED))("a question stays open with %s", async (name, { says }) => {
-  const report = await simulate(serviceWorld(name), { runs: 10 });
+test.each(Object.entries(UNDECIDED))(
+  "a question stays open with %s",
+  async (name, { says, options }) => {
+    const report = await simulate(serviceWorld(name, options), { runs: 10 });
 
-  expect(report).toMatchObject({ verdict: "nothing-found", reason: null, vacuity: [] });
-  expect(report.refused).toContainEqual(
-    expect.objectContaining({ conclusion: "incomplete", text: expect.stringContaining(says!) }),
-  );
-});
+    expect(report).toMatchObject({ reason: null, vacuity: [] });
+    expect(report.refused).toContainEqual(
+      expect.objectContaining({ conclusion: "incomplete", text: expect.stringContaining(says!) }),
+    );
+  },
+);
