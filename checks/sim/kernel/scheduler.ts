@@ -70,8 +70,8 @@ export interface RunLimits {
   readonly settle: number;
   /** A run with more steps than this is reported as an infinite loop. */
   readonly steps: number;
-  /** The virtual time up to which the run is prolonged after its usual end; 0 if it is not. */
-  readonly until: number;
+  /** The virtual time up to which the run is prolonged after its usual end, if it is. */
+  readonly until?: number;
 }
 
 /** A prolonged run takes up to four times its usual steps, and this many more. */
@@ -273,7 +273,7 @@ export class Scheduler {
       if (run.isSuspended) return true;
       this.#lastStep = Math.min(4 * run.steps + PROLONGED_STEPS, this.#limits.steps);
     }
-    return nextDue > this.#limits.until || run.steps >= this.#lastStep;
+    return nextDue > (this.#limits.until ?? 0) || run.steps >= this.#lastStep;
   }
 
   /**
