@@ -19,6 +19,8 @@ const tabs = (faults: WorldFaults) =>
         });
       w.always("one leader", () => leaders.size <= 1);
       w.sometimes("a tab leads", () => leaders.size === 1);
+      // The other tabs wait for ever, so the world says what must happen instead.
+      w.eventually("some tab leads", () => leaders.size > 0);
     },
     { faults, duration: 1_000 },
   );

@@ -4,7 +4,7 @@ import { addWarning, findingOf, type RunCounts } from "./counts.ts";
 import { type CutRun, pendingTimersIn, runsToProlong } from "./cut-runs.ts";
 import { type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
 import { rerun } from "./replay.ts";
-import { unfinishedHostsIn } from "./unfinished-hosts.ts";
+import { unfinishedHostsIn, workingHostsIn } from "./unfinished-hosts.ts";
 
 /**
  * Adds to the totals what the prolonged runs show: a violation, a timer that is out of reach, and
@@ -39,8 +39,10 @@ const addHosts = (totals: RunCounts, { lastDue }: CutRun, result: RunResult): vo
 
   // The limit on steps may have ended the run before a timeout that would resume the host.
   if (run.now < lastDue) return;
+  const working = workingHostsIn(result);
   for (const { name } of unfinishedHostsIn(result))
-    if (!totals.busyForEver.has(name)) totals.busyForEver.set(name, tokenOf(schedule));
+    if (working.includes(name) && !totals.busyForEver.has(name))
+      totals.busyForEver.set(name, tokenOf(schedule));
 };
 
 /** Users who set no `duration` expect every timer to fire that keeps its process alive. */
