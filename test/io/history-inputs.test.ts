@@ -114,7 +114,8 @@ describe("linearize", () => {
       ...call("a", { do: "acquire" }, null),
       ...call("b", { do: "release" }, null),
     );
-    write(folder, "bank.jsonl", ...reads("a", { 0: -1, 1: 11 }));
+    const transfer = call("a", { do: "transfer", from: 0, to: 1, amount: 6 }, null);
+    write(folder, "bank.jsonl", ...transfer, ...reads("a", { 0: -1, 1: 11 }));
     const statusOf = async (...args: readonly string[]) => (await run(...args)).status;
     expect(await statusOf("mutex.jsonl")).toBe(1);
     expect(await statusOf("mutex.jsonl", "--object", "mutex")).toBe(0);
