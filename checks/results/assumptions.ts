@@ -125,7 +125,7 @@ const ASSUMPTIONS = {
     text: `time passes in ${units}, on which ${reader} may depend`,
     remedy: FINER_TIMING,
   })),
-  "drift-steps": bound((step: string) => ({
+  "drift-steps": open((step: string) => ({
     text: `clocks drift in steps of ${step}`,
     remedy: FINER_TIMING,
   })),

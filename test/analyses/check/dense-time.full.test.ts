@@ -221,9 +221,9 @@ const leases = (look: (left: number) => number): Model => {
 
 describe("drift is a duration", () => {
   it.each([
-    [10, 10, [HOLDS, "clocks drift in steps of 5"]],
-    [20, 10, [HOLDS, "clocks drift in steps of 5"]],
-    [20, 5, [HOLDS, "clocks drift in steps of 2.5"]],
+    [10, 10, [HOLDS, "clocks drift in steps of 0.625"]],
+    [20, 10, [HOLDS, "clocks drift in steps of 0.625"]],
+    [20, 5, [HOLDS, "clocks drift in steps of 0.625"]],
     [30, 10, ["violated"]],
     [25, 10, ["violated", { resolution: 5 }]],
   ])("of %i at a resolution of %i, against a margin of 20: %j", async (drift, resolution, is) => {
@@ -309,6 +309,45 @@ describe("drift is a duration", () => {
 
   it("that one clock can spend in several shares", async () => {
     expect(await outcomeOf(races(4), RUNNER)).toEqual(["violated", { resolution: 0.125 }]);
+  });
+
+  /** The same races until a term ends. The first tie ends them, and nothing counts the wins. */
+  const streak = (term: number): Model => {
+    const pacer = S.Struct({ left: countdown(1), term: countdown(term) });
+    const { model, observe } = vocabulary({
+      parameters: NONE,
+      roles: { pacer: { state: pacer }, runner: { state: S.Struct({ left: countdown(1) }) } },
+    });
+    const isOver = observe({ pacer: (node) => node.term === 0 && node.left > 0 });
+    return model({
+      ...head,
+      population: () => ({ pacer: 1, runner: 1 }),
+      initial: { pacer: () => [become({ left: 1, term })], runner: () => [become({ left: 1 })] },
+      rules: { pacer: {}, runner: {} },
+      joint: {
+        Win: {
+          role: "runner",
+          with: "pacer",
+          partners: 1,
+          rule: (runner, [other]) =>
+            runner.left === 0 && other!.left > 0
+              ? { node: become({ left: 1 }), partners: [become({ ...other!, left: 1 })] }
+              : null,
+        },
+      },
+      properties: { beaten: always(isOver, (seen) => !seen.pacer[0]) },
+    });
+  };
+
+  it("whose shares add up to a violation that coarser steps show no sign of", async () => {
+    expect(await outcomeOf(streak(5), RUNNER)).toEqual(["violated", { resolution: 0.125 }]);
+  });
+
+  it("whose steps refuse a pass even if they have converged", async () => {
+    // This needs more shares than the finest step gives.
+    const { assumed, refused } = await checked(streak(20), RUNNER);
+    expect(assumed).toMatchObject([{ kind: "drift-steps" }]);
+    expect(refused).toHaveLength(1);
   });
 
   it("whose steps stay an assumption while each finer step allows something new", async () => {

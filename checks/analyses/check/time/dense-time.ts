@@ -11,8 +11,9 @@
  * 4. Regions give no traces. So if they show a violation or decide nothing, searches in half units,
  *    quarter units and so on look for a counterexample. Without one, the unit is an assumption.
  * 5. Drift has no exact method, since its budget can be split into any number of shares. The unit
- *    is halved until every drifting clock can have a share of it, and halving has stopped adding
- *    states that differ in more than their times. The pass then names that unit as a bound.
+ *    is halved while the search is small, and until every drifting clock can have a share of it and
+ *    halving has stopped adding states that differ in more than their times. That is no proof, so
+ *    the last unit is an assumption.
  */
 import { InvalidModel, OutsideSchema } from "../../../base/errors.ts";
 import { host } from "../../../base/host/host.ts";
@@ -295,14 +296,16 @@ class DenseTimeVerifier {
   }
 
   /**
-   * Looks for a violation in ever finer steps of drift. The result has the last step as a bound if
-   * the searches have converged, and otherwise assumes that time passes in whole units.
+   * Looks for a violation in ever finer steps of drift. The result assumes the last step if the
+   * searches have converged, and otherwise that time passes in whole units. Convergence can mislead:
+   * a run's progress towards a violation may show only in the values of its countdowns.
    */
   async #searchDrift(): Promise<InstanceResult> {
     const { nodes } = this.#task.instance;
     const clocks = nodes.filter(({ faults, shape }) => faults.drift >= 0 && holdsCountdown(shape));
     const untimed = new UntimedStates();
     let coarser = this.#search;
+    let converged: InstanceResult | null = null;
 
     for (const unit of this.#fractions()) {
       let finer: Search | undefined;
@@ -315,7 +318,10 @@ class DenseTimeVerifier {
 
       if (unit * clocks.length <= this.#unit) {
         untimed.add(coarser);
-        if (!untimed.add(finer)) return assuming(outcome.result, assume("drift-steps", `${unit}`));
+        converged = untimed.add(finer)
+          ? null
+          : assuming(outcome.result, assume("drift-steps", `${unit}`));
+        if (converged !== null && outcome.states > MAX_SMALL_STATES) break;
       }
 
       // Halving the unit multiplies the states by at least as much as it did the last time.
@@ -323,7 +329,7 @@ class DenseTimeVerifier {
       if (expected > 4 * MAX_DRIFT_STATES && this.#task.options.verifyReductions !== true) break;
       coarser = finer;
     }
-    return assuming(this.#first, this.#assumption(DRIFT));
+    return converged ?? assuming(this.#first, this.#assumption(DRIFT));
   }
 
   /** Yields half the unit of time, a quarter, and so on. */
