@@ -8,6 +8,7 @@ import { firstDifference } from "./first-difference.ts";
 import { checkedState, type Instance } from "./instance.ts";
 import { evaluatePredicate, runObservation, type ObserveFunction } from "./observed.ts";
 import { guardedContext } from "./misspelt-reads.ts";
+import { isNetworkTimely } from "./standings.ts";
 
 /**
  * Marks an `initial` function that returns a state from the middle of another model's run, as
@@ -38,6 +39,7 @@ export const mayStart = (
 
   const { observation, holds } = model.initially;
   const place = { rule: "initially" };
+  const timely = isNetworkTimely({ model, scenario });
   const receivers = new Set(outcomes.flatMap(({ sends }) => sends.flatMap(({ to }) => to)));
 
   const observedByRole = Object.entries(observation).map(([roleName, observe]) => {
@@ -47,7 +49,7 @@ export const mayStart = (
       const state = checkedState(node, outcomes[index]!.state, { rule: `initial.${roleName}` });
       const dropsMessages = startsDown && scenario.resetsLinks === true;
       const inboxEmpty = dropsMessages || !receivers.has(id);
-      const nodeContext = guardedContext({ ...context, up: !startsDown, inboxEmpty });
+      const nodeContext = guardedContext({ ...context, up: !startsDown, inboxEmpty, timely });
 
       // Observe twice, to detect an observation that is not deterministic.
       const [first, second] = [1, 2].map(() =>

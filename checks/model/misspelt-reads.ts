@@ -73,7 +73,7 @@ const COMMON_FIELDS = ["nodes", "everyone", "quorum", "parameters"];
 /** The fields that only some contexts have, and which these are. */
 const SPECIAL_FIELDS = [
   { names: ["self", "peers"], owners: "functions of a node" },
-  { names: ["up", "inboxEmpty"], owners: "observations of a node" },
+  { names: ["up", "inboxEmpty", "timely"], owners: "observations of a node" },
   { names: ["before", "after", "tag", "outcome"], owners: "recorders" },
 ];
 

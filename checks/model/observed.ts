@@ -5,7 +5,7 @@
  */
 import { asPartOf } from "../../models/language/counted-votes.ts";
 import { storedIn } from "../../models/language/merged-votes.ts";
-import type { Observed, Standing } from "../../models/language/protocol.ts";
+import type { Observed } from "../../models/language/protocol.ts";
 import { type DefectLocation, InvalidModel, notDeterministic } from "../base/errors.ts";
 import { callModel } from "./apply.ts";
 import { deepFreeze } from "./freeze.ts";
@@ -143,11 +143,3 @@ export const evaluateOnce: typeof evaluatePredicate = (holds, inputs, name) => {
   const result = callModel(() => holds(...inputs), { rule: name });
   return typeof result === "boolean" ? result : evaluatePredicate(holds, inputs, name);
 };
-
-/**
- * All four combinations of `up` and `inboxEmpty`. Besides a node's state, these flags are the only
- * varying inputs of a property's observation of the node.
- */
-export const ALL_STANDINGS: readonly Standing[] = [true, false].flatMap((up) =>
-  [true, false].map((inboxEmpty) => ({ up, inboxEmpty })),
-);

@@ -203,6 +203,8 @@ const invariantReportFields = {
    * simultaneous.
    */
   needsCommonClock: optional(S.Literal(true), "It reads several nodes of a model with time."),
+  /** Set if the property was skipped because a log does not show when the network stabilised. */
+  readsTimely: optional(S.Literal(true), "It reads timely under partial synchrony."),
 };
 export interface InvariantReport extends Decoded<typeof invariantReportFields> {}
 

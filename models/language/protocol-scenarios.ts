@@ -150,7 +150,10 @@ export interface Scenario<
    * The longest time that a message takes, as a number or a parameter's name. Default: any time.
    */
   readonly delay?: number | Named<Parameters>;
-  /** Partial synchrony: `delay` holds only from some time on, which every fair run reaches. */
+  /**
+   * Partial synchrony: `delay` holds only from some time on, which every fair run reaches. An
+   * observation sees in its context's `timely` whether that time has come.
+   */
   readonly timely?: "eventually";
   /**
    * The unit in which the search lets time pass, 1 by default. Countdowns and `delay` must be

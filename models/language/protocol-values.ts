@@ -43,7 +43,7 @@ export interface Send {
 }
 
 /**
- * Facts about a node that properties can observe besides its state.
+ * What properties can observe of a node and its network, besides the node's state.
  * @category Properties
  */
 export interface Standing {
@@ -51,6 +51,30 @@ export interface Standing {
   readonly up: boolean;
   /** Whether no message is in flight to the node. */
   readonly inboxEmpty: boolean;
+  /**
+   * Whether the network has stabilised, so that messages take at most the scenario's `delay`. With
+   * `timely: "eventually"`, it becomes true at the global stabilisation time (GST), and stays true.
+   * In other scenarios it is always true with a `delay` or synchronous rounds, and else never.
+   *
+   * @example
+   * ```ts
+   * import { int, leadsTo, Schema as S, vocabulary } from "strategos/model";
+   *
+   * const { observe } = vocabulary({
+   *   roles: { replica: { state: S.Struct({ view: int(0, 2), decided: S.Boolean }) } },
+   * });
+   * const progress = observe({
+   *   replica: ({ view, decided }, { timely }) => ({ isEarly: timely && view < 2, decided }),
+   * });
+   * // If the last view begins after GST, some replica decides.
+   * const decides = leadsTo(
+   *   progress,
+   *   ({ replica }) => replica.every(({ isEarly }) => isEarly),
+   *   ({ replica }) => replica.some(({ decided }) => decided),
+   * );
+   * ```
+   */
+  readonly timely: boolean;
 }
 
 /**

@@ -24,9 +24,13 @@ export const observationOf = ({ clauses }: Condition): Observation => {
 
 type Status = Partial<Standing> & { readonly parameters: object };
 
-const pick = ({ left }: { readonly left?: number }, { up, inboxEmpty, parameters }: Status) => ({
+const pick = (
+  { left }: { readonly left?: number },
+  { up, inboxEmpty, timely, parameters }: Status,
+) => ({
   up,
   inboxEmpty,
+  timely,
   expired: left === 0,
   late: left !== undefined && "unit" in parameters && left === parameters.unit,
 });

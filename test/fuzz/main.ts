@@ -9,6 +9,7 @@
  *     npm run fuzz -- --asynchronous        only asynchronous models without Byzantine nodes
  *     npm run fuzz -- --traitors            only asynchronous models with Byzantine nodes
  *     npm run fuzz -- --time                only models with time or connections that break
+ *     npm run fuzz -- --timely              only properties that see the network stabilise
  *     npm run fuzz -- --rounds              only synchronous rounds
  *     npm run fuzz -- --promises            only liveness properties
  */
@@ -30,7 +31,7 @@ import { runAll } from "./runs.ts";
 import type { Outcome, Span } from "./series.ts";
 import { simpler, simplerByzantine } from "./shrink.ts";
 import { textOf } from "./text.ts";
-import { randomTimedRecipe } from "./time.ts";
+import { randomStabilisingRecipe, randomTimedRecipe } from "./time.ts";
 
 interface Request extends Span {
   /** The families of random models to generate. */
@@ -86,6 +87,14 @@ const runByzantine = async (request: Request): Promise<boolean> => {
   return report("asynchronous models, with traitors", TRAITOR_FEATURES, outcome, text);
 };
 
+const runStabilising = async (request: Request): Promise<boolean> => {
+  const outcome = await runAll({ ...request, engine: check, draw: randomStabilisingRecipe });
+  const { difference } = outcome;
+  const family = { ...asynchronous, options: "--timely " };
+  const text = difference && (await explain(family, difference, request.seed));
+  return report("properties that observe timely", ["stabilise", ...FEATURES], outcome, text);
+};
+
 const runTimed = async (request: Request): Promise<boolean> => {
   const outcome = await runAll({ ...request, engine: check, draw: randomTimedRecipe });
   const { difference } = outcome;
@@ -122,6 +131,7 @@ const RUNS = {
   asynchronous: runAsynchronous,
   traitors: runByzantine,
   time: runTimed,
+  timely: runStabilising,
   rounds: runRounds,
   promises: runLiveness,
 };
@@ -153,13 +163,14 @@ const readArguments = (): Request | string => {
         rounds: flag,
         traitors: flag,
         time: flag,
+        timely: flag,
         promises: flag,
       },
     });
     const { seed = "1", runs, run } = values;
-    const chosen = (["asynchronous", "traitors", "time", "rounds", "promises"] as const).filter(
-      (kind) => values[kind],
-    );
+    const chosen = (
+      ["asynchronous", "traitors", "time", "timely", "rounds", "promises"] as const
+    ).filter((kind) => values[kind]);
     const [first, second] = chosen;
     if (second !== undefined) return `--${second}: cannot be combined with --${first}`;
     for (const [name, value] of Object.entries({ runs, run }))

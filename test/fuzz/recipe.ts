@@ -107,7 +107,16 @@ export const isRecordedWhole = (
 };
 
 /** A field of a node's state or of the history variable that a property can read. */
-export type View = "phase" | "up" | "inboxEmpty" | Memory | "expired" | "late" | "fired" | "who";
+export type View =
+  | "phase"
+  | "up"
+  | "inboxEmpty"
+  | "timely"
+  | Memory
+  | "expired"
+  | "late"
+  | "fired"
+  | "who";
 export interface Clause {
   /** A role name, or `history` for the history variable. */
   readonly role: string;

@@ -13,7 +13,7 @@ import { withJumps } from "./semantics/jumps.ts";
 import { initialPartition, links } from "./semantics/links.ts";
 import { post } from "./semantics/network.ts";
 import { copiesOf, idleLies, steps } from "./semantics/steps.ts";
-import { time } from "./semantics/time.ts";
+import { isDelayBounded, time } from "./semantics/time.ts";
 import { isCoalition, traitorsIn } from "./confinement.ts";
 import { ABSENT, isTraitor, setsOf } from "./semantics/traitors.ts";
 import { product } from "./values.ts";
@@ -122,7 +122,7 @@ const see = (arena: Arena, observation: Observation, world: World): object => {
       const inboxEmpty =
         inbox.length === 0 && world.broken.every((end) => end.node !== self || !hasNotice(end));
       return role === name && !isTraitor(world, self)
-        ? [view(state, { ...context, up, inboxEmpty })]
+        ? [view(state, { ...context, up, inboxEmpty, timely: isDelayBounded(arena, world) })]
         : [];
     });
     return [name, seen];

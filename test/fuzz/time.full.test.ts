@@ -5,7 +5,7 @@ import { runs } from "../support/tiers.ts";
 import { TIME_FEATURES } from "./features.ts";
 import { runAll } from "./runs.ts";
 import { textOf } from "./text.ts";
-import { randomTimedRecipe as draw } from "./time.ts";
+import { randomStabilisingRecipe, randomTimedRecipe as draw } from "./time.ts";
 
 it("engine and reference agree on random models with time and connections that break", async () => {
   const compared = runs({ usual: 60, nightly: 2_000 });
@@ -18,4 +18,16 @@ it("engine and reference agree on random models with time and connections that b
   });
   expect(difference && [...difference.differences, textOf(difference.recipe)]).toBeNull();
   expect(TIME_FEATURES.filter((name) => !features.has(name))).toEqual([]);
+});
+
+it("engine and reference agree on properties that see the network stabilise", async () => {
+  const { difference, features } = await runAll({
+    seed: 1,
+    from: 1,
+    compared: runs({ usual: 25, nightly: 1_000 }),
+    engine: check,
+    draw: randomStabilisingRecipe,
+  });
+  expect(difference && [...difference.differences, textOf(difference.recipe)]).toBeNull();
+  expect(features.has("stabilise")).toBe(true);
 });

@@ -159,3 +159,25 @@ export const watchingTime = <C extends Condition>(
   });
   return { ...condition, clauses };
 };
+
+/** Generates a model with time whose properties observe `timely`, mostly under partial synchrony. */
+export const randomStabilisingRecipe = (prng: Prng): Recipe => {
+  const recipe = randomTimedRecipe(prng);
+  const { time, properties, within } = recipe;
+  if (time === undefined || (time.delay === null && prng.chance(0.9)))
+    return randomStabilisingRecipe(prng);
+  return {
+    ...recipe,
+    time: { ...time, isEventual: time.delay !== null && prng.chance(0.85) },
+    properties: properties.map((property) => watchingNetwork(prng, property)),
+    within: within && watchingNetwork(prng, within),
+  };
+};
+
+/** Adds to most conditions a clause about whether the network has stabilised. */
+export const watchingNetwork = <C extends Condition>(prng: Prng, condition: C): C => {
+  const role = condition.clauses.find((clause) => clause.role !== "history")?.role;
+  if (role === undefined || prng.chance(0.2)) return condition;
+  const clause: Clause = { role, view: "timely", is: prng.chance(0.7), how: "some" };
+  return { ...condition, clauses: [...condition.clauses, clause] };
+};

@@ -9,7 +9,7 @@ import type { Recipe } from "../fuzz/recipe.ts";
 import { explore } from "../fuzz/reference.ts";
 import { systemOf } from "../fuzz/semantics.ts";
 import { assumptionsOf } from "./claims.ts";
-import { law } from "./law.ts";
+import { type Law, law } from "./law.ts";
 import { comparedWithReduce } from "./of-reductions.ts";
 import {
   checked,
@@ -21,7 +21,12 @@ import {
   replayed,
   statusesOf,
 } from "./outcome.ts";
-import { randomTimedSpec, timedModelOf, type TimedSpec } from "./timed-models.ts";
+import {
+  randomStabilisingSpec,
+  randomTimedSpec,
+  timedModelOf,
+  type TimedSpec,
+} from "./timed-models.ts";
 
 /** The baseline is small, since a related model often has several times as many states. */
 const reference = (model: Model) => referenceWith(model, { maxStates: MAX_STATES / 3 });
@@ -376,6 +381,16 @@ const timedSimulation = law({
   quickModels: 6,
 });
 
+/** The same law, for models whose properties observe `timely`. */
+const stabilising = <Spec>(base: Law<Spec>, draw: Law<Spec>["draw"]): Law<Spec> => ({
+  ...base,
+  name: `${base.name}-timely`,
+  statement: `${base.statement}, if properties see the network stabilise`,
+  draw,
+  covers: ["violated"],
+  quickModels: 14,
+});
+
 export const OF_TIME = [
   unitSteps,
   fairTime,
@@ -389,4 +404,18 @@ export const OF_TIME = [
   timedReductions,
   timedPartialOrder,
   timedSimulation,
+  stabilising(fairTime, (prng) => ({
+    ...randomStabilisingSpec(prng),
+    properties: [],
+    outOfReach: [],
+  })),
+  stabilising(timedSymmetry, (prng) => randomStabilisingSpec(prng, isAlike)),
+  stabilising(timedPartialOrder, (prng) => {
+    const spec = randomStabilisingSpec(prng, (it) => hasDelay(it) && !("disconnect" in it.faults));
+    return { spec: { ...spec, goals: [], caps: {} }, more: {} };
+  }),
+  stabilising(timedSimulation, (prng) => ({
+    spec: randomStabilisingSpec(prng),
+    guided: prng.chance(0.5),
+  })),
 ];

@@ -14,7 +14,12 @@ import { SCENARIO } from "../fuzz/names.ts";
 import type { Prng } from "../fuzz/prng.ts";
 import type { Condition, Recipe } from "../fuzz/recipe.ts";
 import { goalOf } from "../fuzz/scenarios.ts";
-import { randomTimedRecipe, watchingTime } from "../fuzz/time.ts";
+import {
+  randomStabilisingRecipe,
+  randomTimedRecipe,
+  watchingNetwork,
+  watchingTime,
+} from "../fuzz/time.ts";
 
 const OF_ONE_GOAL = { alwaysPossible, eventually, eventuallyAlways, infinitelyOften };
 
@@ -33,9 +38,10 @@ export interface TimedSpec extends Recipe {
 export const randomTimedSpec = (
   prng: Prng,
   isWanted: (recipe: Recipe) => boolean = () => true,
+  draw = randomTimedRecipe,
 ): TimedSpec => {
-  let recipe = randomTimedRecipe(prng);
-  while (!isWanted(recipe)) recipe = randomTimedRecipe(prng);
+  let recipe = draw(prng);
+  while (!isWanted(recipe)) recipe = draw(prng);
   const { roles, recorded } = recipe;
   const condition = (): Condition =>
     watchingTime(prng, roles, goalOf({ prng, roles, remembers: recorded.length > 0 }));
@@ -46,6 +52,17 @@ export const randomTimedSpec = (
   const tags = new Set(roles.flatMap((it) => [...it.receives, ...it.timers, ...it.requests]));
   const fair = [...tags].filter((tag) => !recipe.unfair!.includes(tag) && !recipe.lossy);
   return { ...recipe, goals, stronglyFair: prng.some(fair, prng.pick([0, 0, 0.5])) };
+};
+
+/** Like `randomTimedSpec`, but most properties and goals observe `timely`. */
+export const randomStabilisingSpec: typeof randomTimedSpec = (prng, isWanted) => {
+  const spec = randomTimedSpec(prng, isWanted, randomStabilisingRecipe);
+  const goals = spec.goals.map(({ kind, trigger, response }) => ({
+    kind,
+    trigger: watchingNetwork(prng, trigger),
+    response: watchingNetwork(prng, response),
+  }));
+  return { ...spec, goals };
 };
 
 /** @param more fields that override those of the model's scenario. */

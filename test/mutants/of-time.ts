@@ -5,10 +5,35 @@ const JUMPS: readonly string[] = ["test/semantics/time-jumps.test.ts"];
 const CONNECTIONS: readonly string[] = ["test/semantics/network/connections.test.ts"];
 const LATE: readonly string[] = ["test/semantics/network/late-messages.test.ts"];
 const DENSE: readonly string[] = ["test/analyses/check/dense-time.full.test.ts"];
+const TIMELY: readonly string[] = ["test/semantics/stabilisation.test.ts"];
 const ZONES: readonly string[] = ["test/reference/zones.full.test.ts"];
 const RANDOM: readonly string[] = ["test/fuzz/time.full.test.ts"];
 
 export const TIME: readonly Mutant[] = [
+  {
+    name: "a-step-forgets-that-the-network-has-stabilised",
+    class: "unsound verdict",
+    file: "checks/engine/memos/cells.ts",
+    find: "this.coalition(cell), this.hasStabilised(cell))",
+    replace: "this.coalition(cell))",
+    tests: TIMELY,
+  },
+  {
+    name: "symmetry-forgets-that-the-network-has-stabilised",
+    class: "unsound verdict",
+    file: "checks/engine/symmetry/images.ts",
+    find: ", from.hasStabilised(id))",
+    replace: ")",
+    tests: TIMELY,
+  },
+  {
+    name: "time-jumps-over-what-a-property-observes-once-timely",
+    class: "unsound verdict",
+    file: "checks/model/standings.ts",
+    find: ", isNetworkTimely(instance, true)]",
+    replace: "]",
+    tests: TIMELY,
+  },
   {
     name: "time-jumps-over-what-a-property-observes",
     class: "unsound verdict",

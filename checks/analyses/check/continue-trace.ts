@@ -133,11 +133,12 @@ export const columnsOf = (
   { states, up, inboxes, left, cut, paused, history: historyValue, traitors, known }: GlobalState,
 ): readonly number[] => {
   const coalition = coalitions.findIndex((set) => [...set].join() === traitors.join());
+  const hasStabilised = left[instance.budgets.ofStabilising] === 0;
   const nodes = instance.nodes.map(({ index }) => {
     if (traitors.includes(index)) return cells[index]!.intern(0, 0, false, coalition);
     const inbox = cells[index]!.inboxes.intern(inboxes[index]!);
     const local = steps.internState(index, states[index]);
-    return cells[index]!.intern(local, inbox, up[index]!, coalition);
+    return cells[index]!.intern(local, inbox, up[index]!, coalition, hasStabilised);
   });
 
   const down = bits(up.flatMap((isUp, node) => (isUp ? [] : [node])));

@@ -20,7 +20,7 @@ export const observedAfter = (
   observation: Observation,
   { index, role, context }: Node,
 ): Observed => {
-  const status = { up: true, inboxEmpty: run.snapshot.isInboxEmpty(index) };
+  const status = { up: true, inboxEmpty: run.snapshot.isInboxEmpty(index), timely: true };
   return (observation[role] as ObserveFunction)(
     run.states[index]!,
     guardedContext({ ...context, ...status }),

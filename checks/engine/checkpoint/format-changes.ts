@@ -78,6 +78,8 @@ export const whyOutdated = (log: CheckpointLog, instance: Instance): string | nu
     return "a traitor can now repeat and reorder its messages of a round";
   if ((log.format ?? Infinity) < 6 && instance.inRounds)
     return "a run can now go on after a round in which no rule fires";
+  if ((log.format ?? Infinity) < 6 && instance.budgets.ofStabilising >= 0)
+    return "properties can now observe whether the network has stabilised";
   return hasUncorrectedStore(log, instance) ? "the store's semantics have been corrected" : null;
 };
 

@@ -67,6 +67,7 @@ const valuesOfRole = (
     const context = guardedContext({
       ...node.context,
       up: true,
+      timely: true,
       get inboxEmpty(): boolean {
         readsInbox = true;
         return true;

@@ -6,6 +6,7 @@
 import { areEqual } from "../../base/collections.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
+import { isNetworkTimely } from "../../model/standings.ts";
 import { holdsAfterLoss } from "../../semantics/traces/lost-messages.ts";
 import { successors } from "../states/successors.ts";
 import type { Tables } from "../states/tables.ts";
@@ -56,6 +57,10 @@ const finalSnapshot = (
     isUp: (node) => cells[node]!.isUp(columns[node]!),
     isLoyal,
     isInboxEmpty: (node) => (standing(node) & 1) !== 0,
+    isTimely: isNetworkTimely(
+      instance,
+      cells.some((table, node) => table.hasStabilised(columns[node]!)),
+    ),
     isQuiescent: () => true,
     isDeadlocked: () => true,
   };

@@ -34,7 +34,7 @@ interface OrbitMember {
   readonly at: number;
   /**
    * The state, as one integer. For a node, `standingOf` packs it from the id of the local state and
-   * the flags `up` and `inboxEmpty`. For the history variable, it is the id of the value.
+   * the flags, such as `up`. For the history variable, it is the id of the value.
    */
   readonly input: number;
   /**

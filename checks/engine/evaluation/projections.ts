@@ -24,6 +24,7 @@ import {
   textOf,
 } from "../../model/observed.ts";
 import { guardedContext } from "../../model/misspelt-reads.ts";
+import { isNetworkTimely } from "../../model/standings.ts";
 import type { Tables } from "../states/tables.ts";
 
 /** The placeholder for a traitor's observed value, which is hidden from properties. */
@@ -130,7 +131,7 @@ export interface Predicate {
  * Builds an evaluator for predicates that share an `observation`: the functions that extract their
  * inputs from each node's state. It makes no use of symmetry. In the result, `evaluateOnce` is a
  * faster `evaluate` that does not check that the predicates are pure.
- * @param isByStanding if true, a node's memo key is (local state, `up`, `inboxEmpty`), as encoded
+ * @param isByStanding if true, a node's memo key is its local state with its flags, as encoded
  * by `standingOf`. If false, the key is the id of its local state and whole inbox.
  */
 export const projectObservation = (
@@ -200,12 +201,13 @@ export const projectObservation = (
 
 /** The code that `standingOf` returns for a traitor, whose state is hidden from observations. */
 export const TRAITOR = 0;
-/** The number of combinations of the flags `up` and `inboxEmpty`, which observations can read. */
-export const STANDINGS = 4;
+/** The number of combinations of the flags `timely`, `up` and `inboxEmpty` of observations. */
+export const STANDINGS = 8;
 
 /**
  * Encodes a node's *standing*, which is all that an observation can read of it, as one integer:
- * `STANDINGS * (local state id + 1)`, plus 2 if the node is up, plus 1 if its inbox is empty.
+ * `STANDINGS * (local state id + 1)`, plus 4 after the step `stabilise`, plus 2 if the node is up,
+ * plus 1 if its inbox is empty.
  */
 export const standingOf = (tables: Tables, node: number, cell: number): number => {
   const cells = tables.cells[node]!;
@@ -229,13 +231,14 @@ export const standingOf = (tables: Tables, node: number, cell: number): number =
       isFaultOnly(envelope);
   }
 
-  return STANDINGS * (cells.local(cell) + 1) + (cells.isUp(cell) ? 2 : 0) + (inboxEmpty ? 1 : 0);
+  const flags = (cells.hasStabilised(cell) ? 4 : 0) + (cells.isUp(cell) ? 2 : 0);
+  return STANDINGS * (cells.local(cell) + 1) + flags + (inboxEmpty ? 1 : 0);
 };
 
 /**
  * Memoises `observeValue`, which extracts what a property reads from the node `index`. If it reads
  * only `term`, say, then all local states with the same term share one call.
- * @param isByStanding if true, the memo key is (local state, `up`, `inboxEmpty`), as encoded by
+ * @param isByStanding if true, the memo key is the local state with its flags, as encoded by
  * `standingOf`. If false, the key is the id of the node's local state and whole inbox.
  * @param reads collects the fields that `observeValue` reads. Nodes of one role can share it.
  */
@@ -272,6 +275,7 @@ export const nodeProjection = (
     Object.freeze(
       guardedContext({
         ...node.context,
+        timely: isNetworkTimely(tables.instance, (bits & 4) !== 0),
         up: (bits & 2) !== 0,
         get inboxEmpty(): boolean {
           readsInbox = true;

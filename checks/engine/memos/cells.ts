@@ -1,7 +1,9 @@
 /**
  * Interns the cells of one node: (local state, inbox, up or down, coalition) -> cell id. A global
  * state is a vector of such ids, so any change to a node changes one number. The coalition (the set
- * of traitors) is the same in all cells of a state, and never changes.
+ * of traitors) is the same in all cells of a state, and never changes. Under partial synchrony,
+ * each cell also records whether the network has stabilised, because observations can read that and
+ * are memoised by cell.
  */
 import { OutOfMemory } from "../../base/errors.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
@@ -28,10 +30,12 @@ export class CellTable {
   readonly inboxes: InboxTable;
   readonly #cells = new PairMap();
   readonly #coalitionCount: number;
+  /** The number of packed states that share one local state. */
+  readonly #stride: number;
   readonly #loyalties: readonly Loyalty[];
   readonly #resetsLinks: boolean;
   readonly #isObsolete: ObsoleteFilter | null;
-  /** For each cell id, the node's local state id, set of traitors and up flag, in one integer. */
+  /** For each cell id, the node's local state id, set of traitors and flags, in one integer. */
   #packedStates = new Int32Array(64);
   #inboxIds = new Int32Array(64);
   #size = 0;
@@ -41,15 +45,18 @@ export class CellTable {
    * @param resetsLinks whether a crashed node loses its inbox, and all messages sent while it is
    * down.
    * @param isObsolete whether a message can never matter again in a local state; null if all can.
+   * @param mayStabilise whether the scenario has the step `stabilise`.
    */
   constructor(
     envelopes: EnvelopeTable,
     loyalties: readonly Loyalty[],
     resetsLinks: boolean,
     isObsolete: ObsoleteFilter | null,
+    mayStabilise: boolean,
   ) {
     this.#isObsolete = isObsolete;
     this.#coalitionCount = loyalties.length;
+    this.#stride = (mayStabilise ? 4 : 2) * loyalties.length;
     this.#loyalties = loyalties;
     this.#resetsLinks = resetsLinks;
     this.#envelopes = envelopes;
@@ -60,10 +67,12 @@ export class CellTable {
     return this.#size;
   }
 
-  local = (cell: number): number =>
-    Math.floor(this.#packedStates[cell]! / (2 * this.#coalitionCount));
+  local = (cell: number): number => Math.floor(this.#packedStates[cell]! / this.#stride);
   coalition = (cell: number): number => (this.#packedStates[cell]! >> 1) % this.#coalitionCount;
   isUp = (cell: number): boolean => (this.#packedStates[cell]! & 1) === 1;
+  /** Whether the step `stabilise` was taken. False for a traitor whose state is not modelled. */
+  hasStabilised = (cell: number): boolean =>
+    this.#packedStates[cell]! % this.#stride >= 2 * this.#coalitionCount;
   /**
    * Whether the node has crashed, and may restart. A traitor whose state is not modelled is neither
    * up nor down.
@@ -71,7 +80,7 @@ export class CellTable {
   isDown = (cell: number): boolean => !this.isUp(cell) && !this.isStateless(this.coalition(cell));
   isStateless = (coalition: number): boolean => this.#loyalties[coalition] === "traitor";
   isLoyal = (cell: number): boolean => this.#loyalties[this.coalition(cell)] === "loyal";
-  /** Returns a node's local state id, traitor set and up flag, packed into one integer. */
+  /** Returns a node's local state id, traitor set and flags, packed into one integer. */
   packedState = (cell: number): number => this.#packedStates[cell]!;
   /** Returns the intern id of a node's inbox; 0 is the empty inbox. */
   inbox = (cell: number): number => this.#inboxIds[cell]!;
@@ -81,8 +90,15 @@ export class CellTable {
    * the model declares obsolete in that state are dropped first.
    * @throws OutOfMemory
    */
-  intern(local: number, inbox: number, isUp: boolean, coalition = 0): number {
-    const packedState = 2 * (local * this.#coalitionCount + coalition) + (isUp ? 1 : 0);
+  intern(
+    local: number,
+    inbox: number,
+    isUp: boolean,
+    coalition = 0,
+    hasStabilised = false,
+  ): number {
+    const variant = coalition + (hasStabilised ? this.#coalitionCount : 0);
+    const packedState = local * this.#stride + 2 * variant + (isUp ? 1 : 0);
     if (packedState > 0x7fff_ffff)
       throw new OutOfMemory("a node has too many states for its table");
     if (this.#isObsolete === null || inbox === 0) return this.internAsIs(packedState, inbox);
@@ -115,12 +131,20 @@ export class CellTable {
 
   /**
    * Returns the id of a node's (state, inbox) pair after a step. Such an id also encodes which
-   * nodes are traitors; that part is copied from `cell`, the id before the step.
+   * nodes are traitors, and whether the network has stabilised; these parts are copied from `cell`,
+   * the id before the step.
    */
   next(cell: number, local: number, inbox: number, isUp = true): number {
     const isSame = inbox === this.inbox(cell) && local === this.local(cell);
     if (isSame && isUp === this.isUp(cell)) return cell;
-    return this.intern(local, inbox, isUp, this.coalition(cell));
+    return this.intern(local, inbox, isUp, this.coalition(cell), this.hasStabilised(cell));
+  }
+
+  /** Returns the id of a node's state and inbox once the network has stabilised. */
+  afterStabilising(cell: number): number {
+    const coalition = this.coalition(cell);
+    if (this.isStateless(coalition)) return cell;
+    return this.intern(this.local(cell), this.inbox(cell), this.isUp(cell), coalition, true);
   }
 
   /** Returns the messages in the node's inbox, as an array view that must not be written to. */

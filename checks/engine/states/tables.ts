@@ -158,12 +158,13 @@ const buildTables = (
   const coalitions = coalitionsOf(instance);
   const obsolete = new ObsoleteMessages(base);
   const resetsLinks = instance.scenario.resetsLinks === true;
+  const mayStabilise = instance.budgets.ofStabilising >= 0;
   const cells = instance.nodes.map(({ index }) => {
     const loyalties = coalitions.map((traitors): Loyalty => {
       if (!traitors.has(index)) return "loyal";
       return counting ? "shadow" : "traitor";
     });
-    return new CellTable(envelopes, loyalties, resetsLinks, obsolete.filters[index]!);
+    return new CellTable(envelopes, loyalties, resetsLinks, obsolete.filters[index]!, mayStabilise);
   });
 
   const left = instance.budgets.pools.map(({ amount }) => amount);

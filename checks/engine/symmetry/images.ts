@@ -95,7 +95,7 @@ export class Images extends Mapping {
 
     const local = this.localOf(column, from.local(id));
     const inbox = this.#inboxOf(column, from.inbox(id));
-    const image = to.intern(local, inbox, from.isUp(id), coalition);
+    const image = to.intern(local, inbox, from.isUp(id), coalition, from.hasStabilised(id));
     // `intern` drops the messages that the model's `obsolete` predicate accepts, and the original
     // inbox had no such message. If renaming the nodes has made a message obsolete, the predicate
     // is not symmetric.

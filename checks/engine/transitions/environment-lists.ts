@@ -52,8 +52,7 @@ export const writeEnvironment = (
   const longest = instance.timing.regions === true ? resolution : time.longest;
   for (let duration = longest - (longest % resolution); duration > 0; duration -= resolution)
     writeGlobal(actionOf("elapse", duration * scale));
-  if (budgets.ofStabilising >= 0)
-    write(actionOf("stabilise", 0), { spends: [budgets.ofStabilising] });
+  if (budgets.ofStabilising >= 0) writeGlobal(actionOf("stabilise", 0), budgets.ofStabilising);
   for (const { index, faults } of nodes)
     for (const isSlow of faults.drift < 0 ? [] : [false, true])
       writeGlobal(actionOf("drift", driftOf(index, isSlow)), faults.drift);

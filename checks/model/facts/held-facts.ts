@@ -37,7 +37,7 @@ export const factReaderOf = (name: string, role: Role, observe: ObserveFunction)
     ...Object.keys(fields ?? {}).filter((field) => declaresCountdown(fields![field]!.ast)),
   ];
   const inState = refusing(unstable);
-  const inContext = refusing(["up", "inboxEmpty"]);
+  const inContext = refusing(["up", "inboxEmpty", "timely"]);
 
   // The given context is new for each step, but its list of peers identifies the node.
   const contexts = new WeakMap<object, object>();

@@ -17,6 +17,8 @@ export interface Snapshot {
   /** Whether the node is loyal (not Byzantine). Properties observe only loyal nodes. */
   readonly isLoyal: (node: number) => boolean;
   readonly isInboxEmpty: (node: number) => boolean;
+  /** The value of the observations' flag `timely`. */
+  readonly isTimely: boolean;
   readonly isQuiescent: () => boolean;
   /** Whether the state is a deadlock: no action is enabled, except faults. */
   readonly isDeadlocked: () => boolean;
@@ -97,6 +99,8 @@ export interface ObservedValue {
    * Whether the property read `inboxEmpty`, and so depends on the messages in flight to the node.
    */
   readonly looksAtInbox: boolean;
+  /** Whether the property read `timely`, and so depends on whether the network has stabilised. */
+  readonly looksAtNetwork: boolean;
 }
 
 /**
@@ -114,6 +118,7 @@ export const observedValues = (
   const ofNodes = observedNodes.map((node): ObservedValue => {
     const { index, role, context } = node;
     let looksAtInbox = false;
+    let looksAtNetwork = false;
     const nodeContext = guardedContext({
       ...context,
       up: snapshot.isUp(index),
@@ -121,12 +126,16 @@ export const observedValues = (
         looksAtInbox = true;
         return snapshot.isInboxEmpty(index);
       },
+      get timely(): boolean {
+        looksAtNetwork = true;
+        return snapshot.isTimely;
+      },
     });
 
     const observeValue = observation[role] as ObserveFunction;
     const place = { rule: `observation of ${role}` };
     const value = runObservation(() => observeValue(states[index]!, nodeContext), place);
-    return { name: role, node, value, looksAtInbox };
+    return { name: role, node, value, looksAtInbox, looksAtNetwork };
   });
 
   const observeValue = observation["history"] as ObserveFunction | undefined;
@@ -134,7 +143,10 @@ export const observedValues = (
   const value = runObservation(() => observeValue(history ?? {}, instance.setting), {
     rule: "observation of history",
   });
-  return [...ofNodes, { name: "history", node: null, value, looksAtInbox: false }];
+  return [
+    ...ofNodes,
+    { name: "history", node: null, value, looksAtInbox: false, looksAtNetwork: false },
+  ];
 };
 
 /**

@@ -14,6 +14,7 @@ import { revive } from "../../model/schema/json.ts";
 import { print } from "../../model/schema/print.ts";
 import { structFields } from "../../model/schema/shape.ts";
 import { sameJson, toJson } from "../../model/schema/to-json.ts";
+import { isNetworkTimely } from "../../model/standings.ts";
 import { visibleEntries } from "../../results/hidden-fields.ts";
 import type { Counterexample, Json } from "../../results/trace.ts";
 import { downBy, statesAlong } from "../../semantics/explanation/step-effects.ts";
@@ -32,6 +33,8 @@ export const finalValuesOf = (instance: Instance, trace: Counterexample): readon
   const states = statesAlong(trace);
   let down: ReadonlySet<string> = new Set(trace.down);
   for (const step of steps) down = downBy(step, down);
+  const hasStabilised = steps.some(({ action }) => action === "stabilise");
+  const timely = isNetworkTimely(instance, hasStabilised);
 
   return nodes.flatMap((node) => {
     const observe = observation[node.role] as ObserveFunction | undefined;
@@ -39,7 +42,7 @@ export const finalValuesOf = (instance: Instance, trace: Counterexample): readon
 
     const history = states.map((byNode) => byNode[node.id] ?? null);
     const recorded = why.seen.find((seen) => seen.node === node.id)?.value;
-    const subject = { node, history, up: !down.has(node.id), recorded };
+    const subject = { node, history, up: !down.has(node.id), timely, recorded };
     const value = attempt(() =>
       callModel(() => finalValueOf(subject, observe), { rule: "observation" }),
     );
@@ -52,12 +55,13 @@ interface Subject {
   /** The node's state after 0, 1, 2, ... steps. */
   readonly history: readonly Json[];
   readonly up: boolean;
+  readonly timely: boolean;
   /** The value that the checker has observed; undefined if the trace does not record it. */
   readonly recorded: Json | undefined;
 }
 
 const finalValueOf = (
-  { node, history, up, recorded }: Subject,
+  { node, history, up, timely, recorded }: Subject,
   observe: ObserveFunction,
 ): FinalValue | null => {
   // The state need not match its schema, since a trace omits the checker's hidden fields.
@@ -66,7 +70,7 @@ const finalValueOf = (
   // A trace does not record `inboxEmpty`. So try both values, and report only what is common to
   // the calls that agree with the trace.
   const calls = [true, false]
-    .map((inboxEmpty) => trackReads(observe, state, { ...node.context, up, inboxEmpty }))
+    .map((inboxEmpty) => trackReads(observe, state, { ...node.context, up, inboxEmpty, timely }))
     .filter(({ json }) => recorded === undefined || sameJson(json, recorded));
   const [first] = calls;
   if (first === undefined) return null;

@@ -236,8 +236,9 @@ const usesText = (
 const uncheckedPropertiesText = ({ properties }: ValidateReport): string =>
   properties
     .filter(({ status }) => status !== "holds")
-    .map(({ name, kind, needsCommonClock }) => {
+    .map(({ name, kind, needsCommonClock, readsTimely }) => {
       if (needsCommonClock) return `${name}${NO_BREAK_SPACE}(needs a common clock)`;
+      if (readsTimely) return `${name}${NO_BREAK_SPACE}(reads timely)`;
       // Say why the property was not checked. Logs do not show whether an inbox was empty, so an
       // invariant or refinement that reads `inboxEmpty` is skipped. So is a refinement whose
       // abstract state never changed (it only stutters). For any other property, its kind is the

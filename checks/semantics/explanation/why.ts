@@ -75,7 +75,10 @@ const targetsOf = (
     const lastStep = last.has(node.id) ? [last.get(node.id)!] : [];
     return looksAtInbox ? [...lastStep, ...waitingFor(node.id)] : lastStep;
   });
-  return steps.length === 0 ? [] : [...ofNeeded, steps.length];
+  const ofNetwork = needed.some(({ looksAtNetwork }) => looksAtNetwork)
+    ? steps.flatMap(({ action }, at) => (action === "stabilise" ? [at + 1] : []))
+    : [];
+  return steps.length === 0 ? [] : [...ofNeeded, ...ofNetwork, steps.length];
 };
 
 /** Returns the steps that changed the history variable. */

@@ -16,6 +16,7 @@ import {
 } from "../../model/instance.ts";
 import type { Input } from "../../model/instance/inputs.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
+import { isNetworkTimely } from "../../model/standings.ts";
 import { FAULTS, isFaultOn } from "../../results/faults.ts";
 import { isOptionalAction, type Action } from "../actions.ts";
 import { Forwarding } from "../adversary/forwarding.ts";
@@ -67,6 +68,7 @@ import {
   type GlobalState,
   withoutMember,
 } from "./world.ts";
+import { isTimely } from "../time/passage.ts";
 
 type InputKind = "timer" | "request" | "suspect";
 
@@ -232,6 +234,7 @@ export class Interpreter {
         inFlight(world, this.envelopes).every(
           (sent) => this.envelopes.receiver(sent) !== node || this.envelopes.isFaultOnly(sent),
         ),
+      isTimely: isNetworkTimely(this.instance, isTimely(this.instance, world.left)),
       isQuiescent: () => this.isQuiescent(world),
       isDeadlocked: () => this.#requiredActions(world).next().done === true,
     };

@@ -159,6 +159,7 @@ export class RoundRun {
       isUp: () => true,
       isLoyal: (node) => !this.#traitors.has(node),
       isInboxEmpty: (node) => isEmpty[node]!,
+      isTimely: true,
       isDeadlocked: () => hasEnded,
       isQuiescent: () => hasEnded,
     };

@@ -9,13 +9,10 @@ import { callModel, outcomesOfRule } from "../../model/apply.ts";
 import { checkedState, type Instance, type Node } from "../../model/instance.ts";
 import type { Input } from "../../model/instance/inputs.ts";
 import { warnOfMisspeltCountdown } from "../../model/misspelt-countdowns.ts";
-import {
-  ALL_STANDINGS,
-  type ObserveFunction,
-  runObservationWithKey,
-} from "../../model/observed.ts";
+import { type ObserveFunction, runObservationWithKey } from "../../model/observed.ts";
 import { runDown, runningCountdownsIn } from "../../model/schema/countdowns.ts";
 import { guardedContext } from "../../model/misspelt-reads.ts";
+import { standingsOf } from "../../model/standings.ts";
 
 /**
  * For one state of a node: whether a timer must fire now, and how far time can jump ahead before
@@ -174,25 +171,27 @@ const expectProgress = (node: Node, first: readonly Expiry[]): void => {
 };
 
 /** Returns a key of all that the properties and the state constraint observe of a node's state. */
-const observableText = ({ model, scenario }: Instance, node: Node, state: object): string => {
+const observableText = (instance: Instance, node: Node, state: object): string => {
+  const { model, scenario } = instance;
   const conditions = [...Object.values(model.properties), scenario.within];
   const observations = new Set(
     conditions.flatMap((condition) => condition?.observation[node.role] ?? []),
   );
-  return observationKeyOf(observations, node, state);
+  return observationKeyOf(instance, observations, node, state);
 };
 
 /**
  * Returns a string that is equal for two states of a node if properties cannot tell them apart. It
  * joins the results of `observations`, the functions by which properties read a node. Each is
- * called for all values of the flags `up` and `inboxEmpty`, and gives "" if it throws.
+ * called for all values of the flags in its context, such as `up`, and gives "" if it throws.
  */
 export const observationKeyOf = (
+  instance: Instance,
   observations: Iterable<unknown>,
   node: Node,
   state: object,
 ): string => {
-  const contexts = ALL_STANDINGS.map((standing) =>
+  const contexts = standingsOf(instance).map((standing) =>
     guardedContext({ ...node.context, ...standing }),
   );
   const texts = [...observations].flatMap((observe) =>

@@ -8,6 +8,7 @@ import { declaredName, withoutSubjectMark } from "../../model/instance/for-each.
 import { propertiesOf } from "../../model/properties/checked-property.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { toJson } from "../../model/schema/to-json.ts";
+import { isNetworkTimely } from "../../model/standings.ts";
 import type { LogExcerpt } from "../../results/validate-report.ts";
 import { abstractRunOf } from "../../semantics/explanation/abstract-run.ts";
 import { brokenClaimOf } from "../../semantics/explanation/broken-claim.ts";
@@ -25,6 +26,7 @@ export const violationExcerpt = (parts: SearchParts, violation: RunViolation): L
   const selected = propertiesOf(instance, [property], true)[0]!;
   const checked = { ...selected, definition: withFactPredicate(instance, selected, true) };
   const { definition } = checked;
+  const timely = isNetworkTimely(instance);
   const snapshotOf = ({ nodes, history }: Observable): Snapshot => ({
     instance,
     states: nodes.map(({ state }) => state),
@@ -32,6 +34,7 @@ export const violationExcerpt = (parts: SearchParts, violation: RunViolation): L
     isUp: (node) => nodes[node]!.isUp,
     isLoyal: () => true,
     isInboxEmpty: () => true,
+    isTimely: timely,
     isQuiescent: () => false,
     isDeadlocked: () => false,
   });
@@ -55,7 +58,11 @@ export const violationExcerpt = (parts: SearchParts, violation: RunViolation): L
     if (node === null) return [past.findLast((entry) => isRecorded(entry) && entry.taken.handler)];
     const observe = definition.observation[name] as (...given: never[]) => unknown;
     const { state, isUp } = after.nodes[node.index]!;
-    const reads = watchReads(observe, { state }, { ...node.context, up: isUp, inboxEmpty: true });
+    const reads = watchReads(
+      observe,
+      { state },
+      { ...node.context, up: isUp, inboxEmpty: true, timely },
+    );
     const writers = new Set(
       fieldsRead(reads, "state").map((field) => writerIn(past.slice(0, -1), node, field)),
     );

@@ -117,8 +117,8 @@ export class LogInvariants {
     const isInitial = change === "start";
     this.skipTo(state);
     for (const { name, definition: property, observer } of this.#checked) {
-      const { seen, before, readsInbox } = observer;
-      if (readsInbox || (seen === before && !isInitial)) continue;
+      const { seen, before, readsInbox, readsTimely } = observer;
+      if (readsInbox || readsTimely || (seen === before && !isInitial)) continue;
       const { kind } = property;
       if ((change === "time" && kind !== "always") || this.#needCommonClock.has(name)) continue;
       if (isInitial && kind !== "always" && (kind === "alwaysStep" || !this.#isInitialState(state)))
@@ -144,7 +144,8 @@ export class LogInvariants {
       const observe = observation[node.role];
       if (isStale !== true || observe === undefined) return false;
       const later = runDown(node.shape, state, Infinity);
-      return observationKeyOf([observe], node, state) !== observationKeyOf([observe], node, later);
+      const keyOf = (of: object): string => observationKeyOf(this.#instance, [observe], node, of);
+      return keyOf(state) !== keyOf(later);
     });
   }
 
@@ -176,6 +177,11 @@ export class LogInvariants {
       );
       if (this.#needCommonClock.has(name) && name !== violated)
         return { name, kind, status: "not-judged", needsCommonClock: true };
+      const readsTimely = this.#checked.some(
+        (invariant) => invariant.name === name && invariant.observer.readsTimely,
+      );
+      if (readsTimely && name !== violated)
+        return { name, kind, status: "not-judged", readsTimely };
       const status = isChecked && isComplete ? "holds" : "not-judged";
       return { name, kind, status: name === violated ? "violated" : status };
     });

@@ -8,6 +8,8 @@ import { callModel } from "../../model/apply.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { ObserveFunction } from "../../model/observed.ts";
 import { guardedContext } from "../../model/misspelt-reads.ts";
+import { isNetworkTimely } from "../../model/standings.ts";
+import { isStabilising } from "../../model/faults/budgets.ts";
 
 /** The part of a global state that invariants read. */
 export interface Observable {
@@ -58,9 +60,15 @@ export class IncrementalObserver {
    * message is lost or still in flight.
    */
   readsInbox = false;
+  /**
+   * Whether it has read `timely` under partial synchrony. Those invariants are not checked either,
+   * since a log does not show when the network stabilised.
+   */
+  readsTimely = false;
   readonly #parts: readonly ObservedValue[];
 
-  constructor({ nodes, setting }: Instance, observation: Observation) {
+  constructor(instance: Instance, observation: Observation) {
+    const { nodes, setting, scenario } = instance;
     const functions = Object.entries(observation).filter(([, observe]) => observe !== undefined);
     const inboxEmpty = {
       get: () => {
@@ -69,9 +77,16 @@ export class IncrementalObserver {
       },
       enumerable: true,
     };
+    const timely = {
+      get: () => {
+        this.readsTimely = isStabilising(scenario);
+        return isNetworkTimely(instance);
+      },
+      enumerable: true,
+    };
     const contextsOf = ({ context }: Node) =>
       [false, true].map((up) =>
-        guardedContext(Object.defineProperties({ ...context, up }, { inboxEmpty })),
+        guardedContext(Object.defineProperties({ ...context, up }, { inboxEmpty, timely })),
       );
 
     const nodesOf = (name: string) => nodes.filter(({ role }) => role === name);

@@ -5,7 +5,7 @@
 import { keyOf } from "../values.ts";
 import type { Action, Arena, System, World } from "./arena.ts";
 import { fire } from "./steps.ts";
-import { elapse, hasDueTimer, isDue, running, tick, unitOf } from "./time.ts";
+import { elapse, hasDueTimer, isDelayBounded, isDue, running, tick, unitOf } from "./time.ts";
 import { isTraitor } from "./traitors.ts";
 
 export const withJumps = (arena: Arena, system: System): System => ({
@@ -45,10 +45,16 @@ const isDeadline = (arena: Arena, before: World, after: World, at: number): bool
   );
 };
 
-const observed = ({ model, scenario, nodes }: Arena, { cells }: World, at: number): string => {
+const observed = (arena: Arena, world: World, at: number): string => {
+  const { model, scenario, nodes } = arena;
   const { role, context } = nodes[at]!;
-  const { state, up, inbox } = cells[at]!;
-  const standing = { ...context, up, inboxEmpty: inbox.length === 0 };
+  const { state, up, inbox } = world.cells[at]!;
+  const standing = {
+    ...context,
+    up,
+    inboxEmpty: inbox.length === 0,
+    timely: isDelayBounded(arena, world),
+  };
   return keyOf(
     [...Object.values(model.properties), scenario.within].map((condition) => {
       const view = condition?.observation[role] as ((...of: object[]) => unknown) | undefined;

@@ -26,6 +26,10 @@ export const time = (arena: Arena, world: World): readonly Action[] => {
   ];
 };
 
+/** What observations see as `timely`. */
+export const isDelayBounded = ({ scenario }: Arena, { isTimely }: World): boolean =>
+  isTimely && scenario.delay !== undefined;
+
 export const unitOf = ({ scenario }: Arena): number => scenario.resolution ?? 1;
 
 export const elapse = (arena: Arena, world: World, next: World, duration: number): Action => {

@@ -381,6 +381,7 @@ const REFUSED: readonly (readonly [reason: string, Toy])[] = [
   ["holds a node's id", voting({}, { state: { leader: [S.NullOr(NodeId), null] } })],
   ["grows with the parameter quorum", voting({}, { state: { count: [int(0, "quorum"), 0] } })],
   ["inboxEmpty", voting({}, { observe: (_, { inboxEmpty }) => inboxEmpty === true })],
+  ["timely", voting({}, { observe: (_, { timely }) => timely === true })],
   ["asks about votes or leaders", voting({}, { observe: ({ votes }) => atLeast(1, votes) })],
   ["which nodes have crashed", voting({}, { observe: (_, { up }) => !up, scenario: { faults: { crash: 1 } } })],
   ["it sets down", voting({}, { scenario: { down: ["node1"] } })],

@@ -127,6 +127,7 @@ describe("prove", () => {
     ["alwaysStep is not supported", alwaysStep(seen, () => true)],
     ["it reads votes.size", always(observe({ replica: ({ votes }) => votes.size }), () => true)],
     ["inboxEmpty", always(observe({ replica: (_, { inboxEmpty }) => inboxEmpty }), () => true)],
+    ["timely", always(observe({ replica: (_, { timely }) => timely }), () => true)],
     ["temporal is not supported", temporal(seen, "<>p", { p: () => true })],
   ])("leaves a property unknown, saying: %s", async (reason, property) => {
     const report = await prove(withProperty(property));

@@ -23,6 +23,7 @@ export const snapshot = (counts: readonly number[], isFinal = false): Snapshot =
   isUp: () => true,
   isLoyal: () => true,
   isInboxEmpty: () => true,
+  isTimely: false,
   isQuiescent: () => isFinal,
   isDeadlocked: () => isFinal,
 });

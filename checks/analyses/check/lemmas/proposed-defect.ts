@@ -9,6 +9,7 @@ import { type Tables, tablesOf } from "../../../engine/states/tables.ts";
 import { writtenRecordersOf } from "../../../model/facts/fact-records.ts";
 import { type CheckedProperty, readsHistory } from "../../../model/properties/checked-property.ts";
 import { observedValues, type Snapshot } from "../../../model/properties/evaluate.ts";
+import { isNetworkTimely } from "../../../model/standings.ts";
 import { messageEvent } from "../../../semantics/network/events.ts";
 import { thrownAtOf } from "../../../semantics/traces/failure.ts";
 import { satisfiesWithin } from "../../../semantics/traces/state-bounds.ts";
@@ -100,6 +101,7 @@ const lastSnapshotOf = (
     isUp: () => true,
     isLoyal: (node) => node in states,
     isInboxEmpty: () => true,
+    isTimely: isNetworkTimely(instance),
     isQuiescent: () => false,
     isDeadlocked: () => false,
   };

@@ -19,7 +19,9 @@ import { declaredName } from "../../../model/instance/for-each.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
 import { type ObserveFunction, runObservation } from "../../../model/observed.ts";
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
+import { isNetworkTimely } from "../../../model/standings.ts";
 import { madeUpHistories, madeUpState } from "./made-up.ts";
+import { isStabilising } from "../../../model/faults/budgets.ts";
 
 /**
  * The sizes of successive attempts to make a property false on random states. Each attempt makes up
@@ -58,11 +60,21 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
   );
   const arity = propertyScope(property) === "step" ? 2 : 1;
 
+  const drawTimely = (): boolean =>
+    isNetworkTimely(
+      tables.instance,
+      isStabilising(tables.instance.scenario) && random.below(4) > 0,
+    );
   const sources = nodes.map((node): Source => ({
     role: node.role,
     draw: () => [
       madeUpState(tables, node, random),
-      { ...node.context, up: random.below(4) > 0, inboxEmpty: random.below(4) > 0 },
+      {
+        ...node.context,
+        up: random.below(4) > 0,
+        inboxEmpty: random.below(4) > 0,
+        timely: drawTimely(),
+      },
     ],
   }));
   if (roles.includes("history")) {

@@ -122,7 +122,7 @@ const seesOneValue = (tables: Tables, role: string, observe: ObserveFunction): b
     const isByStanding = true;
     const projection = nodeProjection(isolated, index, observe, isByStanding);
     const locals = steps.localCount(index);
-    // A standing encodes a local state with the flags `up` and `inboxEmpty` (see `standingOf`).
+    // A standing encodes a local state with the flags of an observation (see `standingOf`).
     // Each local state has `STANDINGS` of them, and those of the first begin at `STANDINGS`.
     // Observed values are numbered from 0, so any other id is a second value.
     for (let at = 0; at < Math.min(locals, MAX_LOCALS) * STANDINGS; at++) {

@@ -64,6 +64,8 @@ export const valuesOfNode = (
   const [whileUp, whileDown] = [true, false].map((isUp) =>
     guardedContext({
       ...node.context,
+      // Lemmas take neither time nor rounds, so no delay is ever bounded.
+      timely: false,
       get up(): boolean {
         reads.add("up");
         return isUp;

@@ -8,7 +8,6 @@
  * Admitting too much is sound, and is done wherever `within` cannot be evaluated.
  */
 import type { Observed, Scenario } from "../../../../models/language/protocol.ts";
-import { range } from "../../../base/collections.ts";
 import { combinations } from "../../../base/combinatorics.ts";
 import { attempt, InvalidModel, unlessThrows } from "../../../base/errors.ts";
 import { FieldReads } from "../../../model/functions/field-reads.ts";
@@ -22,6 +21,8 @@ import type { ClassMember } from "./swaps.ts";
 const MAX_COMBINATIONS = 1_000_000;
 /** The flags of a node that is up, with and without an empty inbox (see `standingOf`). */
 const FLAGS_WHILE_UP = [2, 3];
+/** The same, and the flags of a node that is down. Without time, the network never stabilises. */
+const ALL_FLAGS = [0, 1, ...FLAGS_WHILE_UP];
 
 interface ObservedNode extends ClassMember {
   readonly projection: Projection;
@@ -95,8 +96,8 @@ export class LocalBounds {
    * throws has no value: a run ends there, and the proof must exclude it.
    */
   #valuesIn({ node, projection }: ObservedNode, local: number): readonly number[] {
-    this.#calls.charge(STANDINGS);
-    return (mayBeDown(node) ? range(STANDINGS) : FLAGS_WHILE_UP).flatMap(
+    this.#calls.charge(ALL_FLAGS.length);
+    return (mayBeDown(node) ? ALL_FLAGS : FLAGS_WHILE_UP).flatMap(
       (flags) =>
         unlessThrows(InvalidModel, () => projection.idOf(STANDINGS * (local + 1) + flags)) ?? [],
     );

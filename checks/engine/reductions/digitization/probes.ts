@@ -286,7 +286,12 @@ const observationCalls = (
   ].flatMap(({ look, ...rest }): readonly Call[] =>
     look === undefined
       ? []
-      : [{ ...rest, call: ([state]) => statelessEffect(observationKeyOf([look], node, state!)) }],
+      : [
+          {
+            ...rest,
+            call: ([state]) => statelessEffect(observationKeyOf(instance, [look], node, state!)),
+          },
+        ],
   );
 
 /**

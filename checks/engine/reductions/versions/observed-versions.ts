@@ -17,6 +17,7 @@ import {
   type ShapedValue,
   type VersionedCall,
 } from "../../../model/versions/misuse.ts";
+import { isNetworkTimely } from "../../../model/standings.ts";
 import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { localIn, standingOf, STANDINGS } from "../../evaluation/projections.ts";
 import type { Tables } from "../../states/tables.ts";
@@ -199,6 +200,10 @@ class ConditionVerifier {
       isLoyal: (node: number) => states[node] !== undefined,
       isUp: (node: number) => (flagsOf(node) & 2) !== 0,
       isInboxEmpty: (node: number) => (flagsOf(node) & 1) !== 0,
+      isTimely: isNetworkTimely(
+        instance,
+        parts.some(({ column, id }) => column < instance.nodes.length && id % STANDINGS >= 4),
+      ),
       isQuiescent: () => false,
       isDeadlocked: () => false,
     };

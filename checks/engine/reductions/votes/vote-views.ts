@@ -15,13 +15,10 @@ import { memoisedTest } from "../../../base/memory/pair-map.ts";
 import type { Fields } from "../../../base/values.ts";
 import { mayBeDown, type Node } from "../../../model/instance.ts";
 import { withoutVotes } from "../../../model/instance/votes.ts";
-import {
-  ALL_STANDINGS,
-  type ObserveFunction,
-  runObservationWithKey,
-} from "../../../model/observed.ts";
+import { type ObserveFunction, runObservationWithKey } from "../../../model/observed.ts";
 import { propertyScope, type CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { guardedContext } from "../../../model/misspelt-reads.ts";
+import { standingsOf } from "../../../model/standings.ts";
 import type { Tables } from "../../states/tables.ts";
 import { hasStored } from "./vote-guards.ts";
 
@@ -71,9 +68,9 @@ export class VoteViews {
     this.#node = node;
     this.#voteFields = new Set(node.receives.flatMap(({ votes }) => votes?.field ?? []));
     this.#observers = observers.filter(({ observation }) => observation[node.role] !== undefined);
-    this.#contexts = ALL_STANDINGS.filter(({ up }) => up || mayBeDown(node)).map((status) =>
-      guardedContext({ ...node.context, ...status }),
-    );
+    this.#contexts = standingsOf(tables.instance)
+      .filter(({ up }) => up || mayBeDown(node))
+      .map((status) => guardedContext({ ...node.context, ...status }));
 
     const states = tables.steps.records[node.index]!;
     this.#seen = new FieldMemo(states, states, (state) => this.#textsOf(state));

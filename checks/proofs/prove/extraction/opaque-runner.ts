@@ -231,6 +231,9 @@ export class OpaqueRunner {
       get inboxEmpty(): boolean {
         return refuse("it reads inboxEmpty");
       },
+      get timely(): boolean {
+        return refuse("it reads timely");
+      },
     };
 
     const state = this.#stateOf(control, { self: context.self, ask, refuse });

@@ -48,6 +48,7 @@ interface PathCall extends InterpretedCall {
 }
 
 const INBOX_EMPTY = new LazyField(() => giveUp("it reads inboxEmpty"));
+const TIMELY = new LazyField(() => giveUp("it reads timely"));
 
 export class FoldedCalls {
   /** The first comparison such as `round < 8`. It is the likely cause if the induction fails. */
@@ -119,7 +120,11 @@ export class FoldedCalls {
       this.#memoise(part, location, (lazyState) => {
         const values = this.#follow(part, party, START, (oracle) => {
           const up = oracle.rounds.chooser.choose(mayBeDown ? [true, false] : [true]);
-          const seen = this.#execute(part, oracle, [lazyState()], { up, inboxEmpty: INBOX_EMPTY });
+          const seen = this.#execute(part, oracle, [lazyState()], {
+            up,
+            inboxEmpty: INBOX_EMPTY,
+            timely: TIMELY,
+          });
           const folded = oracle.rounds.fold(seen, "observes");
           return runObservationWithKey(() => folded, { rule: part.name });
         });

@@ -155,6 +155,9 @@ export class FlowStepFinder {
         get inboxEmpty(): boolean {
           return giveUp("it reads inboxEmpty");
         },
+        get timely(): boolean {
+          return giveUp("it reads timely");
+        },
       };
       const state = this.#stateOf(location, () => votes);
       const native = runObservationWithKey(() => observer(state, standing), { rule: part.name });
