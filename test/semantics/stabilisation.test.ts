@@ -5,10 +5,12 @@ import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
 import {
   always,
   alwaysStep,
+  atQuiescence,
   become,
   countdown,
   eventuallyAlways,
   int,
+  leadsTo,
   type Model,
   type Property,
   Schema as S,
@@ -87,14 +89,19 @@ describe("timely", () => {
   );
 
   it("shows an instant that time would otherwise jump over", async () => {
-    const halfway = observe({ node: ({ left }, { timely }) => timely && left === 2 });
-    const never = always(halfway, ({ node }) => !node.every(Boolean));
-    const started = { initial: { node: () => [become({ count: 1, left: 4 })] } };
-    const { counterexample } = await check({
-      ...starters(never, { ...EVENTUAL, discrete: true }),
-      ...started,
-    });
-    expect(counterexample?.length).toBe(2);
+    const marks = observe({ node: ({ left }, { timely }) => (timely ? left : -1) });
+    const passesHalfway = leadsTo(
+      marks,
+      ({ node }) => node[0] === 4,
+      ({ node }) => node[0] === 2,
+    );
+    expect(await statusOf(passesHalfway, { ...EVENTUAL, discrete: true })).toBe("holds");
+  });
+
+  it("stays true in a state that symmetry has renamed", async () => {
+    const symmetric = { ...EVENTUAL, discrete: true, symmetric: true } as const;
+    const report = await check(starters(atQuiescence(seen, isTimely), symmetric));
+    expect([report.verdict, report.fallbacks]).toEqual([HOLDS, undefined]);
   });
 
   const late = always(seen, ({ node }) => !node.some(({ count, timely }) => timely && count === 1));
