@@ -20,6 +20,8 @@ import { declaredName } from "../../../model/instance/for-each.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
 import { type ObserveFunction, runObservation } from "../../../model/observed.ts";
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
+import { isStabilising } from "../../../model/faults/budgets.ts";
+import { isNetworkTimely } from "../../../model/standings.ts";
 import { canBreakClaim } from "./made-up-facts.ts";
 import { madeUpHistories, madeUpState } from "./made-up.ts";
 import { mergingDrawer } from "./merged-values.ts";
@@ -74,11 +76,21 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
   );
   const arity = propertyScope(property) === "step" ? 2 : 1;
 
+  const drawTimely = (): boolean =>
+    isNetworkTimely(
+      tables.instance,
+      isStabilising(tables.instance.scenario) && random.below(4) > 0,
+    );
   const sources = nodes.map((node): Source => ({
     role: node.role,
     draw: () => [
       madeUpState(tables, node, random),
-      { ...node.context, up: random.below(4) > 0, inboxEmpty: random.below(4) > 0 },
+      {
+        ...node.context,
+        up: random.below(4) > 0,
+        inboxEmpty: random.below(4) > 0,
+        timely: drawTimely(),
+      },
     ],
   }));
   const readsHistory = roles.includes("history");
