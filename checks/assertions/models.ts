@@ -39,6 +39,7 @@ import {
 import { causeLines } from "../reports/check/diagnosis-text.ts";
 import { failingRunLines } from "../reports/check/failure-text.ts";
 import { mutationWarnings } from "../reports/check/mutation-text.ts";
+import { sampleText, schedulesText } from "../reports/check/schedules-text.ts";
 import { HEAP_LIMIT_TEXT, limitWords, problemLine } from "../reports/check/stop-text.ts";
 import { refusalText } from "../reports/render/refusals.ts";
 import { unexercisedNotes } from "../reports/check/unexercised-text.ts";
@@ -196,7 +197,7 @@ const OPTIONS = {
   maxMemory: NUMBER,
   timeout: NUMBER,
   maxStrategies: NUMBER,
-  method: oneOf(["search", "composition", "abstraction", "lemmas"]),
+  method: oneOf(["search", "composition", "abstraction", "lemmas", "simulation"]),
   workers: NUMBER,
   workersAfter: NUMBER,
   // A signal from another realm, as under Jest, is no instance of this realm's class.
@@ -249,13 +250,23 @@ const allPropertiesHold = (report: CheckReport): boolean | null => {
  * checked (such as kinds that synchronous models do not support), left undecided, or violated. A
  * violation can accompany this verdict if a bug is injected, since only the property that the bug
  * should violate then decides the verdict.
- * Lemmas leave those other properties `unknown`. Their status `not-judged` means that the scenario
+ * Lemmas and samples leave those other properties `unknown`. Their status `not-judged` means that the scenario
  * lists the property in `skip`, which a test accepts.
  */
-const uncoveredProperties = ({ properties, method }: CheckReport): readonly PropertyReport[] =>
-  properties.filter(({ status }) =>
-    [method === "lemmas" ? "unknown" : "not-judged", "undecided", "violated"].includes(status),
+const uncoveredProperties = (report: CheckReport): readonly PropertyReport[] => {
+  const { properties, method, schedules, bug } = report;
+  // Without a bug, a property that a sample has not checked is a caveat, which a scenario may accept.
+  const isCaveat = ({ name }: PropertyReport): boolean =>
+    bug === null &&
+    schedules?.notChecked.some(
+      (entry) => entry.name === name && entry.reason !== "other-expected",
+    ) === true;
+  const unchecked = method === "lemmas" || schedules !== undefined ? "unknown" : "not-judged";
+  return properties.filter(
+    (property) =>
+      [unchecked, "undecided", "violated"].includes(property.status) && !isCaveat(property),
   );
+};
 
 /**
  * Whether a counterexample or witness of at most `within` steps exists; null if unknown. If the
@@ -329,11 +340,15 @@ const foundText = (checked: CompletedCheck): string => {
       return options.seek === undefined
         ? `it violates ${report.property}${after}${assumingText(report)}`
         : `it is reached${after}`;
-    case "holds-within-bounds": {
-      if (options.seek !== undefined) return "it is unreachable within these bounds";
+    case "holds-within-bounds":
+    case "nothing-found": {
+      const sample = report.schedules && `a sample of ${schedulesText(report.schedules)}`;
+      if (options.seek !== undefined)
+        return sample ? `it is not reached in ${sample}` : "it is unreachable within these bounds";
+      const pass = sample ? `no violation was found in ${sample}` : "it holds within these bounds";
       const names = uncoveredProperties(report).map(({ name, status }) => `${name} (${status})`);
       return names.length === 0
-        ? `it holds within these bounds${qualifiersOf(report)}`
+        ? pass + qualifiersOf(report)
         : `the verdict does not cover ${names.join(", ")}; select with the option "properties"`;
     }
     case "budget-exceeded":
@@ -374,6 +389,7 @@ const limitText = ({ options, report }: CompletedCheck): string => {
     .exhaustive();
 
   if (report.problem !== null) return `${limit} ended the search: ${problemLine(report.problem)}`;
+  if (report.schedules) return `${limit} ended the sample (${schedulesText(report.schedules)})`;
   const covered = `${statesText(states, method)}, ${counted(depth, "level")}`;
   return `${limit} ended the search (${covered})`;
 };
@@ -392,10 +408,13 @@ const detailRowsOf = ({ model, options, report }: CompletedCheck): readonly Row[
         "; ",
       ),
     ],
-    [
-      "explored",
-      hasCounts && `${statesText(states, method)}, ${grouped(generated)} generated, depth ${depth}`,
-    ],
+    report.schedules
+      ? ["sample", sampleText(report.schedules)]
+      : [
+          "explored",
+          hasCounts &&
+            `${statesText(states, method)}, ${grouped(generated)} generated, depth ${depth}`,
+        ],
     ...[
       ...caveatNotes(options.verbose === true ? report : withoutDetails(report)),
       ...unexercisedNotes(report),

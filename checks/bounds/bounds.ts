@@ -13,6 +13,7 @@ import type { CheckReport, UnboundedChannel } from "../results/report.ts";
 import type { ScenesOptions, ScenesReport } from "../results/scenes-report.ts";
 import { refusedFieldOfChecks } from "../results/model-caveats.ts";
 import { fastestMethod, MAX_SEARCHED_STRATEGIES } from "../analyses/check/method.ts";
+import { unsampled } from "../analyses/check/scenario-method.ts";
 import { scenes } from "../analyses/scenes/scenes.ts";
 import { type CheckRunner, runSequentially, type SuiteCheck } from "../analyses/suite/runner.ts";
 import { cellOf, planGrid, type CellPlan } from "./cells.ts";
@@ -94,7 +95,9 @@ export const boundsWith = async (
       report.verdict === "budget-exceeded"
         ? (reasonOf(report) ?? whyNoProof ?? report.skipped)
         : undefined;
-    const cell = cellOf(plan.blank, report, report.verdict);
+    // A sample would leave its cell unknown.
+    const verdict = report.verdict === "nothing-found" ? "budget-exceeded" : report.verdict;
+    const cell = cellOf(plan.blank, report, verdict);
     results.set(plan, { ...cell, ...fields, ...(why !== undefined && { reason: why }) });
   };
 
@@ -122,6 +125,7 @@ export const boundsWith = async (
       ...(timeout !== null && { timeout }),
       maxStrategies: MAX_SEARCHED_STRATEGIES,
       parameters: plan.replaced,
+      ...unsampled(model, limits),
       ...fastestMethod(model, { ...limits, parameters: plan.replaced }),
       ...(onProgress && { onProgress: (progress) => onProgress(progress, sizeOf(plan, axes)) }),
       ...(onPile && { onPile: (pile) => onPile(pile, sizeOf(plan, axes)) }),
@@ -166,10 +170,12 @@ async function* checkCells(
 }
 
 const retryAfterComposition = (
-  { model, options: { method, ...options } }: SuiteCheck,
+  { model, options: { method, ...others } }: SuiteCheck,
   { verdict, stopped, seconds }: CheckReport,
 ): SuiteCheck | null => {
   if (method !== "composition" || verdict !== "budget-exceeded" || stopped !== null) return null;
+
+  const options = { ...others, ...unsampled(model, others) };
   if (options.timeout === undefined) return { model, options };
 
   const timeout = options.timeout - seconds;

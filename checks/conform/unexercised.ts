@@ -3,7 +3,7 @@ import type { Adapter } from "../../impl/adapter.ts";
 import { unspentBudgetText } from "../analyses/simulate/spending.ts";
 import type { Instance } from "../model/instance.ts";
 import type { ConformResult } from "../results/conform-report.ts";
-import type { UnspentBudget } from "../results/simulate-report.ts";
+import type { UnspentBudget } from "../results/schedules-report.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { implementationOf } from "./implementation-calls.ts";
 

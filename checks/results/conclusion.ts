@@ -86,6 +86,11 @@ export const conclusionOf = (verdict: AnyVerdict): Conclusion => {
   return meaning === "exhaustive" || meaning === "sampled" ? "passed" : meaning;
 };
 
+/** Whether the verdict of a check reports no violation: within its bounds, or in its sample. */
+export const isPassVerdict = (
+  verdict: Verdict,
+): verdict is "holds-within-bounds" | "nothing-found" => conclusionOf(verdict) === "passed";
+
 /** Whether a verdict says only that random runs found no violation, which is not a proof. */
 export const isSampledPass = (verdict: AnyVerdict): boolean => MEANINGS[verdict] === "sampled";
 

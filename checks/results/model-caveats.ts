@@ -12,7 +12,13 @@ import {
   UNNAMED,
 } from "./assumptions.ts";
 import { acceptsLine, type Caveat, refusalsOf } from "./caveats.ts";
-import { ACCEPTABLE_FINDINGS, caveatsOfFindings, caveatsOfSchedules } from "./model-findings.ts";
+import { isPassVerdict } from "./conclusion.ts";
+import {
+  ACCEPTABLE_FINDINGS,
+  caveatsOfFindings,
+  caveatsOfSample,
+  caveatsOfSchedules,
+} from "./model-findings.ts";
 import { UNDECIDED_MUTANT } from "./mutants.ts";
 import type { ProveReport, ResilienceReport } from "./prove-report.ts";
 import type { CheckReport, PropertyReport } from "./report.ts";
@@ -53,7 +59,7 @@ export const refusedFieldOfChecks = (
   const name = reports[0]?.scenario;
   if (name === undefined) return {};
   const ofPasses = reports
-    .filter(({ verdict }) => verdict === "holds-within-bounds")
+    .filter(({ verdict }) => isPassVerdict(verdict))
     .map((report) => caveatsOf(report, model.scenarios[name], isStrict));
   // The smallest sizes of a grid may test nothing, as long as a larger one does.
   const counts = (caveat: Caveat): boolean =>
@@ -117,14 +123,19 @@ const caveatsOf = (
   scenario: Scenario | undefined,
   isStrict: boolean,
 ): readonly Caveat[] => {
-  const { verdict, properties } = report;
+  const { verdict, properties, schedules } = report;
   if (verdict === "budget-exceeded" || verdict === "invalid-model") return [];
   // An expected failure passes too, but it does not claim that any property holds.
-  if (verdict !== "holds-within-bounds") return caveatsOfFindings(report);
+  if (!isPassVerdict(verdict)) return caveatsOfFindings(report);
+
+  // A sample has its own caveat for the properties that its runs have not checked.
   return [
     ...caveatsOfFindings(report),
     ...caveatsOfAssumptions(report),
-    ...properties.flatMap((property) => caveatsOfProperty(property, scenario, isStrict)),
+    ...(schedules === undefined ? [] : caveatsOfSample(report, schedules)),
+    ...properties
+      .filter(({ status }) => schedules === undefined || status === "not-judged")
+      .flatMap((property) => caveatsOfProperty(property, scenario, isStrict)),
   ];
 };
 

@@ -5,7 +5,7 @@ import { type AnyVerdict, conclusionOf } from "./conclusion.ts";
 import { ACCEPTABLE_NOTES, caveatsOfNotes } from "./notes.ts";
 import type { CheckReport } from "./report.ts";
 import type { Readings } from "./rounding-report.ts";
-import type { SimulateReport } from "./simulate-report.ts";
+import type { Schedules } from "./schedules-report.ts";
 import { ACCEPTABLE_WARNINGS, caveatOfWarning } from "./warnings.ts";
 
 const ROUNDING_REMEDY = "write floor or ceil to say which you mean";
@@ -22,11 +22,15 @@ const FINDINGS = {
   })),
   "unmet-witness": open((names) => ({
     text: `no schedule has met the property ${listed(names, "or")}`,
-    remedy: "try more --runs or --steps, or list a witness that no run can meet in outOfReach",
+    remedy: "try more runs or steps, or list a witness that no run can meet in outOfReach",
   })),
   "unsampled-property": open((names) => ({
     text: `no schedule has tested ${listed(names, "or")}`,
-    remedy: "try more --steps, use check, or select the other properties with --property",
+    remedy: "try more steps, search a smaller scenario, or leave it out with skip or --property",
+  })),
+  "unsampled-fault": open((names) => ({
+    text: `no schedule has used ${listed(names, "or")}`,
+    remedy: "raise runs or steps in the scenario, or list a budget that no run can use in unused",
   })),
 } satisfies Record<
   string,
@@ -47,11 +51,14 @@ export const caveatOfDeadRules = (rules: readonly string[]): Caveat => ({
   remedy: "add a scenario in which that rule fires, or correct its guard",
 });
 
-export const caveatOfPossiblyDeadRules = (rules: readonly string[]): Caveat => ({
+/** @param isSearch whether a search has ended early; otherwise only samples may have missed the rules. */
+export const caveatOfPossiblyDeadRules = (rules: readonly string[], isSearch: boolean): Caveat => ({
   kind: "possibly-dead-rule",
   class: "open",
   text: `${listed(rules, "and")} may never fire`,
-  remedy: "raise the limit that ended the full search, or check without --fastest",
+  remedy: isSearch
+    ? "raise the limit that ended the full search, or check without --fastest"
+    : "give the sampled scenario more runs or steps, add a scenario that fires it, or correct its guard",
 });
 
 /** The kinds of warning and note that a scenario may list in `accepts`. */
@@ -98,7 +105,7 @@ const caveatsOfReadings = ({ exact, integer }: Readings): readonly Caveat[] => {
 };
 
 /** Returns the caveats of a simulation whose schedules have missed a witness, or not tested a property. */
-export const caveatsOfSchedules = (report: SimulateReport): readonly Caveat[] => {
+export const caveatsOfSchedules = (report: Findings & Schedules): readonly Caveat[] => {
   if (!isOwnPass(report)) return [];
 
   const unmet = report.coverage.witnesses.flatMap(({ property, runs }) =>
@@ -110,5 +117,16 @@ export const caveatsOfSchedules = (report: SimulateReport): readonly Caveat[] =>
   return [
     ...(unmet.length > 0 ? [findingOf("unmet-witness", unmet)] : []),
     ...(untested.length > 0 ? [findingOf("unsampled-property", untested)] : []),
+  ];
+};
+
+/** Like `caveatsOfSchedules`, for a sampled check. As in a search, each fault budget must be used. */
+export const caveatsOfSample = (report: Findings, schedules: Schedules): readonly Caveat[] => {
+  if (!isOwnPass(report)) return [];
+
+  const unused = (schedules.unspent ?? []).flatMap(({ name, most }) => (most > 0 ? [] : name));
+  return [
+    ...caveatsOfSchedules({ ...report, ...schedules }),
+    ...(unused.length > 0 ? [findingOf("unsampled-fault", unused)] : []),
   ];
 };

@@ -17,7 +17,8 @@ export const witnessOf = (report: CheckReport, property: string): WitnessReport 
   const { states, generated, depth, seconds, stopped, memoryLimit } = report;
   const subject = { version, model, digest, scenario, bug, parameters, property };
   const search = { states, generated, depth, seconds, stopped, memoryLimit };
-  const statusIfNotFound = report.verdict === "budget-exceeded" ? "unknown" : "not-met";
+  const isComplete = report.verdict !== "budget-exceeded" && report.schedules === undefined;
+  const statusIfNotFound = isComplete ? "not-met" : "unknown";
   return {
     ...subject,
     status: counterexample === null ? statusIfNotFound : "met",

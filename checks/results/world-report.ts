@@ -438,7 +438,7 @@ export const worldReportFields = {
    * or more deviations from the fault-free run (see `search.complete`), and `nothing-found` if the
    * runs were only a sample.
    */
-  verdict: S.Literal(...VerdictSchema.literals, "nothing-found"),
+  verdict: S.Literal(...VerdictSchema.literals),
   /** The violated property, if any. */
   property: Text,
   /** The properties that were checked. */

@@ -245,10 +245,17 @@ export interface Scenario<
    */
   readonly reduce?: true;
   /**
-   * Makes `check` prove the invariants by local lemmas, for a scenario that is too large to search,
-   * such as a quorum protocol with five nodes. `conform` skips it, except with random runs.
+   * How `check` treats a scenario that is too large to search. `"lemmas"` proves the invariants by
+   * local lemmas, as for a quorum protocol with five nodes. `"simulation"` tries random runs, so its
+   * pass is only a sample. `conform` skips such a scenario, except with random runs.
    */
-  readonly method?: "lemmas";
+  readonly method?: "lemmas" | "simulation";
+  /** With `method: "simulation"`, the seed that determines all runs. Default: 1. */
+  readonly seed?: number;
+  /** With `method: "simulation"`, the number of runs that a pass needs. Default: as in `simulate`. */
+  readonly runs?: number;
+  /** With `method: "simulation"`, the most steps of one run. Default: as in `simulate`. */
+  readonly steps?: number;
   /** With `method`, the properties that `check` leaves to other scenarios, such as liveness. */
   readonly skip?: readonly PropertyName[];
   /**

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { findDeadRules, markVacuous } from "../../checks/analyses/suite/dead-rules.ts";
+import { judgeDeadRules } from "../../checks/analyses/suite/dead-rules.ts";
 import {
   unmetExpectations,
   expectationOf,
@@ -162,9 +162,9 @@ describe("a rule that fires in no scenario", () => {
       result(null, "violated"),
       result("late", "violated", "a.Go"),
     ];
-    const silent = findDeadRules(results);
-    expect(silent).toEqual([{ rule: "a.Stop", source: null }]);
-    expect(markVacuous(results, silent).map(({ verdict, ok }) => [verdict, ok])).toEqual([
+    const judged = judgeDeadRules(results);
+    expect(judged.deadRules).toEqual([{ rule: "a.Stop", source: null }]);
+    expect(judged.results.map(({ verdict, ok }) => [verdict, ok])).toEqual([
       ["vacuous", false],
       ["violated", true],
       ["violated", true],
@@ -173,12 +173,14 @@ describe("a rule that fires in no scenario", () => {
 
   it("is not reported if another scenario or a bug fires it, or a search was incomplete", () => {
     const go = result(null, "holds-within-bounds", "a.Go");
-    expect(findDeadRules([go, result(null, "violated", "a.Stop")])).toEqual([]);
-    expect(findDeadRules([go, result("late", "violated", "a.Stop")])).toEqual([]);
-    expect(findDeadRules([go, result(null, "budget-exceeded")])).toEqual([]);
-    expect(findDeadRules([go])).not.toEqual([]);
-    expect(findDeadRules([{ ...go, fastest: [], reduced: ["deadMessages"] }])).toEqual([]);
-    expect(findDeadRules([go, result("late", "budget-exceeded")])).toEqual([]);
-    expect(markVacuous([go], [])).toEqual([go]);
+    expect(judgeDeadRules([go, result(null, "violated", "a.Stop")]).deadRules).toEqual([]);
+    expect(judgeDeadRules([go, result("late", "violated", "a.Stop")]).deadRules).toEqual([]);
+    expect(judgeDeadRules([go, result(null, "budget-exceeded")]).deadRules).toEqual([]);
+    expect(judgeDeadRules([go]).deadRules).not.toEqual([]);
+    expect(judgeDeadRules([{ ...go, fastest: [], reduced: ["deadMessages"] }]).deadRules).toEqual(
+      [],
+    );
+    expect(judgeDeadRules([go, result("late", "budget-exceeded")]).deadRules).toEqual([]);
+    expect(judgeDeadRules([go, result(null, "violated", "a.Stop")]).results[0]).toEqual(go);
   });
 });

@@ -48,13 +48,19 @@ export const counts = async (
   return { states, generated, depth };
 };
 
-const whyNotReproducible = ({ stopped, problem, method }: CheckReport): string | null => {
+const whyNotReproducible = ({
+  stopped,
+  problem,
+  method,
+  schedules,
+}: CheckReport): string | null => {
   if (problem !== null && stopped !== null) return `${problem.rule}: ${problem.message}`;
   if (problem !== null) return `the model is invalid: ${problem.rule}: ${problem.message}`;
   if (method === "composition")
     return "it was composed of recursive calls, and no state was visited";
   if (method === "abstraction") return "its states are those of an abstraction";
   if (method === "lemmas") return "its states are local states";
+  if (schedules !== undefined) return "it was sampled, and not searched";
   if (method === "simulation") return "a simulation has ended the search";
   if (stopped !== null && ["memory", "heap", "time", "interrupt"].includes(stopped))
     return `${stopped} ended the search, so counts vary between runs`;

@@ -14,6 +14,7 @@ import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
+import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import type { MethodRequest } from "./method-request.ts";
 import type { PortfolioTuning } from "./portfolio/tuning.ts";
 
@@ -68,6 +69,8 @@ export interface PortfolioServices {
    * @param isUrgent if false, the process gets a lower priority than the search.
    */
   readonly checkBeside?: (options: CheckOptions, isUrgent: boolean) => Promise<CheckReport | null>;
+  /** Simulates the same model on several cores, with the result that one core gives. */
+  readonly simulate?: (options: SimulateOptions) => Promise<SimulateReport>;
   /** Called once with the report of another method, if that has ended and the search goes on. */
   readonly onAnswer?: (report: CheckReport) => void;
 }

@@ -34,6 +34,9 @@ const IGNORED_OPTIONS = [
   "symmetric",
   "reduce",
   "method",
+  "seed",
+  "runs",
+  "steps",
   "skip",
 ];
 

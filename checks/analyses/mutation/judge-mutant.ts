@@ -156,6 +156,7 @@ const findingOf = (
       return { outcome: "undecided", scenario, ...(hasGrown && { reason: OUTGROWN }) };
     }
     case "holds-within-bounds":
+    case "nothing-found":
       return { ...survivalOf(checked, baseline, site), scenario };
   }
 };

@@ -107,6 +107,7 @@ const searchFurther = async (first: HintedCheck, options: CheckOptions): Promise
 /** An unfinished search is no worse than a pass, since the ending names it as not covered. */
 const SEVERITIES: Readonly<Record<CheckReport["verdict"], number>> = {
   "holds-within-bounds": 0,
+  "nothing-found": 0,
   "budget-exceeded": 0,
   vacuous: 1,
   "invalid-model": 2,

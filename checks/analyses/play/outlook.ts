@@ -19,6 +19,7 @@ import type { CheckReport } from "../../results/report.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { RoundRun } from "../../semantics/rounds/run.ts";
 import { check } from "../check/check.ts";
+import { unsampled } from "../check/scenario-method.ts";
 import { OUTSIDE, type Game, type GamePosition } from "./game.ts";
 import { Opening } from "./opening.ts";
 import { RoundsRun } from "./rounds-run.ts";
@@ -67,6 +68,7 @@ export const searchOutlook = async (
   const report = await check(instance.model, {
     ...options,
     ...limits,
+    ...unsampled(instance.model, options),
     ...(seeks ? { seek: names[0]! } : { properties: names }),
     // In an `Opening`, the player has yet to choose the traitors and initial states, so the search
     // starts from all initial states. Otherwise it starts where the played moves end.

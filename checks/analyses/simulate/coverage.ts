@@ -13,12 +13,8 @@ import {
 } from "../../model/properties/checked-property.ts";
 import { MAX_COUNTED_STATES } from "../../results/constants.ts";
 import type { Counterexample } from "../../results/report.ts";
-import type {
-  NotChecked,
-  RunCoverage,
-  SimulateOptions,
-  SimulateReport,
-} from "../../results/simulate-report.ts";
+import type { NotChecked, RunCoverage } from "../../results/schedules-report.ts";
+import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { unfiredRules } from "../check/coverage.ts";
 import { isLivenessProperty } from "./liveness.ts";
 import { raiseSpending, type Spending } from "./spending.ts";

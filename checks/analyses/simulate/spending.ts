@@ -1,7 +1,7 @@
 /** Compares a scenario's fault budgets with what random runs have spent of them. */
 import { grouped } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { UnspentBudget } from "../../results/simulate-report.ts";
+import type { UnspentBudget } from "../../results/schedules-report.ts";
 
 /**
  * For each budget, by its index, the most that one run has spent. States do not count the uses of

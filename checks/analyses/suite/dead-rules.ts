@@ -7,28 +7,34 @@ import { locateRules } from "../../base/host/host.ts";
 import { refusalsOf } from "../../results/caveats.ts";
 import type { CheckResult, SilentRule } from "../../results/check-all-report.ts";
 import { caveatOfPossiblyDeadRules } from "../../results/model-findings.ts";
-import { firedRulesOf, mayMissFirings } from "./late-rules.ts";
+import { firedRulesOf, isShortenedSearch, mayMissFirings } from "./late-rules.ts";
 
 export const deadRulesText = (rules: string): string => `vacuous: no scenario fires ${rules}`;
+
+/** Takes the results of all checks of a model. Returns its dead rules, and the results that they leave. */
+export const judgeDeadRules = (results: readonly CheckResult[]) => {
+  const deadRules = findDeadRules(results);
+  return { deadRules, results: markVacuous(markPossiblyDead(results), deadRules) };
+};
 
 /**
  * Returns the rules that fire in none of a model's checks. Returns an empty list if a check may
  * have missed a firing. That happens if a search was incomplete, or if the option `fastest` turned
  * on the reduction `deadMessages`, which skips deliveries that change nothing, or let another
- * method end a search.
+ * method end a search, and in a sample.
  */
-export const findDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] =>
+const findDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] =>
   results.some(mayMissFirings) ? [] : findUnfiredRules(results);
 
-/** Returns the rules that look dead, but may fire in a part of a search that `fastest` has skipped. */
+/** Returns the rules that look dead, but may fire in a run that `fastest` or a sample has skipped. */
 export const possiblyDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] =>
   results.some(mayMissFirings) ? findUnfiredRules(results) : [];
 
 /** Leaves the passes of a model's scenarios open if it is undecided whether a rule is dead. */
-export const markPossiblyDead = (results: readonly CheckResult[]): readonly CheckResult[] => {
+const markPossiblyDead = (results: readonly CheckResult[]): readonly CheckResult[] => {
   const rules = possiblyDeadRules(results).map(({ rule }) => rule);
   if (rules.length === 0) return results;
-  const refusals = refusalsOf([caveatOfPossiblyDeadRules(rules)]);
+  const refusals = refusalsOf([caveatOfPossiblyDeadRules(rules, results.some(isShortenedSearch))]);
   return results.map((result) =>
     result.ok && result.bug === null ? { ...result, ...refusals, ok: false } : result,
   );
@@ -75,11 +81,12 @@ export const withRuleSources = (
     results.flatMap(({ rules }) => rules.flatMap(({ rule, fired }) => (fired ? [rule] : []))),
   );
 
-  // Lemmas and simulation count no firings, so their results omit each rule that a search fires.
-  const rulesOf = ({ method, rules }: CheckResult) =>
-    rules.filter(
-      ({ rule }) => (method !== "lemmas" && method !== "simulation") || !firing.has(rule),
-    );
+  // Lemmas and a simulation beside a search count no firings, so their results omit each rule that
+  // another check fires.
+  const rulesOf = ({ method, schedules, rules }: CheckResult) =>
+    (method === "lemmas" || method === "simulation") && schedules === undefined
+      ? rules.filter(({ rule }) => !firing.has(rule))
+      : rules;
 
   return results.map((result) => ({
     ...result,
@@ -108,7 +115,7 @@ export const withRuleSources = (
  * scenario that held gets the verdict `vacuous`. If none held, all scenarios keep their verdicts
  * but get `ok: false`. The checks of deliberate bugs are unchanged.
  */
-export const markVacuous = (
+const markVacuous = (
   results: readonly CheckResult[],
   deadRules: readonly SilentRule[],
 ): readonly CheckResult[] => {

@@ -37,9 +37,13 @@ const isWonByRival = ({ method, fastest }: CheckResult): boolean =>
   (method === "lemmas" || method === "simulation") && fastest !== undefined;
 
 /** Whether `fastest` has ended the check's search, or let it skip deliveries that change nothing. */
-export const mayMissFirings = (result: CheckResult): boolean =>
+export const isShortenedSearch = (result: CheckResult): boolean =>
   isWonByRival(result) ||
   (result.fastest !== undefined && result.reduced?.includes("deadMessages") === true);
+
+/** Whether a rule may be able to fire in the check's scenario, although the check has not fired it. */
+export const mayMissFirings = (result: CheckResult): boolean =>
+  isShortenedSearch(result) || result.schedules !== undefined;
 
 /** A check that only a caveat refuses is as expected too, and its rules must not look dead. */
 const isAsExpected = ({ differences }: CheckResult): boolean => differences.length === 0;

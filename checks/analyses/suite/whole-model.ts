@@ -5,6 +5,7 @@ import { picked } from "../../base/values.ts";
 import { refusalsOf } from "../../results/caveats.ts";
 import type { SilentRule } from "../../results/check-all-report.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
+import { isPassVerdict } from "../../results/conclusion.ts";
 import { caveatOfDeadRules } from "../../results/model-findings.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { checkSubjects } from "./check-all.ts";
@@ -30,7 +31,7 @@ export const refuseDeadRules = async (
     reports.find(
       (report) =>
         report.scenario === scenario &&
-        report.verdict === "holds-within-bounds" &&
+        isPassVerdict(report.verdict) &&
         report.refused === undefined,
     );
   const scenarios = Object.keys(model.scenarios);

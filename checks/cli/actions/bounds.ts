@@ -1,5 +1,6 @@
 /** `strategos bounds MODEL`: prints a grid of verdicts by node count and traitor count. */
 import type { Model } from "../../../models/language/protocol.ts";
+import { unsampled } from "../../analyses/check/scenario-method.ts";
 import { Deadline } from "../../base/deadline.ts";
 import {
   type BoundsOptions,
@@ -10,7 +11,7 @@ import {
 import { planGrid } from "../../bounds/cells.ts";
 import type { CheckRunner } from "../../analyses/suite/runner.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import { commandLine } from "../../base/text.ts";
+import { commandLine, optionWords } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { modelSourceText } from "../../io/loaders/catalogue.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
@@ -36,7 +37,7 @@ import { overridesOf, subjectOfCheck } from "../../reports/check/titles.ts";
 import { type Assignment, choiceWords } from "../../reports/render/command-lines.ts";
 import { withEnding } from "../../reports/render/ending.ts";
 import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
-import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
+import { warnIfNightly, warnIfSampled } from "../../reports/suite/nightly-notice.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import {
   conclusionOfCell,
@@ -76,7 +77,8 @@ export const runBounds = async (name: string, typedFlags: Flags<"bounds">): Prom
         const [parameter] = assignment;
         return isRange(assignment) ? [parameter, print(cell.parameters[parameter])] : assignment;
       });
-      return cellCommand([command, name], report.axes, cell, { given, bug: flags.bug });
+      const method = command === "check" ? optionWords(unsampled(model, options)) : [];
+      return cellCommand([command, name, ...method], report.axes, cell, { given, bug: flags.bug });
     };
     const grid = gridOf(model, report, options, (cell) =>
       cell.method === "proof" ? proofCommand(name, model, cell, flags) : commandOf("check", cell),
@@ -205,6 +207,7 @@ const checkGrid = async (
   const progressOptions = progressOfChecks<CellSize>(session, labelOf, () =>
     warnIfNightly(model, name, bug),
   );
+  warnIfSampled(model, bug, "bounds");
   const line = session.progress(model.name);
   const clock = new Deadline();
   const onStage = (stage: string): void => line.showText?.(stage, clock.elapsedSeconds);

@@ -15,7 +15,7 @@ import {
   textOptionsOf,
 } from "../../reports/conform/conform-text.ts";
 import { assignmentsOf, assignmentWords } from "../../reports/render/command-lines.ts";
-import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
+import { warnIfNightly, warnIfSampled } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOfConformance } from "../../results/conclusion.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import type { Progress } from "../../results/check-options.ts";
@@ -119,14 +119,16 @@ const scenariosOf = (model: Model, flags: Flags<"conform">) => {
 
   // Conformance testing cannot use partial-order reduction. A scenario that is slow despite that
   // reduction (`reduce`) would take too long without it, and is skipped even with `--nightly`.
-  // So is one that needs lemmas.
+  // So is one that needs lemmas, or is sampled.
   const skipped = names.filter((name) => {
     const scenario = model.scenarios[name]!;
     return scenario.method ?? (scenario.nightly && (!flags.nightly || scenario.reduce));
   });
   if (skipped.length === names.length) {
     if (names.every((name) => model.scenarios[name]!.method))
-      throw new UsageError(`${model.name}: all scenarios need lemmas; --runs compares random runs`);
+      throw new UsageError(
+        `${model.name}: all scenarios are too large to search; --runs compares random runs`,
+      );
     const remedy = flags.nightly ? "--scenario compares one" : "--nightly compares them";
     throw new UsageError(`${model.name}: all scenarios are nightly; ${remedy}`);
   }
@@ -152,7 +154,10 @@ const scenarioOptionsOf = (
     hasStarted = true;
     show?.(progress);
   };
-  if (runs === undefined) return { onProgress };
+  if (runs === undefined) {
+    warnIfSampled(model, flags, "conform");
+    return { onProgress };
+  }
 
   const onRuns = (done: number, seconds: number) => showText?.(`${done} of ${runs} runs`, seconds);
   return { onProgress, random: { runs, ...withoutUndefined({ seed, steps }), onRuns } };

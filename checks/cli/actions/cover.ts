@@ -13,7 +13,7 @@ import { coverEnding } from "../../reports/cover/cover-ending.ts";
 import { coverText } from "../../reports/cover/cover-text.ts";
 import { choiceWords } from "../../reports/render/command-lines.ts";
 import type { NextStep } from "../../reports/render/ending.ts";
-import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
+import { warnIfNightly, warnIfSampled } from "../../reports/suite/nightly-notice.ts";
 import { withRefusals } from "../../reports/render/refusals.ts";
 import { conclusionOfReport } from "../../results/conclusion.ts";
 import { REDUCTIONS } from "../../results/constants.ts";
@@ -39,6 +39,7 @@ export const runCover = async (name: string, flags: Flags<"cover">): Promise<Exi
     // be overwritten.
     if (out !== undefined) prepareDestination(out, runFilesIn(out), force);
 
+    warnIfSampled(model, flags, "cover");
     const warn = () => warnIfNightly(model, name, flags, ["cover", name]);
     const progress = progressOfChecks(session, () => model.name, warn);
     const { files, ...report } = await cover(model, { ...options, ...limits, ...progress });

@@ -1,10 +1,5 @@
 /** `strategos merge FILE...`: combines the results of several runs or shards into one report. */
-import {
-  findDeadRules,
-  markPossiblyDead,
-  markVacuous,
-  withRuleSources,
-} from "../../analyses/suite/dead-rules.ts";
+import { judgeDeadRules, withRuleSources } from "../../analyses/suite/dead-rules.ts";
 import { mergeReports, type ReportFile } from "../../analyses/suite/merge-reports.ts";
 import { UsageError } from "../../base/errors.ts";
 import { decodeJsonFile, readJson } from "../../io/files/json-file.ts";
@@ -31,12 +26,15 @@ export const runMerge = (files: readonly string[], flags: Flags<"merge">): Promi
       // checks, so this has to wait until the shards are merged. An unsharded run has done it
       // already.
       const isWhole = isSharded && hasAllChecks;
-      const deadRules = isWhole ? findDeadRules(modelResults) : [];
-      print(reporter.silentRules(model, deadRules));
+      const judged = isWhole
+        ? judgeDeadRules(modelResults)
+        : { deadRules: [], results: modelResults };
+      print(reporter.silentRules(model, judged.deadRules));
       // `merge` does not load the model, so each shard has recorded the source location of every
       // rule that it never saw fire. Drop the locations of the rules that another shard did fire.
-      const located = isSharded ? withRuleSources(modelResults, deadRules) : modelResults;
-      results.push(...markVacuous(isWhole ? markPossiblyDead(located) : located, deadRules));
+      results.push(
+        ...(isSharded ? withRuleSources(judged.results, judged.deadRules) : judged.results),
+      );
     }
 
     const run: CheckAllReport = {

@@ -34,6 +34,7 @@ const VERDICTS: readonly Verdict[] = [
   "budget-exceeded",
   "vacuous",
   "invalid-model",
+  "nothing-found",
 ];
 
 const METHODS = [
@@ -41,6 +42,7 @@ const METHODS = [
   "composition",
   "abstraction",
   "lemmas",
+  "simulation",
 ] as const satisfies readonly Method[];
 
 const fastest = flag(
@@ -92,9 +94,9 @@ const METHOD_OPTIONS = underHeading(TUNING, {
   method: option(
     "--method <METHOD>",
     "search; composition, which solves a recursive protocol from its recursive calls; " +
-      "abstraction, which tries to prove synchronous rounds before it searches; or " +
-      "lemmas, which proves invariants without global states; " +
-      "the default depends on the model and its size",
+      "abstraction, which tries to prove synchronous rounds before it searches; " +
+      "lemmas, which proves invariants without global states; or simulation, which only tries random runs; " +
+      "the default depends on the scenario and its size",
     choice(METHODS),
   ),
   reduce: toggle(

@@ -4,18 +4,13 @@ import { UsageError } from "../../base/errors.ts";
 import { picked, withoutUndefined } from "../../base/values.ts";
 import { assignmentsOf, type Choices } from "../../reports/render/command-lines.ts";
 import type { LimitOptions } from "../../results/check-options.ts";
+import { MAX_RANDOM } from "../../results/constants.ts";
 
 /** Picks the search limits from the flags, omitting those that were not set. */
 export const limitsFromFlags = (flags: LimitOptions): LimitOptions =>
   picked(flags, "maxStates", "maxDepth", "maxMemory", "timeout");
 
-/**
- * The largest values of `--seed`, `--steps` and `--runs`. Seeds are 32-bit integers, and more steps
- * or runs would never finish.
- */
-const MAX = { seed: 2 ** 31 - 1, steps: 100_000, runs: 1_000_000_000 };
-
-type RandomFlags = Readonly<Partial<Record<keyof typeof MAX, number>>>;
+type RandomFlags = Readonly<Partial<Record<keyof typeof MAX_RANDOM, number>>>;
 
 /**
  * Picks `--runs`, `--seed` and `--steps` from the flags, omitting any that the user did not give.
@@ -24,7 +19,7 @@ type RandomFlags = Readonly<Partial<Record<keyof typeof MAX, number>>>;
 export const randomOptionsFromFlags = ({ runs, seed, steps }: RandomFlags): RandomFlags => {
   const given = withoutUndefined({ runs, seed, steps });
   for (const [name, value] of Object.entries(given)) {
-    const max = MAX[name as keyof typeof MAX];
+    const max = MAX_RANDOM[name as keyof typeof MAX_RANDOM];
     if (value > max)
       throw new UsageError(`--${name}: expected a whole number up to ${max}, actual ${value}`);
   }

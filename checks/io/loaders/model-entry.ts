@@ -81,7 +81,7 @@ const scenarioOf = (
   limits: scenario.limits ?? {},
   outOfReach: scenario.outOfReach ?? [],
   ...(scenario.reduce && { reduce: true }),
-  ...picked(scenario, "method", "skip"),
+  ...picked(scenario, "method", "seed", "runs", "steps", "skip"),
   ...(scenario.nightly && { nightly: true }),
   pinned: scenario.expect !== undefined,
   expect: scenario.expect ?? { verdict: "holds-within-bounds" },

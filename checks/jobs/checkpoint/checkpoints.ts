@@ -59,7 +59,7 @@ export const withSubfolders =
   (checks, signal) =>
     runner(
       checks.map(({ model, options }) => {
-        // Lemmas store no global states, and checkpoints would force a search in their place.
+        // Lemmas and samples store no global states, and checkpoints would need a search in their place.
         if (model.scenarios[chosenScenario(model, options)]?.method) return { model, options };
 
         const { bug, scenario = "" } = options;

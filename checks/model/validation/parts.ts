@@ -32,6 +32,7 @@ import {
   TEXT,
 } from "../../base/options.ts";
 import { isRecord } from "../../base/values.ts";
+import { MAX_RANDOM } from "../../results/constants.ts";
 import { noticeTags } from "../faults/connections.ts";
 import { hookTagsOf } from "../instance/before-message.ts";
 import { type PropertyKind, KINDS } from "../kinds.ts";
@@ -53,6 +54,11 @@ import {
   typeOr,
   type Validator,
 } from "./validators.ts";
+
+const wholeNumber = (min: number, max: number): Rule => [
+  `a whole number from ${min} to ${max}`,
+  (value) => Number.isInteger(value) && Number(value) >= min && Number(value) <= max,
+];
 
 type Condition = StateProperty | StepProperty;
 type History = NonNullable<Model["history"]>;
@@ -259,7 +265,10 @@ const scenario = record<Scenario>({
   symmetric: maybe(exactly(true)),
   countsVotes: maybe(exactly(true)),
   reduce: maybe(exactly(true)),
-  method: maybe(exactly("lemmas")),
+  method: maybe(exactly("lemmas", "simulation")),
+  seed: maybe(wholeNumber(0, MAX_RANDOM.seed)),
+  runs: maybe(wholeNumber(1, MAX_RANDOM.runs)),
+  steps: maybe(wholeNumber(1, MAX_RANDOM.steps)),
   skip: maybe(NAME_LIST),
   outOfReach: maybe(NAME_LIST),
   unused: maybe(NAME_LIST),

@@ -257,14 +257,23 @@ export const validateScenario = (model: Model, name: string): void => {
 };
 
 const validateMethod = (model: Model, name: string): void => {
-  const { method, skip = [], expect = {} } = model.scenarios[name]!;
+  const scenario = model.scenarios[name]!;
+  const { method, skip = [], expect } = scenario;
   const refuse = refuserIn(`scenario ${name}`);
-  if (method !== undefined && ["states", "generated", "depth"].some((count) => count in expect))
+  for (const field of ["seed", "runs", "steps"] as const)
+    if (method !== "simulation" && scenario[field] !== undefined)
+      refuse(`${field} needs method: "simulation"`);
+  if (method === "simulation" && expect?.verdict === "holds-within-bounds")
+    refuse("a sample cannot show that the properties hold, and has no counts; remove expect");
+  if (
+    method === "lemmas" &&
+    ["states", "generated", "depth"].some((count) => count in { ...expect })
+  )
     refuse("lemmas visit no global states, so expect cannot pin their counts");
   if (skip.length === 0) return;
 
   const properties = Object.keys(model.properties);
-  if (method === undefined) refuse('skip needs method: "lemmas"');
+  if (method === undefined) refuse('skip needs method: "lemmas" or "simulation"');
   for (const property of skip) nameCheckerIn(`scenario ${name}`)("property", property, properties);
   if (properties.every((property) => skip.includes(property))) refuse("skip leaves no property");
 };

@@ -7,13 +7,15 @@ import { isSampledComposition } from "../../results/assumptions.ts";
 import type { Adversary, CheckReport } from "../../results/report.ts";
 import { TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { filledRows, type Row } from "../render/summary.ts";
+import { sampleText } from "./schedules-text.ts";
 
 /**
  * Returns the "adversary" and "method" rows of a report; empty for a search without traitors.
  * @param nodes the number of nodes in all roles together.
  */
 export const adversaryRows = (report: CheckReport, nodes: number): readonly Row[] => {
-  const { adversary, method } = report;
+  const { adversary, method, schedules } = report;
+  if (schedules !== undefined) return [["sample", sampleText(schedules)]];
   if (adversary === null && method === "search") return [];
   return filledRows([
     ["adversary", adversary && traitorsText(report, adversary, nodes)],

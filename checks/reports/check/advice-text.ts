@@ -97,7 +97,8 @@ const scenarioSteps = (report: CheckReport, remedies?: Remedies): readonly NextS
 
 /** Suggests how to make a search smaller, or which other method to use, as list items. */
 const searchAdvice = (report: CheckReport, remedies?: Remedies): readonly string[] => {
-  if (report.verdict !== "budget-exceeded" || report.skipped !== undefined) return [];
+  if (report.verdict !== "budget-exceeded" || (report.skipped ?? report.schedules) !== undefined)
+    return [];
 
   const { coverage, diagnosis, stopped, problem } = report;
   const hasGrowth = (diagnosis?.growth.length ?? 0) > 0;

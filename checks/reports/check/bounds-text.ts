@@ -40,6 +40,8 @@ interface CheckedScenario {
   readonly fallbacks?: readonly Pick<Fallback, "reduction" | "property">[] | undefined;
   readonly normalisedVersions?: true | undefined;
   readonly uncappedEvents?: true | undefined;
+  /** Present if the scenario was sampled, which uses no symmetry reduction. */
+  readonly schedules?: object | undefined;
 }
 
 /** The phrases that describe a scenario, sorted into the rows of a report. */
@@ -76,8 +78,9 @@ export const scopeOf = (model: Model, checked: CheckedScenario): ScenarioScope =
   // that any message may be lost, which stays true if the reduction is off.
   const disabled = REDUCTIONS.filter(
     (name) =>
-      name !== "lossy" &&
-      fallbacks.some((fallback) => fallback.reduction === name && fallback.property === null),
+      (name === "symmetric" && checked.schedules !== undefined) ||
+      (name !== "lossy" &&
+        fallbacks.some((fallback) => fallback.reduction === name && fallback.property === null)),
   );
 
   const setting = {

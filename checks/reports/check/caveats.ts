@@ -4,8 +4,10 @@
  */
 import { listed, sanitize } from "../../base/text.ts";
 import { assumptionText, isDetail } from "../../results/assumptions.ts";
+import { isPassVerdict } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { Ending } from "../render/ending.ts";
+import { schedulesText } from "./schedules-text.ts";
 import { unexercisedNotes } from "./unexercised-text.ts";
 
 export type Caveats = Pick<
@@ -42,7 +44,7 @@ export const qualifiersOf = (
   const names = report.properties.flatMap(({ name, status }) =>
     status === "not-judged" ? [name] : [],
   );
-  const isPass = report.verdict === "holds-within-bounds";
+  const isPass = isPassVerdict(report.verdict);
   return (
     (isPass && names.length > 0 ? `, with ${listed(names)} not checked` : "") +
     assumingText(withoutDetails(report))
@@ -55,11 +57,13 @@ export const qualifiersOf = (
  * print the whole report, where the caveats would otherwise go unnoticed.
  */
 export const warnOfCaveats = (report: CheckReport): void => {
-  const { model, scenario, verdict, warnings } = report;
+  const { model, scenario, verdict, warnings, schedules } = report;
   const subject = `${model}, ${scenario}`;
   const qualifiers = qualifiersOf(report);
-  if (qualifiers !== "") printSubjectWarning(subject, verdict + qualifiers);
-  if (verdict !== "holds-within-bounds") return;
+  const sample =
+    schedules && isPassVerdict(verdict) ? ` in a sample of ${schedulesText(schedules)}` : "";
+  if (sample + qualifiers !== "") printSubjectWarning(subject, verdict + sample + qualifiers);
+  if (!isPassVerdict(verdict)) return;
 
   for (const warning of warnings) printSubjectWarning(subject, `warning: ${warning}`);
   for (const note of [...unexercisedNotes(report), ...unfiredNotes(report)])

@@ -1,7 +1,8 @@
 /** Words the ending of the report of `check`: the verdict, its scope, and the next step. */
-import { listed, nonEmptyTexts } from "../../base/text.ts";
+import { grouped, listed, nonEmptyTexts } from "../../base/text.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
 import { isSampledComposition } from "../../results/assumptions.ts";
+import { isPassVerdict } from "../../results/conclusion.ts";
 import type { CheckReport, PropertyReport } from "../../results/report.ts";
 import { type Ending, extendEnding, type NextStep } from "../render/ending.ts";
 import { statesText } from "../render/numbers.ts";
@@ -14,6 +15,13 @@ import type { CheckTextOptions } from "./check-text.ts";
 import { withEarlyAnswer } from "./early-answer.ts";
 import { withExpectation } from "./expectation-ending.ts";
 import { problemEnding } from "./problem-ending.ts";
+import {
+  schedulesText,
+  shrunkText,
+  unreachedPhrases,
+  unsampledPhrases,
+  unspentNotes,
+} from "./schedules-text.ts";
 import { problemLine, stopRemedy, stopText } from "./stop-text.ts";
 import { scopeParts, subjectOfCheck } from "./titles.ts";
 import { unexaminedNotes } from "./unexamined-text.ts";
@@ -38,7 +46,7 @@ export const checkEnding = (
     },
     // The assumptions of these parts must follow those of `caveatPhrases`, because the next step of
     // `beyondPass` refers to "the first assumption".
-    report.verdict === "holds-within-bounds" ? scopeParts(report, options) : {},
+    isPassVerdict(report.verdict) ? scopeParts(report, options) : {},
     warningParts(report.warnings),
     // The next step is that of a warning, if there is one.
     ...(unexercised.warnings.length > 0 && !further.warnings?.length
@@ -65,6 +73,16 @@ const verdictEnding = (report: CheckReport, options: CheckTextOptions): Ending =
         notCovered: passGaps(report),
         notes: unfiredPhrases(report),
       };
+    case "nothing-found": {
+      const sample = { ...report, ...report.schedules! };
+      return {
+        subject,
+        kind: "sample",
+        result: `no violation in ${schedulesText(sample)}`,
+        notCovered: ["all other schedules", ...passGaps(report)],
+        notes: [...unreachedPhrases(sample), ...unspentNotes(sample)],
+      };
+    }
     case "violated":
       return extendEnding(
         violationEnding(
@@ -148,14 +166,16 @@ const unfiredPhrases = ({ rules, method, reduced }: CheckReport): readonly strin
 const uncheckedPhrases = (report: CheckReport, options: CheckTextOptions): readonly string[] => {
   const unknown = namesWith(report, "unknown");
   const skipped = namesWith(report, "not-judged");
-  return nonEmptyTexts([
-    unknown.length > 0 && `${namedProperties(unknown)} (${whyUnknown(report, options)})`,
-    skipped.length > 0 && `${listed(skipped)} (not checked)`,
-  ]);
+  const { verdict, schedules } = report;
+  const undecided =
+    verdict === "nothing-found"
+      ? unsampledPhrases({ ...report, ...schedules! })
+      : [unknown.length > 0 && `${namedProperties(unknown)} (${whyUnknown(report, options)})`];
+  return nonEmptyTexts([...undecided, skipped.length > 0 && `${listed(skipped)} (not checked)`]);
 };
 
 const whyUnknown = (report: CheckReport, { inRounds, limits }: CheckTextOptions): string => {
-  if (report.verdict !== "violated" || inRounds) return "not decided";
+  if (report.verdict !== "violated" || inRounds || report.schedules) return "not decided";
   return report.stopped === null
     ? "--continue checks the rest"
     : `the search was stopped by ${stopText(report, limits)}`;
@@ -188,10 +208,12 @@ const NOT_MINIMAL = {
 
 /** Says in which sense the counterexample is minimal; null if there is none. */
 const minimalityText = (
-  { property, properties, counterexample, notLeast, method }: CheckReport,
+  { property, properties, counterexample, notLeast, method, schedules }: CheckReport,
   { continuesTrace, inRounds }: CheckTextOptions,
 ): string | null => {
   if (counterexample === null) return null;
+  if (schedules !== undefined) return shrunkText(schedules);
+
   const { minimal, loop, trap, lies } = counterexample;
   const kind = properties.find(({ name }) => name === property)?.kind;
   if (loop !== undefined && method === "search" && !inRounds) {
@@ -210,7 +232,7 @@ const minimalityText = (
 
 /** Says why a check has no verdict, and then what is known nevertheless. */
 const stopTexts = (report: CheckReport, { limits }: CheckTextOptions): readonly string[] => {
-  const { depth, states, method, problem, skipped } = report;
+  const { depth, states, method, problem, skipped, schedules } = report;
   if (method === "lemmas" && report.stopped === null)
     return [`local lemmas give no verdict: ${skipped ?? "they leave a property unknown"}`];
   if (method === "composition" && report.stopped === null)
@@ -220,6 +242,11 @@ const stopTexts = (report: CheckReport, { limits }: CheckTextOptions): readonly 
   const stopped = `stopped by ${stopText(report, limits)}`;
   if (problem !== null)
     return [`${stopped} in a function that did not return`, problemLine(problem)];
+  if (schedules !== undefined)
+    return [
+      `${stopped} before the sample was complete`,
+      `no violation in ${schedulesText(schedules)} of ${grouped(schedules.random.runs)}`,
+    ];
   if (method === "lemmas") return [`${stopped} before a proof was found`];
   return [
     `${stopped} ${method === "composition" ? "with recursive calls left to compute" : `at depth ${depth}`}`,
@@ -231,6 +258,8 @@ const nextAfterStop = (report: CheckReport, { remedies }: CheckTextOptions): Nex
   const { problem, stopped, method } = report;
   if (problem !== null)
     return { text: `look for an endless loop in ${problem.rule}, or allow more time` };
+  if (report.schedules !== undefined)
+    return { text: "let the sample go further, or give the scenario fewer runs" };
   if (stopped === null && method !== "search")
     return { text: "run it again with --method search, at a smaller size if need be" };
 

@@ -4,6 +4,7 @@
  */
 import { counted, nonEmptyTexts, grouped } from "../../base/text.ts";
 import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
+import { isPassVerdict } from "../../results/conclusion.ts";
 import type { CheckReport, PropertyReport } from "../../results/report.ts";
 import type { Ending } from "../render/ending.ts";
 import { sanitizeDeep, sanitizeReport } from "../render/sanitize-report.ts";
@@ -56,7 +57,7 @@ export const checkText = (rawReport: CheckReport, rawOptions: CheckTextOptions):
 
   const traces = tracesText(report, options.inRounds, layout);
   return `${paragraphs([
-    scenarioHeadLines(report, options, verdict === "holds-within-bounds", [
+    scenarioHeadLines(report, options, isPassVerdict(verdict), [
       ...adversaryRows(report, options.nodes),
       ...[...reductionNotes(report), ...(verbose ? sanityNotes(report) : [])].map((text): Row => [
         "note",
@@ -92,6 +93,7 @@ const showsPropertyTable = (report: CheckReport, options: CheckTextOptions): boo
 const UNREMARKABLE: ReadonlySet<PropertyReport["status"]> = new Set([
   "unknown",
   "holds",
+  "not-violated",
   "met",
   "out-of-reach",
 ]);
@@ -125,6 +127,7 @@ const loopText = (length: number, loop: number): string => {
 
 const STATUS_STYLES: Readonly<Record<PropertyReport["status"], Style>> = {
   holds: "good",
+  "not-violated": "good",
   met: "good",
   violated: "bad",
   "not-met": "doubtful",

@@ -37,6 +37,13 @@ export const witnessEnding = (report: WitnessReport, context: ReportContext): En
         scopeParts(report, context),
       );
     case "unknown":
+      // Only a sample ends without a limit and without an answer.
+      if (report.stopped === null)
+        return {
+          subject,
+          result: `no random schedule has met the property ${property}`,
+          next: { text: "give the scenario more runs or steps" },
+        };
       return {
         subject,
         result: `stopped by ${stopText(report, context.limits)} before a witness of ${property} was found`,

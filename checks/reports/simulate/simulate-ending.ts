@@ -1,12 +1,16 @@
 /** Words the ending of the report of `simulate` for a valid model. */
-import { unspentBudgetText } from "../../analyses/simulate/spending.ts";
-import { counted, grouped, listed, nonEmptyTexts } from "../../base/text.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import { hasCheckedNothing } from "../../results/conclusion.ts";
-import { NOT_CHECKED_REASONS } from "../../results/constants.ts";
-import type { NotChecked, SimulateReport } from "../../results/simulate-report.ts";
+import type { SimulateReport } from "../../results/simulate-report.ts";
 import { caveatPhrases, warningParts } from "../check/caveats.ts";
 import { type StatedExpectation, withExpectation } from "../check/expectation-ending.ts";
+import {
+  schedulesText,
+  shrunkText,
+  unreachedPhrases,
+  unsampledPhrases,
+  unspentNotes,
+} from "../check/schedules-text.ts";
 import { stopText } from "../check/stop-text.ts";
 import { scopeParts, subjectOfCheck } from "../check/titles.ts";
 import { unexercisedParts } from "../check/unexercised-text.ts";
@@ -18,7 +22,7 @@ import type { SimulateTextOptions } from "./simulate-text.ts";
 export const simulateEnding = (report: SimulateReport, options: SimulateTextOptions): Ending => {
   const ending = extendEnding(
     verdictEnding(report, options),
-    { notCovered: uncheckedPhrases(report), assumed: caveatPhrases(report) },
+    { notCovered: unsampledPhrases(report), assumed: caveatPhrases(report) },
     report.verdict === "nothing-found" ? scopeParts(report, options) : {},
     { notes: unspentNotes(report) },
     warningParts(report.warnings),
@@ -38,21 +42,19 @@ const moreSchedulesText = ({ random: { guided, runs } }: SimulateReport): string
     : "run it again without --no-guided, since guided schedules find deeper bugs";
 
 const verdictEnding = (report: SimulateReport, options: SimulateTextOptions): Ending => {
-  const { verdict, property, counterexample, random, stopped, notChecked } = report;
+  const { verdict, property, counterexample, stopped, notChecked } = report;
   const subject = subjectOfCheck(report, options);
   if (verdict === "violated")
     return extendEnding(
       violationEnding(subject, property!, counterexample, options.inRounds, report.faultyStep),
       {
-        details: [
-          `The counterexample was shrunk from schedule ${grouped(random.done)}, and may not be the shortest.`,
-        ],
+        details: [shrunkText(report)],
         next: options.next,
       },
     );
 
   const scope = notChecked.length > 0 ? " of a checked property" : "";
-  const result = `no violation${scope} in ${counted(random.done, "random schedule")}`;
+  const result = `no violation${scope} in ${schedulesText(report)}`;
   const gaps = { notCovered: ["all other schedules"], notes: unreachedPhrases(report) };
   if (verdict === "budget-exceeded")
     return {
@@ -84,45 +86,3 @@ const expectationOf = (
       : [`property: expected ${expected}, actual ${property ?? "none"}`],
   };
 };
-
-const unreachedPhrases = ({ coverage, refused = [] }: SimulateReport): readonly string[] => {
-  const isStated = refused.some(({ kind }) => kind === "unmet-witness");
-  const unfired = coverage.rules.filter(({ times }) => times === 0).map(({ rule }) => rule);
-  const unmet = coverage.witnesses.filter(({ runs }) => runs === 0).map(({ property }) => property);
-  return nonEmptyTexts([
-    unfired.length > 0 && `rules that never fired: ${unfired.join(", ")}`,
-    unmet.length > 0 && !isStated && `no schedule has met the property ${listed(unmet, "or")}`,
-  ]);
-};
-
-const WHY_NOT_CHECKED: Readonly<Record<NotChecked["reason"], string>> = {
-  "not-quiescent": "no schedule became quiescent, except at a limit or bound of the scenario",
-  "other-expected": "another property is expected to be violated (--property selects one)",
-  rounds: "this is not supported in synchronous rounds",
-  "open-search": "a search for the goal met a limit, a bound or too many states",
-  stutters: "no step changed the state of the specification",
-};
-
-/** Names the properties that were checked only in part or not at all. */
-const uncheckedPhrases = (report: SimulateReport): readonly string[] => {
-  const { partlyChecked, notChecked, property, random } = report;
-  const phrase = (properties: readonly { readonly name: string }[], why: string) =>
-    properties.length > 0 && `${listed(properties.map(({ name }) => name))}, ${why}`;
-  return nonEmptyTexts([
-    phrase(
-      partlyChecked.filter(({ name }) => name !== property),
-      random.guided
-        ? "except at the ends and on the cycles of these schedules"
-        : "except in quiescent states",
-    ),
-    ...NOT_CHECKED_REASONS.map((reason) =>
-      phrase(
-        notChecked.filter((entry) => entry.reason === reason),
-        `since ${WHY_NOT_CHECKED[reason]}`,
-      ),
-    ),
-  ]);
-};
-
-const unspentNotes = ({ unspent }: SimulateReport): readonly string[] =>
-  unspent ? [`no schedule has used ${listed(unspent.map(unspentBudgetText), "or")}`] : [];

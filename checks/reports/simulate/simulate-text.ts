@@ -5,6 +5,7 @@ import type { SimulateReport } from "../../results/simulate-report.ts";
 import { commandLinesOf } from "../check/next-command.ts";
 import { passRemedyLines } from "../check/pass-remedies.ts";
 import type { ReportContext } from "../check/report-context.ts";
+import { sampleText } from "../check/schedules-text.ts";
 import { scenarioHeadLines } from "../check/titles.ts";
 import { firedText, secondsText } from "../render/numbers.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
@@ -21,17 +22,17 @@ export interface SimulateTextOptions extends ReportContext {
 }
 
 export const simulateText = (report: SimulateReport, options: SimulateTextOptions): string => {
-  const { counterexample, property, verdict, random } = report;
+  const { counterexample, property, verdict } = report;
   const { verbose, inRounds } = options;
   const captions = {
     title: "counterexample",
     end: paint("bad", `violates ${sanitize(property ?? "")}`),
   };
-  const schedules = counted(random.runs, random.guided ? "guided schedule" : "schedule");
-  const sample = `${schedules} of at most ${grouped(random.steps)} steps, seed ${random.seed}`;
 
   return `${paragraphs([
-    scenarioHeadLines(report, options, verdict === "nothing-found", [["sample", sample]]),
+    scenarioHeadLines(report, options, verdict === "nothing-found", [
+      ["sample", sampleText(report)],
+    ]),
     ...(verbose
       ? [rowLines(coverageRows(report, options)), passRemedyLines(options.passRemedies)]
       : []),

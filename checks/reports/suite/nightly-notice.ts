@@ -1,4 +1,4 @@
-/** The notice before a search that the model marks as `nightly`, and that may take minutes. */
+/** The notices before a search that may take long: the model marks it as `nightly`, or samples it. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { commandLine, counted, sanitize } from "../../base/text.ts";
 import { chosenScenario } from "../../model/validation/named.ts";
@@ -46,6 +46,15 @@ export const warnIfNightly = (
   if (quick === undefined) return warn(large);
   const words = choiceWords({ ...choices, scenario: quick });
   warn(large, `a quick one${sizeOf(quick)}: ${commandLine(...command, ...words)}`);
+};
+
+/** Says on standard error that a command searches a scenario which `check` only samples. */
+export const warnIfSampled = (model: Model, choices: Choices, command: string): void => {
+  const scenario = chosenScenario(model, choices);
+  if (model.scenarios[scenario]?.method !== "simulation") return;
+
+  const notice = `${model.name}: ${command} searches the scenario ${scenario}, although its method is simulation`;
+  process.stderr.write(`${sanitize(notice)}\n`);
 };
 
 /** Returns the first scenario not marked `nightly`, preferring scenarios that should hold. */

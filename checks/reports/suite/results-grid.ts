@@ -48,6 +48,8 @@ const cellsOf = (result: CheckResult): readonly ResultCell[] => {
   const { predicted, bug, verdict, parameters, scenario } = result;
   const { nodes, traitors } = parameters;
   if (predicted === undefined || bug !== null || verdict === "invalid-model") return [];
+  // A sample without a violation neither confirms nor contradicts a prediction.
+  if (verdict === "nothing-found") return [];
   if (typeof nodes !== "number" || typeof traitors !== "number") return [];
   const cellResult = cellFieldsOf(result);
   return [{ scenario, nodes, traitors, parameters, verdict, expected: predicted, ...cellResult }];

@@ -3,7 +3,7 @@ import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import { commandLine, counted, listed, nonEmptyTexts } from "../../base/text.ts";
 import { isSampledComposition } from "../../results/assumptions.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import { CONCLUSIONS } from "../../results/conclusion.ts";
+import { CONCLUSIONS, isPassVerdict, isSampledPass } from "../../results/conclusion.ts";
 import { adviceParts } from "../check/advice-text.ts";
 import { withoutDetails } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";
@@ -79,7 +79,8 @@ export const suiteEnding = (
 };
 
 const isSampledPassOfCheck = (result: CheckAllReport["results"][number]): boolean =>
-  result.verdict === "holds-within-bounds" && isSampledComposition(result);
+  isSampledPass(result.verdict) ||
+  (result.verdict === "holds-within-bounds" && isSampledComposition(result));
 
 /** @param rest what the omitted items are; it follows "and 3 more". */
 const shortened = (items: readonly string[], rest: string): readonly string[] =>
@@ -112,18 +113,22 @@ const failureText = (result: CheckResult): string => {
   if (verdict === expected) return `has changed (${differences.join("; ")})`;
   if (hasOnlyDeadRules(result)) return `is ${differences.join("; ")}`;
   if (verdict === "vacuous") return `tests too little: ${vacuity[0]}`;
+  if (isSampledPass(verdict)) return "has no violation in its sample, but the model expects one";
   return violationOf(result) ?? "holds, but the model expects it to fail";
 };
 
 const coveredBy = (passes: readonly CheckResult[]): readonly string[] => {
   const scenarios = passes.filter(({ bug }) => bug === null);
   const holding = scenarios.filter(({ verdict }) => verdict === "holds-within-bounds");
-  const failing = scenarios.length - holding.length;
+  const sampled = scenarios.filter(({ verdict }) => isSampledPass(verdict));
+  const failing = scenarios.length - holding.length - sampled.length;
   const bugs = passes.length - scenarios.length;
-  const names =
-    holding.length > MAX_NAMED_CHECKS ? "" : ` (${holding.map(checkNameOf).join(", ")})`;
+  const named = (checks: readonly CheckResult[]): string =>
+    counted(checks.length, "scenario") +
+    (checks.length > MAX_NAMED_CHECKS ? "" : ` (${checks.map(checkNameOf).join(", ")})`);
   return nonEmptyTexts([
-    holding.length > 0 && `no violation in ${counted(holding.length, "scenario")}${names}`,
+    holding.length > 0 && `no violation in ${named(holding)}`,
+    sampled.length > 0 && `no violation in a sample of ${named(sampled)}`,
     failing > 0 && `the expected failure of ${counted(failing, "scenario")}`,
     bugs > 0 && `${counted(bugs, "deliberate bug")} detected`,
   ]);
@@ -131,7 +136,7 @@ const coveredBy = (passes: readonly CheckResult[]): readonly string[] => {
 
 const gapsOf = (run: CheckAllReport): readonly string[] => {
   const { results, nightly = [], shard, interrupted } = run;
-  const holding = results.filter(({ verdict }) => verdict === "holds-within-bounds");
+  const holding = results.filter(({ verdict }) => isPassVerdict(verdict));
   const unchecked = holding.flatMap((result) => {
     const names = result.properties.flatMap(({ name, status }) =>
       status === "not-judged" ? [name] : [],
@@ -143,6 +148,8 @@ const gapsOf = (run: CheckAllReport): readonly string[] => {
     shard !== undefined && shard.count > 1 && "the other shards",
     nightly.length > 0 && "the slow checks marked nightly",
     ...shortened(unchecked, "checks that skip a property"),
+    holding.some(({ verdict }) => isSampledPass(verdict)) &&
+      "all other schedules of sampled scenarios",
     holding.length > 0 && "sizes and faults that no scenario has",
   ]);
 };
@@ -159,7 +166,7 @@ const nextAfterFailure = (result: CheckResult, command: string): NextStep => {
     return (
       adviceParts(result).next ?? {
         text: "check it alone, without the limit:",
-        lines: [`${command} --fastest`],
+        lines: [result.schedules ? command : `${command} --fastest`],
       }
     );
   if (verdict === expected)
@@ -193,7 +200,7 @@ const nextAfterPass = (
   if (updated.length > 0) return { text: "review the changed counts, and commit them" };
   if (nightly.length > 0) return { text: "add --nightly to include the slow checks" };
 
-  const holding = results.find(({ verdict }) => verdict === "holds-within-bounds");
+  const holding = results.find(({ verdict }) => isPassVerdict(verdict));
   return (
     holding && { text: "see what a scenario covers, and what to add:", lines: [again(holding)] }
   );

@@ -89,10 +89,12 @@ const failedCheckText = (result: CheckResult, again: string, status: UpdateStatu
     : failureReasonsOf(result);
   const reasons = [...causes, ...refusal, `try ${again}`];
   const mark = result.cached ? `  ${CACHED}` : "";
-  const word =
-    isUnfinished(result) || (isRefused(result) && conclusionOfResult(result) === "incomplete")
-      ? paint("doubtful", "stop")
-      : paint("bad", "FAIL");
+  // The word agrees with the ending, which calls a vacuous check INCOMPLETE.
+  const isOpen =
+    conclusionOfResult(result) === "vacuous" ||
+    isUnfinished(result) ||
+    (isRefused(result) && conclusionOfResult(result) === "incomplete");
+  const word = isOpen ? paint("doubtful", "stop") : paint("bad", "FAIL");
   const head = `${word}  ${result.model} ${labelOf(result)}${mark}\n`;
   return head + reasons.map((reason) => `${wrapText("      ", reason)}\n`).join("");
 };
@@ -100,7 +102,7 @@ const failedCheckText = (result: CheckResult, again: string, status: UpdateStatu
 const REFUSAL = "--update never rewrites a changed verdict or violated property";
 
 const unfiredRuleText = (model: string, rule: string): string =>
-  `${paint("bad", "FAIL")}  ${sanitize(model)}  ${deadRulesText(sanitize(rule))}\n`;
+  `${paint("doubtful", "stop")}  ${sanitize(model)}  ${deadRulesText(sanitize(rule))}\n`;
 
 const skippedLine = (check: Parameters<typeof checkNameOf>[0], reason: string): string =>
   `skip  ${sanitize(`${checkNameOf(check)}  ${reason}`)}\n`;
@@ -120,7 +122,7 @@ export const dotReporter = (again: RerunCommand, verbose = false): Reporter => (
 const MARKS: Readonly<Record<Conclusion, string>> = {
   passed: paint("good", "·"),
   failed: paint("bad", "x"),
-  vacuous: paint("bad", "x"),
+  vacuous: paint("doubtful", "?"),
   invalid: paint("bad", "!"),
   incomplete: paint("doubtful", "?"),
 };

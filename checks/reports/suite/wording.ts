@@ -10,10 +10,16 @@ import { splitReference } from "../../base/export-reference.ts";
 import type { Frame } from "../../base/host/stack.ts";
 import { counted, nonEmptyTexts, grouped, sanitize } from "../../base/text.ts";
 import type { CheckAllReport, CheckResult, NotRun } from "../../results/check-all-report.ts";
-import { type Conclusion, conclusionOf, conclusionWithRefusals } from "../../results/conclusion.ts";
+import {
+  type Conclusion,
+  conclusionOf,
+  conclusionWithRefusals,
+  isPassVerdict,
+} from "../../results/conclusion.ts";
 import type { Unexercised } from "../../results/report.ts";
 import { caveatNotes, qualifiersOf } from "../check/caveats.ts";
 import { failingRunLines } from "../check/failure-text.ts";
+import { schedulesText } from "../check/schedules-text.ts";
 import { problemLine } from "../check/stop-text.ts";
 import { refusalText } from "../render/refusals.ts";
 import { unexercisedParts } from "../check/unexercised-text.ts";
@@ -33,9 +39,10 @@ export const verdictTextOf = (result: CheckResult): string => {
 export const CACHED = "cached";
 
 export const statisticsText = (result: CheckResult, hasCost = true): string => {
-  const { states, method, seconds, memory, cached } = result;
+  const { states, method, schedules, seconds, memory, cached } = result;
+  const size = schedules ? `a sample of ${schedulesText(schedules)}` : statesText(states, method);
   const cost = hasCost ? [secondsText(seconds), memory !== undefined && memoryText(memory)] : [];
-  return nonEmptyTexts([statesText(states, method), ...(cached ? [CACHED] : cost)]).join(", ");
+  return nonEmptyTexts([size, ...(cached ? [CACHED] : cost)]).join(", ");
 };
 
 /** Returns one line for each reason why a check failed: mismatch, violation, vacuity or error. */
@@ -89,11 +96,14 @@ const PER_SCENARIO_KINDS: ReadonlySet<Unexercised["kind"]> = new Set([
  * passing checks of the model have it, or if it is of `PER_SCENARIO_KINDS`.
  */
 export const passesOf = (results: readonly CheckResult[]): readonly CheckResult[] => {
-  const passes = results.filter(({ verdict }) => verdict === "holds-within-bounds");
+  const passes = results.filter(({ verdict }) => isPassVerdict(verdict));
   return passes.map((result) => {
-    // Lemmas do not notice what a run never does, so they must not cancel the notes of searches.
+    // Lemmas and samples do not notice what no run does, so they must not cancel the notes of searches.
     const searched = passes.filter(
-      ({ model, method, fastest }) => model === result.model && (method !== "lemmas" || fastest),
+      ({ model, method, fastest, schedules }) =>
+        model === result.model &&
+        (method !== "lemmas" || fastest) &&
+        (schedules === undefined || result.schedules !== undefined),
     );
     const isShown = (entry: Unexercised): boolean =>
       PER_SCENARIO_KINDS.has(entry.kind) ||
@@ -115,8 +125,8 @@ export const noteTexts = ({ results, shard }: CheckAllReport): readonly string[]
     const scenarios = own.filter(({ bug }) => bug === null);
     if (
       shard === undefined &&
-      scenarios.every(({ method, fastest }) =>
-        method === "lemmas" ? !fastest : method !== "search",
+      scenarios.every(({ method, fastest, schedules }) =>
+        method === "lemmas" ? !fastest : method !== "search" && schedules === undefined,
       )
     )
       entries.push({ result, text: "no scenario was searched, so dead rules go unnoticed" });

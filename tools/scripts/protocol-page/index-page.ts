@@ -70,6 +70,7 @@ const verdictsText = ({ model, scenarios }: Protocol): string => {
 /** Singular and plural label of each verdict, in listing order. */
 const VERDICTS: Readonly<Record<Verdict, readonly [string, string]>> = {
   "holds-within-bounds": ["holds", "hold"],
+  "nothing-found": ["sampled", "sampled"],
   violated: ["violated", "violated"],
   "budget-exceeded": ["unknown", "unknown"],
   vacuous: ["vacuous", "vacuous"],

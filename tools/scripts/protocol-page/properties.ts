@@ -41,6 +41,7 @@ const statusText = ({ scenarios }: Protocol, name: string): string => {
 
 const STATUSES: Readonly<Record<PropertyReport["status"], string>> = {
   holds: "holds",
+  "not-violated": "not violated in a sample",
   violated: "**violated**",
   met: "met",
   "not-met": "**not met**",

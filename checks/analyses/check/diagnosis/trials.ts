@@ -125,7 +125,7 @@ export class Trials {
     if (report === null) return { kind: "invalid" };
 
     const { verdict, property, states, stopped } = report;
-    if (verdict === "invalid-model") return { kind: "invalid" };
+    if (verdict === "invalid-model" || verdict === "nothing-found") return { kind: "invalid" };
     if (verdict === "budget-exceeded") {
       this.#isOutOfResources ||= stopped !== "states" && stopped !== "depth";
       return { kind: "unfinished", states };

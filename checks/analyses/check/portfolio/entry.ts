@@ -2,6 +2,7 @@
  * The only module through which `check` reaches lemmas and simulation. It loads them on demand, so
  * that a short check starts no slower. The browser bundle replaces it with `browser.ts`.
  */
+import type { Model } from "../../../../models/language/protocol.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import type { LemmaRequest, SimulationRequest } from "../method-request.ts";
 import type { InternalCheckOptions } from "../options.ts";
@@ -57,3 +58,8 @@ export const checkBySimulation = async (
   request: SimulationRequest,
 ): Promise<InstanceResult> =>
   (await import("./simulation-check.ts")).refuteBySimulation(task, request);
+
+export const checkBySample = async (
+  model: Model,
+  options: InternalCheckOptions,
+): Promise<CheckReport> => (await import("../sample.ts")).sampleScenario(model, options);
