@@ -67,6 +67,11 @@ export const valueOfQuantity = (quantity: Quantity, valueOf: (name: string) => n
     ? Math.ceil(valueWithQuotients(quantity.top, quantity, valueOf) / quantity.bottom) + 0
     : Math[quantity.kind](...quantity.of.map((part) => valueOfQuantity(part, valueOf)));
 
+export const isSatisfied = (comparison: Comparison, valueOf: (name: string) => number): boolean => {
+  const value = valueWithQuotients(comparison.term, comparison, valueOf);
+  return comparison.isEquation ? value === 0 : value >= 0;
+};
+
 const TOKEN = /\d+(?:\.\d+)?|(?:[Mm]ath\.)?[\p{L}_]\w*|[<>=]=|&&|\/\/|\S/gu;
 const MAX_TOKENS = 200;
 /** The largest number in a formula, chosen so that products of coefficients stay exact. */

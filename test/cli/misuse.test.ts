@@ -60,7 +60,7 @@ describe("wrong usage exits with 2 and a one-line error", () => {
     [["check", "x", "--param", "rms"], '--param: expected NAME=VALUE, actual "rms"'],
     [
       ["check", "x", "--method", "guess"],
-      '--method: expected one of search, composition, abstraction, lemmas, actual "guess"',
+      '--method: expected one of search, composition, abstraction, lemmas, simulation, actual "guess"',
     ],
     [["check", "x", "--method", "search", "--method", "search"], "--method is given twice"],
     [

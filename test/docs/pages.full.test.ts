@@ -9,12 +9,8 @@ import { Project } from "./project.ts";
 /** The pages of a sequence run in one project, since later pages continue the files of earlier ones. */
 const SEQUENCES = [
   ["SKILL.md"],
-  [
-    "docs/reference/verdicts.md",
-    "docs/design/counterexamples.md",
-    "docs/design/random-runs.md",
-    "docs/design/exporting.md",
-  ],
+  ["docs/reference/verdicts.md", "docs/design/counterexamples.md", "docs/design/exporting.md"],
+  ["docs/design/random-runs.md"],
   ["docs/design/thinking.md"],
   ["docs/design/debugging.md", "docs/design/doubting-a-pass.md", "docs/design/debugging-tools.md"],
   ["docs/design/diagrams.md"],

@@ -29,6 +29,8 @@ import type { InternalCheckOptions } from "./options.ts";
 import { EMPTY_CHECK_REPORT, withSkipped } from "./report.ts";
 import { missingProperties } from "./unexercised/properties.ts";
 
+const NO_STEP = "no schedule has taken a step";
+
 /** @throws UsageError if an option needs a search. */
 export const sampleScenario = async (
   model: Model,
@@ -61,9 +63,10 @@ export const sampleScenario = async (
   if (isAborted(signal)) return { ...report, verdict: "budget-exceeded", stopped: "interrupt" };
   if (deadline.isPast) return { ...report, verdict: "budget-exceeded", stopped: "time" };
 
-  const vacuity = obligationsOf({ instance, properties, options }).flatMap(
+  const impossible = obligationsOf({ instance, properties, options }).flatMap(
     ({ decides, isImpossible, vacuity }) => (decides && isImpossible ? vacuity! : []),
   );
+  const vacuity = [...impossible, ...(simulated.coverage.longest === 0 ? [NO_STEP] : [])];
   if (vacuity.length > 0) return { ...report, verdict: "vacuous", vacuity };
 
   // A simulation takes the list of the properties that are not skipped for the user's selection.
@@ -95,10 +98,8 @@ const runSchedules = async (
   properties: readonly string[] | undefined,
 ): Promise<SimulateReport> => {
   const { seek, onProgress } = options;
-  const written = model.scenarios[scenario];
   const settings: SimulateOptions = {
     ...selectionOf(options),
-    ...(written && picked(written, "seed", "runs", "steps")),
     ...picked(options, "probeProperties", "timeout", "maxMemory", "signal"),
     ...(properties && { properties }),
     onRuns: (done, seconds) => {

@@ -1,7 +1,9 @@
-/** Turns a scenario's fields `method` and `skip` into options of `check`. */
+/** Turns a scenario's field `method`, and those that go with it, into options of `check` and `simulate`. */
 import type { Model } from "../../../models/language/protocol.ts";
+import { picked, withoutUndefined } from "../../base/values.ts";
 import { chosenScenario } from "../../model/validation/named.ts";
 import { validateParts } from "../../model/validation/parts.ts";
+import type { SimulateOptions } from "../../results/simulate-report.ts";
 import { type InternalCheckOptions, needsGlobalStates } from "./options.ts";
 
 /**
@@ -23,6 +25,13 @@ export const withScenarioMethod = (
   // `fastest` has nothing to add, and would refuse a pass that names an assumption.
   const { fastest: _, ...options } = given;
   return { ...options, method, ...((given.properties ?? given.bug) === undefined && { skip }) };
+};
+
+/** Adds the scenario's `seed`, `runs` and `steps` to the options of a simulation that lack them. */
+export const withScenarioSample = (model: Model, given: SimulateOptions): SimulateOptions => {
+  validateParts(model);
+  const scenario = model.scenarios[chosenScenario(model, given)];
+  return { ...(scenario && picked(scenario, "seed", "runs", "steps")), ...withoutUndefined(given) };
 };
 
 type MethodOptions = Pick<InternalCheckOptions, "scenario" | "bug" | "method">;

@@ -110,8 +110,21 @@ const searchAdvice = (report: CheckReport, remedies?: Remedies): readonly string
     ...compositionAdvice(report),
     ...lemmaAdvice(report, remedies?.lemmaTrial, remedies?.lemmaCommand),
     ...(remedies ? remediesOf(report, remedies) : []),
+    ...(report.method === "search" && canFail(report) && remedies?.simulateCommand !== null
+      ? [adviceItem(sampleAdvice(report.scenario), `${SAMPLE_LINE},`)]
+      : []),
   ];
 };
+
+/** After an error in its first steps, a report lists no properties. */
+const canFail = ({ properties }: CheckReport): boolean =>
+  properties.length === 0 || properties.some(({ kind }) => !isWitnessKind(kind));
+
+/** The line that makes a scenario a sampled one. */
+export const SAMPLE_LINE = 'method: "simulation", seed: 1, runs: 10_000';
+
+const sampleAdvice = (scenario: string): string =>
+  `to keep this size in your tests, let check take a sample of its runs. Set in scenario ${scenario}`;
 
 const compositionAdvice = ({ method, properties }: CheckReport): readonly string[] => {
   const reasons = properties.flatMap(({ reason }) => reason ?? []);
@@ -178,7 +191,7 @@ const retryStep = (reason: string, checked: readonly string[]): NextStep => {
 };
 
 const ASK_FOR_DIAGNOSIS =
-  "a check that is stopped by a limit, such as --max-states 100000, says why it does not finish";
+  "a check that is stopped by a limit, such as --timeout 60s, says why it does not finish";
 
 const parametersOption: ParameterLine = (parameters) => {
   const fields = Object.entries(parameters).map(([name, value]) => `${name}: ${value}`);
@@ -217,13 +230,12 @@ const liesText = (share: number): string =>
 
 const remediesOf = (report: CheckReport, remedies: Remedies): readonly string[] => {
   const { canReduce, interchangeable, canCountVotes, reduceCommand, simulateCommand } = remedies;
-  const canFail = report.properties.some(({ kind }) => !isWitnessKind(kind));
   return [
     ...(canReduce ? [adviceItem(REDUCE, reduceCommand)] : []),
     ...(remedies.canAbstract === true ? [adviceItem(ABSTRACT)] : []),
     ...(canCountVotes ? [adviceItem(COUNT_VOTES)] : []),
     ...(interchangeable.length > 0 ? [adviceItem(symmetryText(interchangeable))] : []),
-    ...(simulateCommand !== null && canFail ? [adviceItem(SIMULATE, simulateCommand)] : []),
+    ...(simulateCommand !== null && canFail(report) ? [adviceItem(SIMULATE, simulateCommand)] : []),
   ];
 };
 

@@ -4,7 +4,7 @@ import { commandLine, counted, listed, nonEmptyTexts } from "../../base/text.ts"
 import { isSampledComposition } from "../../results/assumptions.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import { CONCLUSIONS, isPassVerdict, isSampledPass } from "../../results/conclusion.ts";
-import { adviceParts } from "../check/advice-text.ts";
+import { adviceParts, SAMPLE_LINE } from "../check/advice-text.ts";
 import { withoutDetails } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";
 import { unexercisedParts } from "../check/unexercised-text.ts";
@@ -165,7 +165,7 @@ const nextAfterFailure = (result: CheckResult, command: string): NextStep => {
   if (isUnfinished(result))
     return (
       adviceParts(result).next ?? {
-        text: "check it alone, without the limit:",
+        text: `${result.method === "search" ? `set ${SAMPLE_LINE} in its scenario, or ` : ""}check it alone, without the limit:`,
         lines: [result.schedules ? command : `${command} --fastest`],
       }
     );

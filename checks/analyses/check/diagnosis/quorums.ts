@@ -3,18 +3,38 @@
  * cheaper with a quorum of one, but that is another protocol, and its verdict says nothing.
  */
 import type { Model } from "../../../../models/language/protocol.ts";
+import { isSatisfied, parseComparisons } from "../../../base/arithmetic.ts";
+import { orNull } from "../../../base/values.ts";
 import type { Instance } from "../../../model/instance.ts";
-import { sizeReaderOf } from "../../../model/instance/thresholds.ts";
+import { sizeNamesOf, sizeParametersOf, sizeReaderOf } from "../../../model/instance/thresholds.ts";
 
-const QUORUM_NAME = /quorum|threshold|majority/i;
+/** Also matches the number of tolerated faults, from which rules compute quorums such as 2f + 1. */
+const QUORUM_NAME = /quorum|threshold|majority|tolera|^[fqt]$/i;
 
 /** Rules are opaque, so a quorum is recognised by its name, or as one of the `thresholds`. */
 const isQuorum = (model: Model, parameter: string): boolean =>
-  QUORUM_NAME.test(parameter) || Object.hasOwn(model.thresholds ?? {}, parameter);
+  (QUORUM_NAME.test(parameter) && !Object.values(sizeParametersOf(model)).includes(parameter)) ||
+  Object.hasOwn(model.thresholds ?? {}, parameter);
+
+/** Whether the size meets the model's `resilience`, and its `predicts` expects no violation. */
+const isResilient = ({ model, parameters }: Instance): boolean => {
+  if (orNull(() => model.predicts?.(parameters)) === "violated") return false;
+
+  const { resilience } = model;
+  const readSize = sizeReaderOf(model);
+  // A condition may distinguish the f actual faults from the t tolerated ones.
+  const names = new Map([["f", "t"], ...sizeNamesOf(model)]);
+  const comparisons =
+    resilience === undefined ? null : orNull(() => parseComparisons(resilience, names));
+  return (comparisons ?? []).every((comparison) =>
+    isSatisfied(comparison, (variable) => readSize(parameters, variable)),
+  );
+};
 
 /**
- * Whether `smaller` has no larger share of faulty nodes than `original`, and keeps each quorum that
- * was given as a number. Such a quorum fits only one number of nodes, which must stay as well.
+ * Whether `smaller` has no larger share of faulty nodes than `original`, is as resilient, and keeps
+ * each quorum that was given as a number. Such a quorum fits only one number of nodes, which must stay
+ * as well.
  * @param given the names of the parameters that are not left to their defaults.
  */
 export const keepsQuorums = (
@@ -27,6 +47,7 @@ export const keepsQuorums = (
   const faultyShareOf = ({ parameters }: Instance): number =>
     readSize(parameters, "t") / readSize(parameters, "n");
   if (faultyShareOf(smaller) > faultyShareOf(original)) return false;
+  if (isResilient(original) && !isResilient(smaller)) return false;
 
   return given
     .filter((name) => typeof original.parameters[name] === "number" && isQuorum(model, name))

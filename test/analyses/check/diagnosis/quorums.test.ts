@@ -62,3 +62,18 @@ it("the share of faulty nodes does not rise", async () => {
   const { largest } = await diagnosisOf(changingViews({ nodes: 8, crashes: 2 }));
   expect(largest?.parameters).toMatchObject({ nodes: 4, crashes: 1 });
 });
+
+it.for<Partial<Model>>([
+  { resilience: "n > 2t + 2" },
+  {
+    predicts: ({ nodes, crashes }) =>
+      Number(nodes) > 2 * Number(crashes) + 2 ? "holds" : "violated",
+  },
+])("a smaller scenario meets the model's own condition: %o", async (condition) => {
+  const { largest } = await diagnosisOf({
+    ...changingViews({ nodes: 8, crashes: 2 }),
+    ...condition,
+  });
+  const { nodes = 8, crashes = 2 } = largest!.parameters;
+  expect(nodes).toBeGreaterThan(2 * crashes + 2);
+});
