@@ -13,8 +13,11 @@ const STOP_REASONS = {
   heap: "it keeps allocating memory, and has not returned",
 };
 
+/** Begins the message for a search that was busy with many calls, rather than with an endless one. */
+export const OVERRUN = "one step was too large";
+
 const overrunText = (stopped: StuckCall["stopped"]): string =>
-  `one step was too large to end soon after the ${stopped === "time" ? "timeout" : "interrupt"}`;
+  `${OVERRUN} to end soon after the ${stopped === "time" ? "timeout" : "interrupt"}`;
 
 /**
  * The error for a call of the user's code that the watchdog has terminated. The call might have

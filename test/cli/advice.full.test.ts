@@ -80,7 +80,10 @@ describe("a check that runs out of budget", () => {
     const file = counters("flood", { guard: "true", scenario });
     const { out } = await strategosHere(["check", file, "--max-depth=12"]);
     expect(out).toMatch(/cannot finish[^]*next .*a trial finishes[^]*limits: \{ Tick: 3 \},\n$/);
-    expect(itemsIn(out)).toEqual([expect.stringContaining("strategos simulate")]);
+    expect(itemsIn(out)).toEqual([
+      expect.stringContaining("strategos simulate"),
+      expect.stringContaining('method: "simulation"'),
+    ]);
   });
 
   it("recommends counting votes only where they are delivered one by one", async () => {
@@ -95,7 +98,7 @@ describe("a check that runs out of budget", () => {
     const choices =
       "--scenario nobody-crashes --bug decides-on-first-vote --property atomicity --param participants=4";
     const advice = await adviceOf("two-phase-commit", ...choices.split(" "), "--max-states=9");
-    expect(advice.at(-1)?.split(": ").at(-1)).toBe(
+    expect(advice.at(-2)?.split(": ").at(-1)).toBe(
       `npx strategos simulate two-phase-commit ${choices}`,
     );
   });

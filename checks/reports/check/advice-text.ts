@@ -2,6 +2,7 @@
 import type { Advice } from "../../analyses/check/advice.ts";
 import { grouped, listed } from "../../base/text.ts";
 import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
+import { OVERRUN } from "../../model/stuck.ts";
 import type { CheckReport, Coverage, UnboundedChannel } from "../../results/report.ts";
 import type { Ending, NextStep } from "../render/ending.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
@@ -116,9 +117,9 @@ const searchAdvice = (report: CheckReport, remedies?: Remedies): readonly string
   ];
 };
 
-/** After an error in its first steps, a report lists no properties. */
-const canFail = ({ properties }: CheckReport): boolean =>
-  properties.length === 0 || properties.some(({ kind }) => !isWitnessKind(kind));
+/** Whether random runs could find a violation. After an overrun, a report lists no properties. */
+const canFail = ({ properties, problem }: CheckReport): boolean =>
+  problem?.message.startsWith(OVERRUN) ?? properties.some(({ kind }) => !isWitnessKind(kind));
 
 /** The line that makes a scenario a sampled one. */
 export const SAMPLE_LINE = 'method: "simulation", seed: 1, runs: 10_000';

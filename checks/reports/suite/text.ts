@@ -122,7 +122,7 @@ export const dotReporter = (again: RerunCommand, verbose = false): Reporter => (
 const MARKS: Readonly<Record<Conclusion, string>> = {
   passed: paint("good", "·"),
   failed: paint("bad", "x"),
-  vacuous: paint("doubtful", "?"),
+  vacuous: paint("bad", "x"),
   invalid: paint("bad", "!"),
   incomplete: paint("doubtful", "?"),
 };

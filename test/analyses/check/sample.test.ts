@@ -17,7 +17,13 @@ import {
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({ nodes: int(0, 9), top: int(0, 99) }),
-  roles: { counter: { state: S.Struct({ count: int(0, 99) }), requests: { Add: {}, Wrap: {} } } },
+  roles: {
+    counter: {
+      state: S.Struct({ count: int(0, 99) }),
+      durable: [],
+      requests: { Add: {}, Wrap: {} },
+    },
+  },
 });
 const counts = observe({ counter: ({ count }) => count });
 
@@ -122,7 +128,7 @@ describe("a sample is no pass", () => {
   it.for<[string, Model]>([
     ["unmet-witness", sampled({ parameters: { nodes: 2, top: 1 } })],
     ["unsampled-property", sampled({}, UNTESTABLE)],
-    ["unsampled-fault", sampled({ faults: { drop: 1 } })],
+    ["unsampled-fault", sampled({ faults: { restart: 1 } })],
   ])("with the caveat %s, until the scenario accepts it", async ([kind, subject]) => {
     expect((await check(subject)).refused).toMatchObject([{ kind, conclusion: "incomplete" }]);
     await expect(assertHolds(subject)).rejects.toThrow(kind);
