@@ -7,15 +7,19 @@ import type { Tables } from "../../engine/states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Problem } from "../../results/report.ts";
+import type { Interned } from "../../semantics/network/envelopes.ts";
+import type { PlainPath } from "../../semantics/traces/counterexample.ts";
 import { problemFieldsOf } from "../../semantics/traces/failure.ts";
 import { findLoyalFailure } from "../../semantics/traces/round-failure.ts";
-import { failureAlong, soughtLike } from "../check/failure-along.ts";
+import { failureAlong, failureOfRun, soughtLike } from "../check/failure-along.ts";
 
-/** A schedule, with the tables that its ids refer to. */
-export interface FailingSchedule {
-  readonly tables: Tables;
-  readonly path: Path;
-}
+/**
+ * A schedule, with the tables that its ids refer to. A list of the interpreter's actions ends with
+ * the action that fails, or that leads to the state on which a property fails.
+ */
+export type FailingSchedule =
+  | { readonly tables: Tables; readonly path: Path }
+  | { readonly interned: Interned; readonly path: PlainPath };
 
 /** Returns the fields of a `Problem` that describe its run; none if the error is not in `run`. */
 export const traceScheduleFailure = (
@@ -26,7 +30,11 @@ export const traceScheduleFailure = (
 ): Partial<Problem> => {
   const sought = soughtLike(error, properties);
   const failure =
-    findLoyalFailure(instance, sought) ?? (run && failureAlong(run.tables, run.path, sought, true));
+    findLoyalFailure(instance, sought) ??
+    (run &&
+      ("tables" in run
+        ? failureAlong(run.tables, run.path, sought, true)
+        : failureOfRun(run.interned, run.path, sought, true, [])));
   return failure === null ? {} : problemFieldsOf(failure);
 };
 

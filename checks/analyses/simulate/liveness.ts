@@ -7,6 +7,7 @@ import type { Within } from "../../../models/language/protocol.ts";
 import { areEqual, getOrCreate } from "../../base/collections.ts";
 import { endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import { withFewestLies } from "../../semantics/traces/fewest-lies.ts";
 import { endOf } from "../../semantics/traces/replay.ts";
 import { roundLivenessTrace } from "../../semantics/traces/round-liveness.ts";
 import { isFault } from "../../semantics/actions.ts";
@@ -24,7 +25,6 @@ import { letterOf, propertyPredicatesOf } from "../../model/temporal/property.ts
 import type { Counterexample } from "../../results/report.ts";
 import { FormulaMonitor } from "./formula-monitor.ts";
 import type { WalkedPath, PathWalker } from "./walker.ts";
-import { withFewestLies } from "../../engine/states/shadows.ts";
 
 /**
  * Whether a liveness property would hold if the run stayed in its current state forever. Null if
@@ -129,10 +129,11 @@ export class LivenessChecker {
     // The engine's path includes the steps of an honest copy of each traitor, which serves only to
     // tell lies from true messages. Converting the path to a trace drops those steps. The trace is
     // then replayed, as by the command `replay`.
-    const run = endOf(this.#interpreter, this.#walker.traceOf(withFewestLies(tables, path)));
+    const run = endOf(this.#interpreter, this.#walker.traceOf(path));
     const loop = checker.isOutside(path.moments.at(-1)!.columns) ? null : undefined;
     const ending = endingOf(this.#interpreter, this.property, run, loop);
-    return ending && (() => livenessTrace(this.#interpreter, run, selection, ending));
+    const labelled = () => withFewestLies(this.#interpreter, run);
+    return ending && (() => livenessTrace(this.#interpreter, labelled(), selection, ending));
   }
 
   #isTriggered({ before, columns }: RunState): boolean {

@@ -1,7 +1,7 @@
 /** Runs a few short random schedules, for analyses that need some of a model's reachable steps. */
 import { attempt } from "../../base/errors.ts";
 import { Random } from "../../base/random.ts";
-import type { Tables } from "../../engine/states/tables.ts";
+import { type Tables, tablesWithSampledLies } from "../../engine/states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
 import { drawSchedule } from "./draw.ts";
 import { PathWalker } from "./walker.ts";
@@ -14,7 +14,13 @@ export const sampleSchedules = (
   { seed, runs, steps }: Readonly<Record<"seed" | "runs" | "steps", number>>,
   isOver: () => boolean,
 ): Tables => {
-  const walker = new PathWalker(instance, []);
+  // Without rounds, a simulation never lists forgeries, so there may be far too many to list here.
+  const drawsLies = instance.traitors > 0 && !instance.inRounds;
+  const walker = new PathWalker(
+    instance,
+    [],
+    drawsLies ? tablesWithSampledLies(instance) : undefined,
+  );
   for (let run = 1; run <= runs && !isOver(); run++) {
     const drawing = { random: new Random(seed, run), steps: Math.min(steps, MAX_STEPS) };
     // Errors are ignored: these runs must not change a verdict.

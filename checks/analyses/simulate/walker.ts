@@ -71,10 +71,13 @@ export class PathWalker {
   readonly #replayer: Replayer<Path>;
   #latest: Pick<WalkedPath, "initial" | "moves"> | null = null;
 
-  constructor(instance: Instance, properties: readonly CheckedProperty[]) {
+  constructor(
+    instance: Instance,
+    properties: readonly CheckedProperty[],
+    tables: Tables = tablesOf(instance, readsHistory(instance, properties)),
+  ) {
     this.instance = instance;
     this.properties = properties;
-    const tables = tablesOf(instance, readsHistory(instance, properties));
     // A traitor's message is a lie only if a loyal node would have sent something else. So use
     // `countingTables`, which also simulate a loyal copy of each traitor.
     const identifiesLies = instance.inRounds || instance.traitors > 0;

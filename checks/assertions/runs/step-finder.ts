@@ -1,7 +1,16 @@
 /** Finds the actions of one global state that a written step selects, or why there is none. */
+import { COPY_FIELD } from "../../../models/language/counted-votes.ts";
 import { equal } from "../../../models/language/protocol.ts";
 import { range } from "../../base/collections.ts";
-import { attempt, catchError, InvalidModel, UsageError } from "../../base/errors.ts";
+import {
+  attempt,
+  catchError,
+  InvalidModel,
+  OutsideSchema,
+  unlessThrows,
+  UsageError,
+} from "../../base/errors.ts";
+import { shapesIn, structFields } from "../../model/schema/shape.ts";
 import { inline } from "../../reports/trace/literal.ts";
 import { type Action, isFault } from "../../semantics/actions.ts";
 import type { Interpreter } from "../../semantics/interpreter/interpreter.ts";
@@ -33,6 +42,7 @@ export class StepFinder {
   readonly #interpreter: Interpreter;
   readonly #world: GlobalState;
   #listed: readonly Candidate[] | undefined;
+  #listedWithoutLies: readonly Candidate[] | undefined;
 
   constructor(interpreter: Interpreter, world: GlobalState) {
     this.#interpreter = interpreter;
@@ -45,10 +55,21 @@ export class StepFinder {
   }
 
   /**
+   * Like `enabled`, for an error message. Forgeries with signatures may be far too many to list, so
+   * they are left out unless a step has needed their list.
+   */
+  suggestions(): readonly Action[] {
+    const hasLies = this.#listed !== undefined || this.#interpreter.instance.signatures.isEmpty;
+    return this.#distinct(hasLies ? this.#candidates : this.#withoutLies).map(
+      ({ action }) => action,
+    );
+  }
+
+  /**
    * Lists the deliveries and discards that involve no fault or traitor, and that have an effect.
    */
   deliveries(): readonly Action[] {
-    const plain = this.#candidates.filter(
+    const plain = this.#withoutLies.filter(
       ({ action, full }) => ["deliver", "discard"].includes(full.kind) && !isFault(action),
     );
     const hasEffect = (action: Action): boolean => {
@@ -100,10 +121,47 @@ export class StepFinder {
   }
 
   get #candidates(): readonly Candidate[] {
-    this.#listed ??= candidateActions(this.#interpreter, this.#world).map((action) =>
-      this.#describe(action),
+    return (this.#listed ??= this.#list());
+  }
+
+  get #withoutLies(): readonly Candidate[] {
+    return (this.#listedWithoutLies ??= this.#list([]));
+  }
+
+  #list(lies?: readonly number[]): readonly Candidate[] {
+    const actions = candidateActions(this.#interpreter, this.#world, lies);
+    return actions.map((action) => this.#describe(action));
+  }
+
+  /**
+   * Returns candidates that include all that a step selects. A lie that is given whole is verified,
+   * and only a pattern that leaves fields open needs the list of all forgeries.
+   */
+  #candidatesFor(step: ScriptStep): readonly Candidate[] {
+    if (step.kind !== "forge") return this.#withoutLies;
+
+    const { instance, envelopes } = this.#interpreter;
+    const { tag = "", to, fields = {} } = step;
+    const receivers = instance.nodes.filter(
+      ({ id, tagNumber }) => (to ?? id) === id && tagNumber.has(tag),
     );
-    return this.#listed;
+    const lies = receivers.flatMap(({ index, tagNumber }) =>
+      this.#world.traitors.map((from) =>
+        unlessThrows(OutsideSchema, () =>
+          envelopes.intern(from, index, tagNumber.get(tag)!, fields),
+        ),
+      ),
+    );
+    if (!lies.every((lie) => lie !== null)) return this.#candidates;
+
+    // With optional fields, a whole message is also a pattern of longer ones.
+    const found = this.#list(lies).filter(({ action }) => action.said !== undefined);
+    const mayBeLonger = lies.some((lie) =>
+      shapesIn(envelopes.type(lie).shape)
+        .flatMap(structFields)
+        .some(({ name, optional }) => optional && name !== COPY_FIELD),
+    );
+    return found.length === 0 && mayBeLonger ? this.#candidates : found;
   }
 
   #describe(action: Action): Candidate {
@@ -117,7 +175,7 @@ export class StepFinder {
   #matches(step: ScriptStep): readonly Candidate[] {
     // The interpreter lists a crash in mid-step only in the variant that sends nothing.
     const listed = { ...step, crashAfterSending: step.crashAfterSending && [] };
-    const found = this.#candidates.filter(({ full }) => selectsStep(listed, full));
+    const found = this.#candidatesFor(step).filter(({ full }) => selectsStep(listed, full));
     if (!step.crashAfterSending?.length) return this.#distinct(found);
 
     const variants = found.flatMap(({ action }) => this.#withSends(action));

@@ -7,6 +7,7 @@ import {
   timingIn,
   disabledReductionsIn,
 } from "../../semantics/traces/counterexample.ts";
+import { withFewestLies } from "../../semantics/traces/fewest-lies.ts";
 import {
   violatesLiveness,
   canReach,
@@ -22,8 +23,8 @@ import {
 import { stepBetweenStored } from "../search/found.ts";
 import type { Search } from "../search/search.ts";
 import { strategyOf } from "../states/path-replayer.ts";
-import { pathArgument, type Path } from "../states/path.ts";
-import { withoutShadows, withShadows } from "../states/shadows.ts";
+import { pathArgument, spelledPathOf, type Path } from "../states/path.ts";
+import { withoutShadows } from "../states/shadows.ts";
 import { explainUnreachableGoal, type SearchedPart } from "./explain-unreachable.ts";
 import type { LivenessViolation } from "./result.ts";
 
@@ -112,23 +113,19 @@ export const counterexampleAlong = (
     }),
   };
 
-  // To recognise lies, `replay --path` also simulates what each traitor would do if it were loyal.
-  // Add the steps of those simulated nodes, so that the printed path can be replayed.
-  const replayPath = instance.traitors === 0 ? path : withShadows(tables, path);
-  const shown = withoutShadows(tables, replayPath ?? path);
+  const shown = withFewestLies(interpreter, withoutShadows(tables, path));
+  const pathOf = (): string | null => {
+    if (instance.traitors > 0) return spelledPathOf(tables, shown);
+    const hasIndices = !disabledReductionsIn(instance).without && !timingIn(instance).timing;
+    return hasIndices ? pathArgument(instance, path) : null;
+  };
 
   const mayBeEarlier = isPartial && path.actions.length > 0;
   const since = mayBeEarlier && !ending.trap?.wayOut ? "unknown" : "last";
   return {
     ...livenessTrace(interpreter, shown, selection, ending, continuesTrace ? "sought" : since),
     minimal: loop === undefined && !continuesTrace && !mayBeEarlier && instance.traitors === 0,
-    path:
-      replayPath === null ||
-      continuesTrace ||
-      disabledReductionsIn(instance).without ||
-      timingIn(instance).timing
-        ? null
-        : pathArgument(instance, replayPath),
+    path: continuesTrace ? null : pathOf(),
   };
 };
 

@@ -16,11 +16,12 @@ import {
   timingIn,
   disabledReductionsIn,
 } from "../../semantics/traces/counterexample.ts";
+import { withFewestLies } from "../../semantics/traces/fewest-lies.ts";
 import type { Replayer } from "../../semantics/traces/replayer.ts";
 import { strategyReplayer } from "../../semantics/traces/round-counterexample.ts";
 import { afterTurn } from "./successors.ts";
-import { type Path, pathArgument } from "./path.ts";
-import { withFewestLies, withoutShadows } from "./shadows.ts";
+import { type Path, pathArgument, spelledPathOf } from "./path.ts";
+import { withoutShadows } from "./shadows.ts";
 import type { Tables } from "./tables.ts";
 
 /**
@@ -50,10 +51,16 @@ export const replayerOf = (
   if (!instance.inRounds) {
     const interpreter = new Interpreter(instance, readsHistory(instance, properties), envelopes);
     const { traceOf, snapshots } = actionReplayer(interpreter);
+    const argumentOf = (path: Path): string | null =>
+      turns.counting && path.numbers === null ? spelledPathOf(tables, path) : pathOf(path);
     return {
-      traceOf: (path) => ({ ...replayPath(tables, path, traceOf), path: pathOf(path) }),
+      traceOf: (path) => ({ ...replayPath(tables, path, traceOf), path: argumentOf(path) }),
       snapshots: (path) => replayPath(tables, path, snapshots),
-      withFewestLies: (path) => withFewestLies(tables, path),
+      withFewestLies: (path) =>
+        replayPath(tables, path, (plain) => {
+          const labelled = withFewestLies(interpreter, plain);
+          return labelled === plain ? path : { ...path, ...labelled, numbers: null };
+        }),
     };
   }
 

@@ -6,6 +6,9 @@ import { hasStoreFaults } from "../../model/faults/store.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Relaxation } from "../../results/trace.ts";
 import type { Action } from "../../semantics/actions.ts";
+import type { Interned } from "../../semantics/network/envelopes.ts";
+import { type PlainPath, timingIn } from "../../semantics/traces/counterexample.ts";
+import { pathTextOf } from "../../semantics/traces/path-text.ts";
 import type { Start } from "./starts.ts";
 import { mayDifferFromRevision1 } from "../../model/faults/store-revision.ts";
 
@@ -15,7 +18,8 @@ export interface Path extends Pick<Start, "outcomes" | "columns" | "traitors"> {
   readonly actions: readonly Action[];
   /**
    * The index of each action among the actions enabled in its source state. Null if the path
-   * continues a given trace (`--from`), since that trace's actions have no indices.
+   * continues a given trace (`--from`), since that trace's actions have no indices, or if its lies
+   * were marked afterwards.
    */
   readonly numbers: readonly number[] | null;
 }
@@ -74,6 +78,15 @@ export const splitRelaxations = (
   });
   return { relaxed, path: parts.at(-1)! };
 };
+
+/**
+ * Formats a run of an asynchronous model for `replay --path`, with its lies spelled out. Returns null
+ * if the scenario's time settings are overridden, which a path cannot say.
+ */
+export const spelledPathOf = (interned: Interned, run: PlainPath): string | null =>
+  timingIn(interned.instance).timing === undefined
+    ? relaxationsText(interned.instance) + pathTextOf(interned, run)
+    : null;
 
 /** Formats a path for `replay --path`, such as `0.2.1`; null if its actions have no indices. */
 export const pathArgument = (

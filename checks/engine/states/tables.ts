@@ -16,6 +16,7 @@ import { MidSteps } from "../../semantics/actions.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { Forwarding } from "../../semantics/adversary/forwarding.ts";
 import { Menus } from "../../semantics/adversary/menus.ts";
+import { sampledForgeries } from "../../semantics/adversary/sampled-forgeries.ts";
 import { Fairness } from "../../semantics/fairness.ts";
 import { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { SignatureLearner } from "../../semantics/network/known-signatures.ts";
@@ -132,6 +133,13 @@ export const countingTables = (tables: Tables): Tables => {
   const counting = buildTables(tables, tables.history.isKept, true);
   const isSymmetric = tables.instance.scenario.symmetric === true && !tables.instance.inRounds;
   return isSymmetric ? { ...counting, symmetry: new Symmetry(counting) } : counting;
+};
+
+/** Creates empty tables in which traitors send only a few random messages of each type. */
+export const tablesWithSampledLies = (instance: Instance): Tables => {
+  const tables = tablesOf(instance, false);
+  const adversary = new Menus(instance, tables.envelopes, sampledForgeries(tables));
+  return buildTables({ ...tables, adversary }, false, false);
 };
 
 /** Returns tables that hide no rule call, although traitors have other ways to the same result. */

@@ -23,6 +23,13 @@ export const coalitionsOf = (population: Population): readonly ReadonlySet<numbe
   return Array.from(combinations(byRole), (members) => new Set(members.flat()));
 };
 
+/** Whether distinct nodes are one of the sets that `coalitionsOf` lists. */
+export const isCoalition = (population: Population, members: readonly number[]): boolean =>
+  members.length === population.traitors &&
+  candidatesOf(population).every(
+    ({ among, count }) => members.filter((member) => among.includes(member)).length === count,
+  );
+
 export const countCoalitions = (population: Population): number =>
   candidatesOf(population).reduce(
     (product, { among, count }) => product * choose(among.length, count),

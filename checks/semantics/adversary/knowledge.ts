@@ -3,6 +3,7 @@ import { CannotHappen } from "../../base/errors.ts";
 import type { Signatures, SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { EnvelopeTable, Interned } from "../network/envelopes.ts";
+import { whyUnforgeable } from "./forgeable.ts";
 
 /** The signed values that traitors have collected, keyed by `Signatures.keyOf`. */
 export type Knowledge = ReadonlyMap<string, SignedValue>;
@@ -35,20 +36,6 @@ export const derivableFrom = (
   signatures
     .withLookalikes(values)
     .flatMap((signed) => [signed, ...signatures.partsOfCertificate(signed)]);
-
-/** Describes the signatures that traitors lack to forge a message; null if none is missing. */
-export const missingSignaturesText = (
-  { instance, envelopes }: Interned,
-  traitors: ReadonlySet<number>,
-  sent: number,
-  holdsKey: (key: string) => boolean,
-): string | null => {
-  const { nodes, indexOf, signatures } = instance;
-  const { shape } = nodes[envelopes.receiver(sent)]!.receives[envelopes.tag(sent)]!;
-  const isTraitor = (id: string): boolean => traitors.has(indexOf.get(id)!);
-  const missing = signatures.missing(shape, envelopes.payload(sent), isTraitor, holdsKey);
-  return missing && signatures.lacking(missing);
-};
 
 /** The signatures of loyal nodes that traitors have collected in a synchronous run. */
 export class RoundKnowledge {
@@ -92,7 +79,7 @@ export class RoundKnowledge {
     const round = this.#sources.envelopes.round(envelope);
     const holdsKey = (key: string): boolean =>
       (this.#collected.get(key)?.since ?? Infinity) <= round;
-    const missing = missingSignaturesText(this.#sources, this.#traitors, envelope, holdsKey);
-    if (missing !== null) throw new CannotHappen(`it cannot happen: no traitor has the ${missing}`);
+    const reason = whyUnforgeable(this.#sources, this.#traitors, envelope, holdsKey);
+    if (reason !== null) throw new CannotHappen(`it cannot happen: ${reason}`);
   }
 }

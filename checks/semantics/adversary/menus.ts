@@ -36,6 +36,8 @@ export interface Speaker {
   readonly known: readonly number[];
 }
 
+export type ForgeryLister = typeof forgeriesBy;
+
 export type AdversaryMenus = Journalled & Pick<Menus, "menu" | "menuOf" | "widths">;
 
 export class Menus implements Journalled {
@@ -52,6 +54,7 @@ export class Menus implements Journalled {
   readonly widths = new Map<string, number>();
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
+  readonly #list: ForgeryLister;
   #size = 0;
   /**
    * Memo of the messages that a Byzantine node can send, keyed by sender, receiver, message type,
@@ -75,7 +78,8 @@ export class Menus implements Journalled {
     return new Set(signedShapesIn(shape).flatMap((signed) => signatures.schemasOf(signed)));
   });
 
-  constructor(instance: Instance, envelopes: EnvelopeTable) {
+  constructor(instance: Instance, envelopes: EnvelopeTable, list: ForgeryLister = forgeriesBy) {
+    this.#list = list;
     this.#instance = instance;
     this.#envelopes = envelopes;
   }
@@ -153,7 +157,7 @@ export class Menus implements Journalled {
   #forgeriesFor(receiver: Node, { traitors, known }: Speaker, tag?: number): readonly Forgery[] {
     const derive = (): readonly Forgery[] => {
       const collected = known.map((signature) => this.#envelopes.known(signature));
-      return forgeriesBy(traitors, collected, this.#instance, receiver, tag);
+      return this.#list(traitors, collected, this.#instance, receiver, tag);
     };
     // Without a `tag`, the caller wants forged messages of all types, which happens only for
     // synchronous models. There, each collected signature is interned once per receiver. So the ids

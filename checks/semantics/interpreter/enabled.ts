@@ -10,6 +10,7 @@
 import type { Instance, Node } from "../../model/instance.ts";
 import { FAULT_ACTIONS, FAULTS, isFaultOn } from "../../results/faults.ts";
 import { type Action, withChoice } from "../actions.ts";
+import { canForge } from "../adversary/forgeable.ts";
 import { forgeriesBy } from "../adversary/signing.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import { inputEvent, messageEvent } from "../network/events.ts";
@@ -33,13 +34,21 @@ export class EnabledActions {
   readonly #envelopes: EnvelopeTable;
   readonly #rules: RuleRunner;
   readonly #choices: OfferedLabels;
+  readonly #lieChoices: readonly number[] | undefined;
   readonly #accepts: Guard = (world, node, event) => this.#choices(world, node, event).length > 0;
 
   /**
    * @param choices lists the outcomes of a node's rule for an event. The default runs the rule
    * to find out; pass a memoised function to avoid that.
+   * @param lies the only messages of traitors to consider. By default, all forgeries are listed.
    */
-  constructor(instance: Instance, envelopes: EnvelopeTable, choices?: OfferedLabels) {
+  constructor(
+    instance: Instance,
+    envelopes: EnvelopeTable,
+    choices?: OfferedLabels,
+    lies?: readonly number[],
+  ) {
+    this.#lieChoices = lies;
     this.#instance = instance;
     this.#envelopes = envelopes;
     this.#rules = new RuleRunner(instance, envelopes);
@@ -282,6 +291,16 @@ export class EnabledActions {
     const senders = traitors.filter((from) => this.#isConnected(world, from, node));
     // Return early if no node is Byzantine: the message schemas may then be too large to enumerate.
     if (senders.length === 0) return [];
+
+    const envelopes = this.#envelopes;
+    const interned = { instance: this.#instance, envelopes };
+    if (this.#lieChoices !== undefined)
+      return this.#lieChoices.filter(
+        (lie) =>
+          envelopes.receiver(lie) === node.index &&
+          senders.includes(envelopes.sender(lie)) &&
+          canForge(interned, new Set(traitors), lie, (key) => known.has(key)),
+      );
 
     const forgeries = forgeriesBy(new Set(traitors), [...known.values()], this.#instance, node);
     return senders.flatMap((from) =>

@@ -18,8 +18,9 @@ import type { Input } from "../../model/instance/inputs.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { FAULTS, isFaultOn } from "../../results/faults.ts";
 import { isOptionalAction, type Action } from "../actions.ts";
+import { whyUnforgeable } from "../adversary/forgeable.ts";
 import { Forwarding } from "../adversary/forwarding.ts";
-import { learntFrom, missingSignaturesText } from "../adversary/knowledge.ts";
+import { learntFrom } from "../adversary/knowledge.ts";
 import { retransmits, type Transition } from "../fairness.ts";
 import {
   afterDelivery,
@@ -367,6 +368,8 @@ export class Interpreter {
     if (needsLink(subject, this.envelopes)) requireLinks(world, this.instance, [link]);
 
     if (message.votes !== null) {
+      // A traitor may join any vote that is in flight. A vote that only traitors cast is forged.
+      if (!this.rules.isVotedFor(world, subject)) this.#verifyIfForged(world, subject);
       const counted = this.rules.count(world, node, action, message.votes);
       if (counted instanceof Impossible) throw counted;
       if (kind === "discard") throw new NotEnabled(message.name, "enabled");
@@ -410,17 +413,20 @@ export class Interpreter {
     return fired;
   }
 
+  /** Returns whether a message is from a traitor. @throws Impossible if traitors cannot make it. */
+  #verifyIfForged({ traitors, known }: GlobalState, envelope: number): boolean {
+    if (!traitors.includes(this.envelopes.sender(envelope))) return false;
+    const reason = whyUnforgeable(this, new Set(traitors), envelope, (key) => known.has(key));
+    if (reason !== null) throw new Impossible(reason);
+    return true;
+  }
+
   /**
    * Removes a delivered message from the receiver's inbox. A traitor's message is forged on
-   * delivery and is in no inbox, so this only checks that the traitors can produce its signatures.
+   * delivery and is in no inbox, so it is only verified.
    */
   #withoutMessage(world: GlobalState, node: Node, envelope: number): GlobalState {
-    if (world.traitors.includes(this.envelopes.sender(envelope))) {
-      const has = (key: string): boolean => world.known.has(key);
-      const missing = missingSignaturesText(this, new Set(world.traitors), envelope, has);
-      if (missing !== null) throw new Impossible(`no traitor has the ${missing}`);
-      return world;
-    }
+    if (this.#verifyIfForged(world, envelope)) return world;
 
     const position = this.#indexInInbox(world, node, envelope);
     const rest = afterDelivery(world.inboxes[node.index]!, position, this.envelopes);

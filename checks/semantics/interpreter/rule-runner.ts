@@ -65,10 +65,11 @@ export class RuleRunner {
    * Lists the labels of the outcomes that a node's rule offers for an event; see `OfferedLabels`.
    */
   choices(world: GlobalState, node: Node, event: number): readonly (string | undefined)[] {
-    return this.#fireEvent(world, node, event).map(({ choice }) => choice);
+    return this.outcomes(world, node, event).map(({ choice }) => choice);
   }
 
-  #fireEvent(world: GlobalState, node: Node, event: number): readonly Fired[] {
+  /** Runs a node's rule for an event, and returns the effect of each outcome that it offers. */
+  outcomes(world: GlobalState, node: Node, event: number): readonly Fired[] {
     const subject = event >> 1;
     if (event === inputEvent(subject)) {
       const input = node.inputs[subject]!;
@@ -170,6 +171,13 @@ export class RuleRunner {
     const offered = this.#countAll(world, node, subject, votes);
     if (offered instanceof Impossible) return offered;
     return chosenAmong(offered, choice, this.#envelopes.type(subject).name);
+  }
+
+  /** Whether a counted vote, or the same vote of another voter, is in its receiver's inbox. */
+  isVotedFor({ inboxes }: GlobalState, vote: number): boolean {
+    const group = this.#voteGroups.of(vote);
+    const inbox = inboxes[this.#envelopes.receiver(vote)]!;
+    return inbox.some((other) => this.#voteGroups.of(other) === group);
   }
 
   #countAll(

@@ -30,11 +30,13 @@ export interface FailingPath {
 /**
  * Follows a path, skipping the actions that are not enabled, and looks for an error along the path,
  * in its last state, or one step beyond. Returns null if the error sought is not there.
+ * @param lies the only messages of traitors to try beyond the path; by default, all forgeries.
  */
 export const findFailingPath = (
   interpreter: Interpreter,
   given: PlainPath,
   sought: SoughtError,
+  lies?: readonly number[],
 ): FailingPath | null => {
   const actions: Action[] = [];
   const path = { ...given, actions };
@@ -55,12 +57,13 @@ export const findFailingPath = (
     const error = errorInState(interpreter, world, previous, sought);
     return error && { error, path, world, action: null };
   };
+  let listed: readonly Action[] | undefined;
+  const next = () => (listed ??= candidateActions(interpreter, world, lies));
+  const inState = () => inLastState() ?? inNextState(interpreter, path, world, next(), sought);
   // Properties of final states run rules too, so look for a failing step before blaming them.
   return isOfProperty(sought.rule)
-    ? (inLastState() ?? inNextState(interpreter, path, world, sought))
-    : (inNextStep(interpreter, path, world, sought) ??
-        inLastState() ??
-        inNextState(interpreter, path, world, sought));
+    ? inState()
+    : (inNextStep(interpreter, path, world, next(), sought) ?? inState());
 };
 
 /** Returns the state after an action, or the error in it; null if the action is not enabled. */
@@ -89,9 +92,10 @@ const inNextStep = (
   interpreter: Interpreter,
   path: PlainPath,
   world: GlobalState,
+  actions: readonly Action[],
   sought: SoughtError,
 ): FailingPath | null => {
-  for (const action of candidateActions(interpreter, world)) {
+  for (const action of actions) {
     const error = tryAction(interpreter, world, action);
     if (error instanceof InvalidModel && sought.matches(error))
       return { error, path, world, action };
@@ -103,9 +107,10 @@ const inNextState = (
   interpreter: Interpreter,
   path: PlainPath,
   world: GlobalState,
+  actions: readonly Action[],
   sought: SoughtError,
 ): FailingPath | null => {
-  for (const action of candidateActions(interpreter, world)) {
+  for (const action of actions) {
     const next = tryAction(interpreter, world, action);
     if (next === null || next instanceof InvalidModel) continue;
     const error = errorInState(interpreter, next, world, sought);
@@ -120,15 +125,18 @@ const inNextState = (
  * Lists the actions that are enabled or fail, and perhaps others that the interpreter refuses.
  * Listing runs rules, so here a rule that fails counts as enabled. Joint steps and file calls run
  * their rules regardless, so if they fail, the actions are listed without them.
+ * @param lies the only messages of traitors to consider; by default, all forgeries.
  */
 export const candidateActions = (
   { instance, envelopes, rules }: Interpreter,
   world: GlobalState,
+  lies?: readonly number[],
 ): readonly Action[] => {
   const enabled = new EnabledActions(
     instance,
     envelopes,
     (...event) => unlessThrows(InvalidModel, () => rules.choices(...event)) ?? [undefined],
+    lies,
   );
   const ofNodes = instance.nodes.flatMap(
     (node) =>

@@ -83,7 +83,7 @@ const actionsOfStep = (
 ): readonly Action[] => {
   if (step.action !== "restart") return [actionOfStep(interpreter, world, step)];
   const { index } = nodeNamed(interpreter.instance, step.node);
-  return candidateActions(interpreter, world).filter(
+  return candidateActions(interpreter, world, []).filter(
     ({ kind, node }) => kind === "restart" && node === index,
   );
 };

@@ -48,13 +48,12 @@ describe("passesFor", () => {
     const shape = (tag: string) => messages.find((one) => one.tag === tag)!.shape;
     const known = signatures.withLookalikes(signatures.within(shape(held[0]), held[1]));
     const keys = new Set(known.map(signatures.keyOf));
-    return (
-      signatures.missing(
-        shape(shown[0]),
-        shown[1],
+    return signatures.within(shape(shown[0]), shown[1]).every((signed) =>
+      signatures.canMake(
+        signed,
         () => false,
         (key) => keys.has(key),
-      ) === null
+      ),
     );
   };
 

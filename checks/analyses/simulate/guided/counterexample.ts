@@ -5,19 +5,15 @@ import { isPastDeadline, withDeadline } from "../../../base/replay-deadline.ts";
 import { StateChecker } from "../../../engine/evaluation/state-checker.ts";
 import { counterexampleAlong } from "../../../engine/liveness/counterexample.ts";
 import { replayerOf } from "../../../engine/states/path-replayer.ts";
-import {
-  type NumberedAction,
-  type Path,
-  pathFrom,
-  pathArgument,
-} from "../../../engine/states/path.ts";
-import { withShadows } from "../../../engine/states/shadows.ts";
+import { type NumberedAction, pathFrom, pathArgument } from "../../../engine/states/path.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { FAULT, UNFAIR } from "../../../engine/store/entries.ts";
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
 import { kindOf } from "../../../semantics/actions.ts";
+import type { PlainPath } from "../../../semantics/traces/counterexample.ts";
 import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
 import type { ExplainedViolation } from "../coverage.ts";
+import { explainRun } from "../explain-run.ts";
 import { isLivenessProperty, LivenessChecker } from "../liveness.ts";
 import { explainLasso, explainPath } from "../shrink.ts";
 import { nearestInTime, withMergedElapses } from "../timing.ts";
@@ -35,7 +31,7 @@ import type { ViolatingPath } from "./search.ts";
 export const explainViolatingPath = (
   explorer: Explorer,
   found: ViolatingPath,
-  confirm?: (tables: Tables, property: CheckedProperty, path: Path, loop?: number) => void,
+  confirm?: (tables: Tables, property: CheckedProperty, path: PlainPath, loop?: number) => void,
 ): ExplainedViolation => {
   const { tables, properties } = explorer;
   if (tables.instance.inRounds) return explainSynchronous(explorer, found);
@@ -43,6 +39,11 @@ export const explainViolatingPath = (
   const [initial = 0] = found.numbers;
   const { property, moves, ...lasso } = new Shrinker(explorer, found).shrink();
   const run = { ...lasso, path: pathFrom(explorer.starts[initial]!, initial, moves) };
+  if (tables.instance.traitors > 0 && !isLivenessProperty(property))
+    return explainRun(tables, properties, property, run.path, (shrunk) =>
+      confirm?.(tables, property, shrunk),
+    );
+
   confirm?.(tables, property, run.path, run.loop);
   if (isLivenessProperty(property)) {
     const bounds = new StateChecker(tables, []);
@@ -52,15 +53,12 @@ export const explainViolatingPath = (
     return { property: property.name, counterexample: { ...trace, minimal: false } };
   }
 
-  // To identify lies, `replay --path` runs a loyal copy (shadow) of each traitor. The printed path
-  // must include the steps of these copies.
-  const path = tables.instance.traitors === 0 ? run.path : withShadows(tables, run.path);
   const { traceOf, snapshots } = replayerOf(tables, properties);
   const options = { property, properties, minimal: false };
-  const trace = counterexampleOf({ traceOf, snapshots }, path ?? run.path, options);
+  const trace = counterexampleOf({ traceOf, snapshots }, run.path, options);
   return {
     property: property.name,
-    counterexample: { ...trace, path: path && pathArgument(tables.instance, path) },
+    counterexample: { ...trace, path: pathArgument(tables.instance, run.path) },
   };
 };
 

@@ -10,6 +10,9 @@ import { settles } from "../../../model/properties/evaluate.ts";
 import { NotReducible } from "../../../model/reductions.ts";
 import { Interpreter } from "../../../semantics/interpreter/interpreter.ts";
 import { Impossible } from "../../../semantics/interpreter/world.ts";
+import type { Interned } from "../../../semantics/network/envelopes.ts";
+import { VoteGroups } from "../../../semantics/network/votes.ts";
+import type { PlainPath } from "../../../semantics/traces/counterexample.ts";
 import {
   violatesLiveness,
   canReach,
@@ -17,7 +20,6 @@ import {
   MAX_FOLLOWING,
 } from "../../../semantics/traces/lasso-check.ts";
 import { UnreducedRun } from "../../../semantics/traces/unreduced.ts";
-import type { Path } from "../../states/path.ts";
 import type { Tables } from "../../states/tables.ts";
 
 /**
@@ -31,32 +33,34 @@ import type { Tables } from "../../states/tables.ts";
 export const confirmPath = (
   tables: Tables,
   property: CheckedProperty,
-  path: Path,
+  path: PlainPath,
   loop?: number,
 ): void => {
-  if (tables.instance.scenario.countsVotes !== true) return;
-
-  try {
-    if (isConfirmed(tables, property, path, loop)) return;
-  } catch (error) {
-    if (!(error instanceof Impossible || error instanceof InvalidModel)) throw error;
-  }
+  if (isRealRun(tables, tables.history.isKept, property, path, loop)) return;
   const reason = `the run found for ${property.name} is impossible if votes arrive one by one`;
   throw new NotReducible("countsVotes", reason);
 };
 
+/** Whether `confirmPath` accepts a path. */
+export const isRealRun = (...given: Parameters<typeof isConfirmed>): boolean => {
+  if (given[0].instance.scenario.countsVotes !== true) return true;
+  try {
+    return isConfirmed(...given);
+  } catch (error) {
+    if (error instanceof Impossible || error instanceof InvalidModel) return false;
+    throw error;
+  }
+};
+
 const isConfirmed = (
-  { instance, envelopes, history, voteGroups }: Tables,
+  { instance, envelopes }: Interned,
+  keepsHistory: boolean,
   property: CheckedProperty,
-  path: Path,
-  loop: number | undefined,
+  path: PlainPath,
+  loop?: number,
 ): boolean => {
-  const unreduced = new Interpreter(instanceWithout(instance, ["countsVotes"]), history.isKept);
-  const run = new UnreducedRun(
-    new Interpreter(instance, history.isKept, envelopes),
-    unreduced,
-    path,
-  );
+  const unreduced = new Interpreter(instanceWithout(instance, ["countsVotes"]), keepsHistory);
+  const run = new UnreducedRun(new Interpreter(instance, keepsHistory, envelopes), unreduced, path);
   run.advance(loop);
 
   const scope = propertyScope(property);
@@ -74,6 +78,7 @@ const isConfirmed = (
 
   // Reject a cycle that delivers a vote. The `countsVotes` reduction leaves a delivered vote in
   // flight, so the cycle may deliver the same vote forever, which a real run cannot.
+  const voteGroups = new VoteGroups(instance, envelopes);
   const repeated = path.actions.slice(loop);
   if (repeated.some(({ kind, subject }) => kind === "deliver" && voteGroups.of(subject) !== null))
     return false;
