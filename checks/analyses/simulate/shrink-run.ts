@@ -1,24 +1,30 @@
 /**
- * Shrinks a run that violates a safety property, on the reference interpreter. A candidate is a list
+ * Shrinks a run that violates a property, on the reference interpreter. A candidate is a list
  * of actions, and each traitor's message in it is verified when it is delivered, so no forgeries are
- * listed. The result is never longer than the run, and has no more faults or messages of traitors.
+ * listed. A liveness property must be violated without a cycle: by a prefix of the run, or because
+ * the run may stay in its last state forever.
  */
 import { distinctBy, groupedBy } from "../../base/collections.ts";
 import { ddmin } from "../../base/ddmin.ts";
 import { attempt, InvalidModel, OutsideSchema, unlessThrows } from "../../base/errors.ts";
 import { isPastDeadline } from "../../base/replay-deadline.ts";
-import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { type CheckedProperty, isTerminal } from "../../model/properties/checked-property.ts";
 import { compareBytes } from "../../model/schema/bytes.ts";
 import { actsOnMessage } from "../../results/constants.ts";
-import { type Action, isFault, isSameAction } from "../../semantics/actions.ts";
+import { type Action, isFault, isOptionalAction, isSameAction } from "../../semantics/actions.ts";
 import type { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { type GlobalState, Impossible } from "../../semantics/interpreter/world.ts";
 import { tryAction } from "../../semantics/traces/action-failure.ts";
+import type { PropertySelection } from "../../semantics/explanation/why.ts";
 import type { PlainPath } from "../../semantics/traces/counterexample.ts";
 import { withFewestLies } from "../../semantics/traces/fewest-lies.ts";
+import { endingOf, isBadPrefix } from "../../semantics/traces/lasso-check.ts";
+import { seesLostMessages } from "../../semantics/traces/lost-messages.ts";
 import { isSettledIn, isWithinBounds } from "../../semantics/traces/state-bounds.ts";
+import { isLivenessProperty } from "./liveness.ts";
 import { simplerValuesOf } from "./simpler-values.ts";
 import { nearestInTime, withMergedElapses } from "./timing.ts";
+import { endsRun } from "./walker.ts";
 
 /** Shrinking stops once it has tried this many steps, so its result is the same on any machine. */
 const MAX_STEPS = 60_000;
@@ -40,11 +46,11 @@ interface Played {
  */
 export const shrinkRun = (
   interpreter: Interpreter,
-  property: CheckedProperty,
+  selection: PropertySelection,
   run: PlainPath,
   isReal: (run: PlainPath) => boolean = () => true,
 ): PlainPath => {
-  const shrinker = new RunShrinker(interpreter, property, run, isReal);
+  const shrinker = new RunShrinker(interpreter, selection, run, isReal);
   shrinker.shorten();
 
   // A true message must stay as it is, so find the lies before changing any message.
@@ -54,9 +60,16 @@ export const shrinkRun = (
   return withFewestLies(interpreter, shrinker.run);
 };
 
+function* chain<T>(first: Iterable<T>, second: Iterable<T>): Generator<T> {
+  yield* first;
+  yield* second;
+}
+
 class RunShrinker {
   readonly #interpreter: Interpreter;
   readonly #property: CheckedProperty;
+  /** The safety properties at whose violation a replay would stop. */
+  readonly #deciding: readonly CheckedProperty[];
   readonly #start: PlainPath;
   readonly #isReal: (run: PlainPath) => boolean;
   #best: Played;
@@ -64,12 +77,13 @@ class RunShrinker {
 
   constructor(
     interpreter: Interpreter,
-    property: CheckedProperty,
+    { property, properties }: PropertySelection,
     run: PlainPath,
     isReal: (run: PlainPath) => boolean,
   ) {
     this.#interpreter = interpreter;
     this.#property = property;
+    this.#deciding = properties.filter((other) => endsRun(other) && !isLivenessProperty(other));
     this.#start = run;
     this.#isReal = isReal;
     this.#best = this.#replay(run);
@@ -194,6 +208,7 @@ class RunShrinker {
     const played = attempt(() => this.#play(actions, isLoose));
     if (played === null || played instanceof InvalidModel || !isBetter(played.actions))
       return false;
+    if (attempt(() => this.#violatesOtherFirst(played)) !== false) return false;
     if (!this.#isReal({ ...this.#start, actions: played.actions })) return false;
     this.#best = played;
     return true;
@@ -205,7 +220,10 @@ class RunShrinker {
     const failure = (problem: string) =>
       new Error(`the run found for "${this.#property.name}" ${problem} on replay`);
     for (let at = 0; !this.#isViolated(worlds); at++) {
-      if (at === actions.length) throw failure("does not violate it");
+      if (at === actions.length) {
+        if (this.#endsInViolation({ actions, worlds })) break;
+        throw failure("does not violate it");
+      }
       if (!isWithinBounds(this.#interpreter, worlds[at]!)) throw failure("leaves its bounds");
       try {
         worlds.push(this.#interpreter.take(worlds[at]!, actions[at]!).world);
@@ -229,7 +247,9 @@ class RunShrinker {
     const actions = best.actions.slice(0, shared);
     const worlds = best.worlds.slice(0, shared + 1);
 
-    for (const action of wanted.slice(shared)) {
+    const isOfEnd = isTerminal(this.#property) || isLivenessProperty(this.#property);
+    const completion = isLoose && isOfEnd ? this.#completionOf(worlds) : [];
+    for (const action of chain(wanted.slice(shared), completion)) {
       const world = worlds.at(-1)!;
       for (const variant of this.#variantsOf(world, action, isLoose)) {
         this.#steps++;
@@ -242,11 +262,56 @@ class RunShrinker {
         break;
       }
     }
-    return null;
+    return this.#endsInViolation({ actions, worlds }) ? { actions, worlds } : null;
+  }
+
+  /** Yields the steps that fairness demands of a growing run, while it is shorter than the best. */
+  *#completionOf(worlds: readonly GlobalState[]): Generator<Action> {
+    const interpreter = this.#interpreter;
+    const isDue = (world: GlobalState, action: Action): boolean => {
+      this.#steps++;
+      return (
+        !isOptionalAction(action, interpreter.envelopes) &&
+        interpreter.transition(world, action).changesState
+      );
+    };
+    for (let left = this.#best.actions.length - worlds.length; left > 0; left--) {
+      const world = worlds.at(-1)!;
+      const next = [...interpreter.enabled.faultFree(world)].find((it) => isDue(world, it));
+      if (next === undefined) return;
+      yield next;
+    }
   }
 
   #isViolated(worlds: readonly GlobalState[]): boolean {
+    if (isLivenessProperty(this.#property)) return isBadPrefix(this.#interpreter, this.#property, worlds);
     return isSettledIn(this.#interpreter, this.#property, worlds.at(-1)!, worlds.at(-2));
+  }
+
+  /** Whether a run violates a liveness property if it stays in its last state forever. */
+  #endsInViolation({ actions, worlds }: Played): boolean {
+    const interpreter = this.#interpreter;
+    const property = this.#property;
+    const last = worlds.at(-1)!;
+    if (!isLivenessProperty(property) || !isWithinBounds(interpreter, last)) return false;
+    // The search for a goal is short only where nothing is left to happen.
+    if (property.definition.kind === "alwaysPossible" && !interpreter.isQuiescent(last))
+      return false;
+
+    const run = { ...this.#start, actions };
+    const ending = endingOf(interpreter, property, run, actions.length, worlds);
+    return Boolean(ending) && !seesLostMessages(interpreter, last, property);
+  }
+
+  /** Whether a replay of the run would stop at the violation of another property. */
+  #violatesOtherFirst({ worlds }: Played): boolean {
+    return worlds.some((world, at) => {
+      if (world === this.#best.worlds[at]) return false;
+      const first = this.#deciding.find((property) =>
+        isSettledIn(this.#interpreter, property, world, worlds[at - 1]),
+      );
+      return first !== undefined && first !== this.#property;
+    });
   }
 
   /** Lists the actions that may stand for a recorded one, now that earlier steps have changed. */

@@ -64,6 +64,8 @@ class Labeller {
   readonly #interpreter: Interpreter;
   readonly #run: PlainPath;
   readonly #steps: ShadowSteps;
+  /** The messages for which a full search has failed. Their copies to other nodes get a short one. */
+  readonly #unexplained: number[] = [];
 
   constructor(interpreter: Interpreter, run: PlainPath) {
     this.#interpreter = interpreter;
@@ -86,7 +88,7 @@ class Labeller {
       const result = results[at + 1];
       if (result === undefined) break;
       if (this.#takesOptionsAway(action, result))
-        beam = fittest([...beam, ...this.#search(beam, world, null)]);
+        beam = fittest([...beam, ...this.#search(beam, world, null, true)]);
       beam = beam.map((candidate) => ({
         ...candidate,
         shadows: this.#follow(candidate.shadows, action, result),
@@ -149,7 +151,14 @@ class Labeller {
         return { ...candidate, shadows, truths: [...candidate.truths, truth] };
       });
     };
-    return fittest([...this.#search(beam, before, truthsAfter), ...beam]);
+
+    const { sender, hasSameContent } = this.#interpreter.envelopes;
+    const isCopy = this.#unexplained.some(
+      (other) => sender(other) === sender(action.subject) && hasSameContent(other, action.subject),
+    );
+    const next = fittest([...this.#search(beam, before, truthsAfter, isCopy), ...beam]);
+    if (next[0]!.truths.length === beam[0]!.truths.length) this.#unexplained.push(action.subject);
+    return next;
   }
 
   #worldAfter(before: GlobalState, action: Action): GlobalState | null {
@@ -183,13 +192,14 @@ class Labeller {
     beam: readonly Candidate[],
     world: GlobalState,
     goal: ((candidate: Candidate) => readonly Candidate[]) | null,
+    isShort: boolean,
   ): readonly Candidate[] {
     const most = beam[0]!.truths.length;
     const queue = new BucketQueue<Candidate>();
     const found: Candidate[] = [];
     const truthsByState = new Map<string, number>();
     const sent = new Set<number>();
-    let left = goal === null ? MAX_EXTRA : MAX_EXPANDED;
+    let left = MAX_EXPANDED;
     let maxCalls = this.#steps.calls + MAX_CALLS;
     const shorten = (): void => {
       left = Math.min(left, MAX_EXTRA);
@@ -208,6 +218,7 @@ class Labeller {
       else if (length === most) shorten();
     };
 
+    if (isShort) shorten();
     for (const candidate of beam) visit(candidate, most - candidate.truths.length);
     for (const [candidate, cost] of queue) {
       if (left-- === 0 || this.#steps.calls > maxCalls) break;
