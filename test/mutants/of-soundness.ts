@@ -222,7 +222,7 @@ export const SOUNDNESS: readonly Mutant[] = [
     name: "counted-runs-are-taken-for-real",
     class: "unsound verdict",
     file: "checks/engine/reductions/votes/confirm-path.ts",
-    find: "if (isConfirmed(tables, property, path, loop)) return;",
+    find: "if (isRealRun(tables, tables.history.isKept, property, path, loop)) return;",
     replace: "return;",
     tests: reductions,
   },

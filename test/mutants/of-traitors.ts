@@ -4,8 +4,74 @@ import type { Mutant } from "./mutant.ts";
 const ALONE: readonly string[] = ["test/semantics/adversary/traitors-without-rounds.test.ts"];
 const AND_FAULTS: readonly string[] = ["test/semantics/adversary/traitors-and-faults.test.ts"];
 const AT_RANDOM: readonly string[] = ["test/conform/random-traitors.full.test.ts"];
+const VERIFIED: readonly string[] = ["test/semantics/adversary/forgeable.test.ts"];
+const GIVEN: readonly string[] = ["test/analyses/simulate/given-lies.test.ts"];
 
 export const TRAITORS: readonly Mutant[] = [
+  {
+    name: "a-given-lie-may-use-any-signature",
+    class: "equality check skipped",
+    file: "checks/semantics/adversary/forgeable.ts",
+    find: "traitors.has(indexOf.get(id)!);",
+    replace: "indexOf.has(id);",
+    tests: VERIFIED,
+  },
+  {
+    name: "a-given-lie-uses-no-collected-signature",
+    class: "outcome dropped",
+    file: "checks/semantics/adversary/forgeable.ts",
+    find: "canMake(signed, isTraitor, holdsKey)",
+    replace: "canMake(signed, isTraitor, () => false)",
+    tests: VERIFIED,
+  },
+  {
+    name: "an-unchecked-certificate-may-be-empty",
+    class: "limit not enforced",
+    file: "checks/semantics/adversary/forgeable.ts",
+    find: "return votes.length > 0 && votes.length <= needed;",
+    replace: "return votes.length <= needed;",
+    tests: VERIFIED,
+  },
+  {
+    name: "equal-votes-may-have-any-numbers",
+    class: "order not canonical",
+    file: "checks/semantics/adversary/forgeable.ts",
+    find: "value: multisetOf(votes) })",
+    replace: "value })",
+    tests: VERIFIED,
+  },
+  {
+    name: "a-counted-lie-is-not-verified",
+    class: "cross-check dropped",
+    file: "checks/semantics/interpreter/interpreter.ts",
+    find: "if (!this.rules.isVotedFor(world, subject)) this.#verifyIfForged(world, subject);",
+    replace: "",
+    tests: VERIFIED,
+  },
+  {
+    name: "a-given-lie-is-not-verified",
+    class: "cross-check dropped",
+    file: "checks/semantics/interpreter/interpreter.ts",
+    find: "if (reason !== null) throw new Impossible(reason);",
+    replace: "",
+    tests: GIVEN,
+  },
+  {
+    name: "a-shadow-has-sent-every-message",
+    class: "lie not counted",
+    file: "checks/semantics/traces/shadow-steps.ts",
+    find: "if (!inbox.includes(envelope)) return null;",
+    replace: "if (!inbox.includes(envelope)) return shadows;",
+    tests: GIVEN,
+  },
+  {
+    name: "a-shrunk-run-leaves-the-bounds",
+    class: "limit not enforced",
+    file: "checks/analyses/simulate/shrink-run.ts",
+    find: "if (!isWithinBounds(this.#interpreter, next)) return null;",
+    replace: "",
+    tests: GIVEN,
+  },
   {
     name: "lies-of-different-senders-are-merged",
     class: "sender skipped",

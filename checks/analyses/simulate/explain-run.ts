@@ -31,7 +31,13 @@ export const explainRun = (
   const selection = { property, properties };
   const isLiveness = isLivenessProperty(property);
   const isReal = (candidate: PlainPath): boolean =>
-    isRealRun(interpreter, keepsHistory, property, candidate, isLiveness ? candidate.actions.length : undefined);
+    isRealRun(
+      interpreter,
+      keepsHistory,
+      property,
+      candidate,
+      isLiveness ? candidate.actions.length : undefined,
+    );
 
   // Counted votes add runs to the model. Shrinking must not turn a real run into one of those.
   let shrunk = shrinkRun(interpreter, selection, run);

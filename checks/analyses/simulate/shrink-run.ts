@@ -284,7 +284,8 @@ class RunShrinker {
   }
 
   #isViolated(worlds: readonly GlobalState[]): boolean {
-    if (isLivenessProperty(this.#property)) return isBadPrefix(this.#interpreter, this.#property, worlds);
+    if (isLivenessProperty(this.#property))
+      return isBadPrefix(this.#interpreter, this.#property, worlds);
     return isSettledIn(this.#interpreter, this.#property, worlds.at(-1)!, worlds.at(-2));
   }
 
