@@ -545,7 +545,7 @@ export const counterexampleFields = {
   path: defaulted(
     Text,
     null,
-    "Dot-separated indices for `replay --path`: the initial state, then each action.",
+    "The run for `replay --path`: the initial state, then each action, separated by dots.",
   ),
   /** Explains why the trace violates or meets its property; null in older traces. */
   why: defaulted(S.NullOr(struct<Why>(whyFields, "Why")), null),

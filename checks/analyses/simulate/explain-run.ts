@@ -19,7 +19,7 @@ import { shrinkRun } from "./shrink-run.ts";
  * @throws Error if the run cannot happen, or does not violate the property.
  * @throws InvalidModel if the model fails in the run.
  */
-export const explainRun = (
+export const explainActions = (
   { instance, envelopes }: Interned,
   properties: readonly CheckedProperty[],
   property: CheckedProperty,

@@ -1,7 +1,7 @@
 /** Everything that follows a known run works although its lies are far too many to list. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { explainRun } from "../../../checks/analyses/simulate/explain-run.ts";
+import { explainActions } from "../../../checks/analyses/simulate/explain-run.ts";
 import { traceScheduleFailure } from "../../../checks/analyses/simulate/failing-schedule.ts";
 import { sampleSchedules } from "../../../checks/analyses/simulate/sample-schedules.ts";
 import { simulationCaveatsOf } from "../../../checks/analyses/simulate/warnings.ts";
@@ -123,7 +123,7 @@ const setUp = (scenario = "five") => {
     decide: (node: number, value: string, note = 900) =>
       message(TRAITOR, node, "Decide", { proof: { value }, note }),
     explain: (name: string, ...actions: readonly Action[]) =>
-      explainRun(
+      explainActions(
         interpreter,
         properties,
         properties.find((it) => it.name === name)!,

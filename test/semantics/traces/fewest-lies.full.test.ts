@@ -1,6 +1,6 @@
 /** Tests the marking of lies in a given run, and its path, against the search for the fewest lies. */
 import { expect, it } from "vitest";
-import { explainRun } from "../../../checks/analyses/simulate/explain-run.ts";
+import { explainActions } from "../../../checks/analyses/simulate/explain-run.ts";
 import { groupedBy } from "../../../checks/base/collections.ts";
 import { check, follow } from "../../../checks/index.ts";
 import { allowedStarts, initialOutcomes } from "../../../checks/model/initial.ts";
@@ -40,7 +40,7 @@ it("finds as many lies in a minimal counterexample as the search has counted", a
     if (trace.lies > 0) seen.add("lie");
     if (trace.lies < liesIn(run)) seen.add("truth");
 
-    const { counterexample } = explainRun(interpreter, properties, violated, run);
+    const { counterexample } = explainActions(interpreter, properties, violated, run);
     expect(follow(model, counterexample.path!).trace, `model ${number}`).toEqual(counterexample);
   }
   expect(seen).toEqual(new Set(["lie", "truth"]));

@@ -13,7 +13,7 @@ import { kindOf } from "../../../semantics/actions.ts";
 import type { PlainPath } from "../../../semantics/traces/counterexample.ts";
 import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
 import type { ExplainedViolation } from "../coverage.ts";
-import { explainRun } from "../explain-run.ts";
+import { explainActions } from "../explain-run.ts";
 import { isLivenessProperty, LivenessChecker } from "../liveness.ts";
 import { explainLasso, explainPath } from "../shrink.ts";
 import { nearestInTime, withMergedElapses } from "../timing.ts";
@@ -40,7 +40,7 @@ export const explainViolatingPath = (
   const { property, moves, ...lasso } = new Shrinker(explorer, found).shrink();
   const run = { ...lasso, path: pathFrom(explorer.starts[initial]!, initial, moves) };
   if (tables.instance.traitors > 0 && !isLivenessProperty(property))
-    return explainRun(tables, properties, property, run.path, (shrunk) =>
+    return explainActions(tables, properties, property, run.path, (shrunk) =>
       confirm?.(tables, property, shrunk),
     );
 
