@@ -539,8 +539,8 @@ export const counterexampleFields = {
   ),
   /**
    * The argument for `replay --path`: the index of the initial state, then each action's index
-   * among the enabled actions in canonical order, joined by dots. Null if the trace has no such
-   * path, as when it comes from a log or the simulator.
+   * among the enabled actions in canonical order, joined by dots. A path that begins with `v4` names
+   * its actions instead. Null if the trace has no path, as when it comes from a log or the simulator.
    */
   path: defaulted(
     Text,
