@@ -100,6 +100,8 @@ export const addCounts = (sum: ScheduleCounts, more: ScheduleCounts): void => {
  */
 export interface SampledRuns extends Pick<SimulateReport, "stopped"> {
   readonly counts: ScheduleCounts;
+  /** The instance on whose reductions the result rests, if the runs have turned some off. */
+  readonly instance?: Instance;
   /**
    * A function that shrinks the violation and builds its counterexample; null if nothing was
    * violated.

@@ -21,6 +21,13 @@ const FAULT_WEIGHT = 1 / 4;
  */
 const STALLED = { chance: 0.3, weight: 1e-3 } as const;
 
+/** Draws the factor by which the weights of a node's actions are multiplied in a phase. */
+export const drawSpeed = (random: Random): number =>
+  random.next() < STALLED.chance ? STALLED.weight : 1;
+
+/** Draws the weight of a timer, request or fault for a phase. */
+export const drawRate = (random: Random): number => 2 ** (-RATE_BITS * random.next());
+
 export class Phase {
   readonly #run: GuidedRun;
   readonly #random: Random;
@@ -92,7 +99,7 @@ export class Phase {
   #weightOf(number: number): number {
     const { actions } = this.#run;
     const actor = actions.actor(number);
-    this.#speeds[actor] ||= this.#random.next() < STALLED.chance ? STALLED.weight : 1;
+    this.#speeds[actor] ||= drawSpeed(this.#random);
     const speed = this.#speeds[actor];
     const kind = kindOf(actions.code(number));
     if (kind === "deliver" || kind === "discard" || kind === "lie" || kind === "turn") return speed;
@@ -102,7 +109,7 @@ export class Phase {
     const key = rule < 0 ? kind : rule;
     let rate = this.#rates.get(key);
     if (rate === undefined) {
-      rate = 2 ** (-RATE_BITS * this.#random.next());
+      rate = drawRate(this.#random);
       this.#rates.set(key, rate);
     }
     return speed * rate * (isFault ? FAULT_WEIGHT : 1);

@@ -102,6 +102,11 @@ export class GuidedSearch {
     return this.#counts.schedules;
   }
 
+  /** The number of distinct states visited. */
+  get states(): number {
+    return this.#explorer.run.states;
+  }
+
   get counts(): ScheduleCounts {
     const { tables, run } = this.#explorer;
     const fired = tables.steps.coverage.rules.map(

@@ -1,0 +1,124 @@
+/**
+ * Makes up lies one at a time, and keeps one that a loyal node would act on. All traitors then tell
+ * it to all nodes, since a lie that is worth telling usually needs a quorum.
+ */
+import { isChoice } from "../../../../models/language/one-of.ts";
+import { attempt, InvalidModel, OutsideSchema, unlessThrows } from "../../../base/errors.ts";
+import { charge } from "../../../engine/memos/work-meter.ts";
+import { callRule, uncheckedOf } from "../../../model/apply.ts";
+import { deepFreeze } from "../../../model/freeze.ts";
+import type { Node } from "../../../model/instance.ts";
+import { isPlainObject } from "../../../model/schema/shape.ts";
+import type { Dice } from "./dice.ts";
+import { Forger } from "./forger.ts";
+import type { BulkRun } from "./run.ts";
+
+/** A message that is not verified yet, as the traitor `signer` would send it to a node of `role`. */
+interface Draft {
+  readonly signer: Node;
+  readonly role: string;
+  readonly tag: string;
+  readonly payload: object;
+}
+
+/** The number of drafts that are tried for one lie. */
+const DRAFTS = 10;
+/** The units that are charged to the work meter for a draft. */
+const DRAFT_COST = 16;
+
+export class Liar {
+  readonly #run: BulkRun;
+  readonly #dice: Dice;
+  readonly #traitors: readonly Node[];
+
+  constructor(run: BulkRun, dice: Dice) {
+    const { nodes } = run.memos.machine.instance;
+    this.#run = run;
+    this.#dice = dice;
+    this.#traitors = [...run.traitors].map((index) => nodes[index]!);
+  }
+
+  /**
+   * Returns the copies of one lie that the traitors can make; none if no draft has an effect.
+   * @param drawModel returns a real message to change, or null to draw one from the schema.
+   * @param mustAnswer whether the lie must make a node send, and not only change its state.
+   */
+  lie(drawModel: () => number | null, mustAnswer: boolean): readonly number[] {
+    for (let tries = 0; tries < DRAFTS; tries++) {
+      charge(DRAFT_COST);
+      const draft = this.#draw(drawModel());
+      if (draft === null || !this.#isHeard(draft, mustAnswer)) continue;
+      const copies = this.#traitors.flatMap((traitor) => this.#copiesOf(draft, traitor));
+      if (copies.length > 0) return copies;
+    }
+    return [];
+  }
+
+  #draw(model: number | null): Draft | null {
+    const dice = this.#dice;
+    const run = this.#run;
+    const { machine, collection } = run.memos;
+    const { instance, envelopes } = machine;
+    const signer = dice.pick(this.#traitors)!;
+    const forger = new Forger(instance, dice, {
+      self: signer.id,
+      traitors: this.#traitors.map(({ id }) => id),
+      held: (schema) => collection.valuesOf(run.point.overheard, schema),
+    });
+
+    const receiver = model === null ? dice.pick(run.loyal)?.node : instance.nodes[envelopes.receiver(model)];
+    const type = model === null ? dice.pick(receiver?.receives ?? []) : envelopes.type(model);
+    if (type === undefined || receiver!.tagNumber.get(type.tag) === undefined) return null;
+
+    let payload: unknown;
+    if (model === null) payload = forger.anyValue(type.shape);
+    else {
+      const sender = instance.nodes[envelopes.sender(model)]!;
+      payload = forger.changed(type.shape, resigned(envelopes.payload(model), sender, signer));
+      if (payload !== undefined && dice.chance(0.4)) payload = forger.changed(type.shape, payload);
+    }
+    if (payload === undefined) return null;
+    return { signer, role: receiver!.role, tag: type.tag, payload: deepFreeze(payload as object) };
+  }
+
+  /** Whether some loyal node would act on a draft. A rule that fails on it counts too. */
+  #isHeard({ signer, role, tag, payload }: Draft, mustAnswer: boolean): boolean {
+    const run = this.#run;
+    return this.#traitors.some((traitor) => {
+      const event = Object.freeze({ ...(resigned(payload, signer, traitor) as object), from: traitor.id });
+      return run.loyal.some((actor) => {
+        const { node } = actor;
+        if (node.role !== role) return false;
+        const { rule, name } = node.receives[node.tagNumber.get(tag)!]!;
+        const { value } = run.localOf(actor);
+        const result = attempt(() => callRule(uncheckedOf(rule), value, event, node.context, { rule: name }));
+        if (result === null) return false;
+        if (result instanceof InvalidModel || isChoice(result)) return true;
+        return result.sends.length > 0 || (!mustAnswer && result.state !== value);
+      });
+    });
+  }
+
+  /** Interns a draft from one traitor to every node of its role, if the traitors can make it. */
+  #copiesOf({ signer, role, tag, payload }: Draft, traitor: Node): readonly number[] {
+    const { instance, envelopes } = this.#run.memos.machine;
+    const own = resigned(payload, signer, traitor);
+    const copies: number[] = [];
+    for (const { index, tagNumber } of instance.nodes.filter((node) => node.role === role)) {
+      const intern = () => envelopes.intern(traitor.index, index, tagNumber.get(tag)!, own);
+      const copy = unlessThrows(OutsideSchema, intern);
+      if (copy === null || !this.#run.canForge(copy)) break;
+      copies.push(copy);
+    }
+    return copies;
+  }
+}
+
+/** Replaces a signer by another, except within collections, where signatures form quorums. */
+const resigned = (value: unknown, signer: Node, other: Node): unknown => {
+  if (signer === other || !isPlainObject(value)) return value;
+  const copy: Record<string, unknown> = {};
+  for (const [name, field] of Object.entries(value))
+    copy[name] = name === "by" && field === signer.id ? other.id : resigned(field, signer, other);
+  return copy;
+};

@@ -1,0 +1,271 @@
+/**
+ * The interpreter, with a fast path for the steps that make up most of a run: deliveries, timers and
+ * requests without a fault. Their rules are called for the event at hand only, and memoised by local
+ * state. Every other action goes to `Interpreter.take`, so that faults and time exist only there.
+ */
+import type { Outcome } from "../../../../models/language/protocol.ts";
+import { attempt, InvalidModel } from "../../../base/errors.ts";
+import { callModel, type Handler, outcomesOfRule, withSchemaErrors } from "../../../model/apply.ts";
+import type { Instance, Node } from "../../../model/instance.ts";
+import { bindRecorder, recorderOf } from "../../../model/recorders.ts";
+import type { Action } from "../../../semantics/actions.ts";
+import { Interpreter } from "../../../semantics/interpreter/interpreter.ts";
+import type { GlobalState } from "../../../semantics/interpreter/world.ts";
+import { needsLink } from "../../../semantics/network/connections.ts";
+import type { EnvelopeTable } from "../../../semantics/network/envelopes.ts";
+import { inputEvent, messageEvent } from "../../../semantics/network/events.ts";
+import {
+  type Inbox,
+  isDeliverable,
+  withMessage,
+  withoutDelivered,
+} from "../../../semantics/network/inbox.ts";
+import { type LocalState, LocalStates } from "./local-states.ts";
+
+/** A global state with its interned parts. `world.known` is not kept up to date: see `Collection`. */
+export interface Position {
+  readonly world: GlobalState;
+  readonly locals: readonly LocalState[];
+  readonly history: LocalState | null;
+}
+
+/** One outcome of a rule in a local state. */
+export interface Effect {
+  readonly handler: Handler;
+  readonly event: object;
+  readonly choice: string | undefined;
+  readonly next: LocalState;
+  readonly sends: readonly number[];
+}
+
+export interface Move {
+  readonly position: Position;
+  /** The messages that the step has put in flight, or has handed to traitors. */
+  readonly sends: readonly number[];
+  /** The indices of the budgets of faults that the step has used. */
+  readonly spends: readonly number[];
+}
+
+const DECLINED: readonly Effect[] = [];
+const NONE: readonly number[] = [];
+
+export class Machine {
+  readonly instance: Instance;
+  readonly interpreter: Interpreter;
+  readonly envelopes: EnvelopeTable;
+  readonly #locals: readonly LocalStates[];
+  readonly #histories: LocalStates | null;
+  /** The memo of rules, by node, id of the local state and event. */
+  readonly #effects: readonly Map<number, readonly Effect[]>[][];
+  readonly #hasObsolete: readonly boolean[];
+
+  /** @param instance must deliver votes singly, without `countsVotes`. */
+  constructor(instance: Instance, keepsHistory: boolean) {
+    const { nodes, history } = instance;
+    this.instance = instance;
+    this.interpreter = new Interpreter(instance, keepsHistory);
+    this.envelopes = this.interpreter.envelopes;
+    this.#locals = nodes.map(({ state }) => new LocalStates(state));
+    this.#histories = keepsHistory ? new LocalStates(history!) : null;
+    this.#effects = nodes.map(() => []);
+    this.#hasObsolete = nodes.map(({ receives }) => receives.some((type) => type.obsolete));
+  }
+
+  /** The number of interned local states, values of the history variable and messages. */
+  get size(): number {
+    const states = this.#locals.reduce((sum, { size }) => sum + size, 0);
+    return states + (this.#histories?.size ?? 0) + this.envelopes.size;
+  }
+
+  start(outcomes: readonly Outcome<object>[], traitors: readonly number[]): Position {
+    return this.#positionOf(this.interpreter.start(outcomes, traitors), null);
+  }
+
+  /** Interns an initial state of a node, and its first messages. @throws InvalidModel */
+  initial({ index, role }: Node, outcome: Outcome<object>): Pick<Effect, "next" | "sends"> {
+    return this.#intern(index, outcome, null, `initial.${role}`);
+  }
+
+  /** Lists the outcomes of a node's rule for an event. @throws InvalidModel */
+  effectsOf(node: Node, local: LocalState, event: number): readonly Effect[] {
+    const memo = (this.#effects[node.index]![local.id] ??= new Map());
+    let effects = memo.get(event);
+    if (effects === undefined) memo.set(event, (effects = this.#callRule(node, local, event)));
+    return effects;
+  }
+
+  /** Whether the history variable has a recorder for a step. */
+  records({ role }: Node, { handler }: Effect): boolean {
+    return recorderOf(this.instance.model, role, handler.tag) !== undefined;
+  }
+
+  /** Whether a loyal node may receive a message now, perhaps later, or never since it is gone. */
+  arrivalOf(world: GlobalState, envelope: number): "now" | "later" | "never" {
+    const { envelopes } = this;
+    const from = envelopes.sender(envelope);
+    const to = envelopes.receiver(envelope);
+    if (!world.traitors.includes(from)) {
+      const inbox = world.inboxes[to]!;
+      let at = inbox.indexOf(envelope);
+      if (at < 0) return "never";
+      while (at >= 0 && !isDeliverable(inbox, at, envelopes)) at = inbox.indexOf(envelope, at + 1);
+      if (at < 0) return "later";
+    }
+    const isCut = world.cut.has(from * world.states.length + to) && needsLink(envelope, envelopes);
+    return isCut || !isRunning(world, to) ? "later" : "now";
+  }
+
+  /**
+   * Takes an action, which must be enabled.
+   * @param knownOf returns the signatures that the traitors hold. Few actions need them.
+   * @throws InvalidModel
+   */
+  take(position: Position, action: Action, knownOf: () => GlobalState["known"]): Move {
+    const move = this.#isPlain(action) ? this.#takePlain(position, action) : null;
+    if (move !== null) return move;
+
+    const before = position.world;
+    // An unlimited budget shows its use only if it is made finite.
+    const finite = before.left.map((amount) => Math.min(amount, Number.MAX_SAFE_INTEGER));
+    const result = this.interpreter.take({ ...before, left: finite, known: knownOf() }, action);
+    const spends = [...finite.keys()].filter((pool) => result.world.left[pool] !== finite[pool]);
+    const left = before.left.map((amount, pool) => amount - Number(spends.includes(pool)));
+    const toTraitors = result.sends.filter(
+      (sent) =>
+        before.traitors.includes(this.envelopes.receiver(sent)) && !result.cutOff?.includes(sent),
+    );
+    const added = result.world.inboxes.flatMap((inbox, at) => addedTo(before.inboxes[at]!, inbox));
+    const after = this.#positionOf({ ...result.world, left }, position);
+    return { position: after, sends: [...added, ...toTraitors], spends };
+  }
+
+  #isPlain({ kind, node, subject, leaving, outcome }: Action): boolean {
+    if (this.envelopes.hasNotices || leaving !== undefined || outcome !== undefined) return false;
+    if (kind === "deliver" || kind === "discard") return true;
+    const isInput = kind === "timer" || kind === "request";
+    return isInput && this.instance.nodes[node]!.inputs[subject]!.detects === null;
+  }
+
+  /** Returns null if the model's `obsolete` fails, which the interpreter reports better. */
+  #takePlain({ world, locals, history }: Position, action: Action): Move | null {
+    const { envelopes } = this;
+    const { kind, subject, choice } = action;
+    const node = this.instance.nodes[action.node]!;
+    const { index } = node;
+    const isMessage = kind === "deliver" || kind === "discard";
+    const local = locals[index]!;
+    const effect = this.effectsOf(
+      node,
+      local,
+      isMessage ? messageEvent(subject) : inputEvent(subject),
+    ).find((offered) => offered.choice === choice);
+    const next = effect?.next ?? local;
+    const sends = effect?.sends ?? NONE;
+    const nextHistory = history && effect ? this.#record(history, node, local, effect) : history;
+
+    const states = next === local ? world.states : world.states.with(index, next.value);
+    const inboxes = [...world.inboxes];
+    if (isMessage && !world.traitors.includes(envelopes.sender(subject))) {
+      const inbox = inboxes[index]!;
+      let at = inbox.indexOf(subject);
+      while (!isDeliverable(inbox, at, envelopes)) at = inbox.indexOf(subject, at + 1);
+      inboxes[index] = withoutDelivered(inbox, at, envelopes);
+    }
+    const dropsIfDown = this.instance.scenario.resetsLinks === true;
+    for (const sent of sends) {
+      const to = envelopes.receiver(sent);
+      if (world.traitors.includes(to) || (dropsIfDown && !world.up[to])) continue;
+      inboxes[to] = withMessage(inboxes[to]!, sent, envelopes);
+    }
+    for (let at = 0; at < inboxes.length; at++) {
+      if (!this.#hasObsolete[at] || (at !== index && inboxes[at] === world.inboxes[at])) continue;
+      const inbox = attempt(() => this.#withoutObsolete(at, states[at]!, inboxes[at]!));
+      if (inbox instanceof InvalidModel) return null;
+      inboxes[at] = inbox;
+    }
+
+    const budget = isMessage ? -1 : node.inputs[subject]!.budget;
+    const left = budget < 0 ? world.left : world.left.with(budget, world.left[budget]! - 1);
+    return {
+      position: {
+        world: { ...world, states, inboxes, left, history: nextHistory?.value },
+        locals: next === local ? locals : locals.with(index, next),
+        history: nextHistory,
+      },
+      sends,
+      spends: NONE,
+    };
+  }
+
+  #withoutObsolete(index: number, state: object, inbox: Inbox): Inbox {
+    const { envelopes } = this;
+    const { receives, context } = this.instance.nodes[index]!;
+    const kept: number[] = [];
+    const filter = (): void => {
+      kept.length = 0;
+      for (let at = 0; at < inbox.length; at++) {
+        const envelope = inbox[at]!;
+        const { obsolete } = receives[envelopes.tag(envelope)]!;
+        if (!obsolete?.(state, envelopes.event(envelope), context)) kept.push(envelope);
+      }
+    };
+    callModel(filter, { rule: "obsolete" });
+    return kept;
+  }
+
+  #callRule(node: Node, local: LocalState, code: number): readonly Effect[] {
+    const subject = code >> 1;
+    const input = code === inputEvent(subject) ? node.inputs[subject]! : null;
+    const handler = input ?? node.receives[this.envelopes.tag(subject)]!;
+    const event = input?.payload ?? this.envelopes.event(subject);
+    const { rule, name } = handler;
+    const outcomes = outcomesOfRule(rule, local.value, event, node.context, { rule: name });
+    if (outcomes.length === 0) return DECLINED;
+    return outcomes.map(({ label, outcome }) => {
+      const { next, sends } = this.#intern(node.index, outcome, local, name);
+      return { handler, event, choice: label, next, sends };
+    });
+  }
+
+  #intern(node: number, outcome: Outcome<object>, before: LocalState | null, rule: string) {
+    const place = { rule };
+    const internState = () => this.#locals[node]!.intern(outcome.state, before);
+    const next = withSchemaErrors("state", place, internState);
+    return { next, sends: this.interpreter.rules.sends(node, outcome, place) };
+  }
+
+  #record(history: LocalState, node: Node, local: LocalState, effect: Effect): LocalState {
+    const { handler, event, choice, next } = effect;
+    const { tag, name } = handler;
+    const recorder = recorderOf(this.instance.model, node.role, tag);
+    if (recorder === undefined) return history;
+
+    const place = { rule: `history.${name}` };
+    const step = { node, tag, event, before: local.value, after: next.value, choice };
+    const recorded = callModel(() => bindRecorder(recorder, step)(history.value), place);
+    return withSchemaErrors("history", place, () => this.#histories!.intern(recorded, history));
+  }
+
+  #positionOf(world: GlobalState, before: Position | null): Position {
+    const locals = world.states.map((state, at) =>
+      this.#locals[at]!.intern(state, before?.locals[at] ?? null),
+    );
+    const history = this.#histories?.intern(world.history!, before?.history ?? null) ?? null;
+    const states = locals.map(({ value }) => value);
+    return { world: { ...world, states, history: history?.value }, locals, history };
+  }
+}
+
+/** Whether a node is up and not paused. */
+export const isRunning = ({ up, paused }: GlobalState, node: number): boolean =>
+  up[node]! && !paused.has(node);
+
+/** Returns the messages that an inbox has gained, as a difference of multisets. */
+const addedTo = (before: Inbox, after: Inbox): readonly number[] => {
+  const old = [...before];
+  return [...after].filter((envelope) => {
+    const at = old.indexOf(envelope);
+    if (at >= 0) old[at] = -1;
+    return at < 0;
+  });
+};

@@ -1,0 +1,162 @@
+/**
+ * Checks the properties along a bulk run. A predicate is evaluated only after a step that its
+ * observation sees, and once for each combination of observed values.
+ */
+import type { Observation } from "../../../../models/language/protocol.ts";
+import { getOrCreate } from "../../../base/collections.ts";
+import { isLiveness } from "../../../model/kinds.ts";
+import {
+  type CheckedProperty,
+  isTerminal,
+  isWitness,
+  propertyScope,
+} from "../../../model/properties/checked-property.ts";
+import { isTriggered, letterIn, settles } from "../../../model/properties/evaluate.ts";
+import { isWithinBounds, satisfiesWithin } from "../../../semantics/traces/state-bounds.ts";
+import { FormulaMonitor } from "../formula-monitor.ts";
+import type { Machine, Position } from "./machine.ts";
+import { Observer, type Sight } from "./observer.ts";
+
+/** The status of the properties after some steps of a run. */
+export interface Status {
+  /** What each observation sees. */
+  readonly sights: readonly Sight[];
+  readonly violated: CheckedProperty | null;
+  /** Whether the state is outside `within` or `caps`, so that the run ends in it. */
+  readonly isOutside: boolean;
+  /** The witnesses, and the goals of `eventually`, that the run has met. */
+  readonly met: readonly CheckedProperty[];
+  /** For each liveness property, whether its goal is pending, or the monitor of its formula. */
+  readonly obligations: readonly (boolean | FormulaMonitor)[];
+}
+
+interface Watched {
+  readonly property: CheckedProperty;
+  /** The index of the property's observation in `Status.sights`. */
+  readonly sight: number;
+  /** The memo of the property's predicates, by the ids of the sights that they read. */
+  readonly memo: Map<number, number>;
+}
+
+/** Above any id of a sight, so that a pair of ids fits into one number. */
+const SIGHTS = 2 ** 26;
+const GOAL_IS_FALSE = 1;
+const IS_TRIGGERED = 2;
+
+export class Monitor {
+  /** The indices in `Status.sights` of what the safety properties observe. */
+  readonly targets: readonly number[];
+  /** The properties that are checked where a run ends. */
+  readonly terminal: readonly CheckedProperty[];
+  readonly #machine: Machine;
+  readonly #observers: readonly Observer[];
+  readonly #safety: readonly Watched[];
+  readonly #witnesses: readonly Watched[];
+  readonly #liveness: readonly Watched[];
+  readonly #isWithin: boolean[] = [];
+
+  /** @param properties the witnesses, and the properties that decide the verdict. */
+  constructor(machine: Machine, properties: readonly CheckedProperty[]) {
+    const { within } = machine.instance.scenario;
+    const observations: Observation[] = within ? [within.observation] : [];
+    const watch = (property: CheckedProperty): Watched => {
+      const { observation } = property.definition;
+      if (!observations.includes(observation)) observations.push(observation);
+      return { property, sight: observations.indexOf(observation), memo: new Map() };
+    };
+    const isSafety = (property: CheckedProperty): boolean =>
+      !isWitness(property) && ["state", "step"].includes(propertyScope(property));
+
+    this.#machine = machine;
+    this.#safety = properties.filter(isSafety).map(watch);
+    this.#witnesses = properties.filter(isWitness).map(watch);
+    this.#liveness = properties.filter(({ definition }) => isLiveness(definition.kind)).map(watch);
+    this.#observers = observations.map((observation) => new Observer(machine, observation));
+    this.targets = [...new Set(this.#safety.map(({ sight }) => sight))];
+    this.terminal = properties.filter(isTerminal);
+  }
+
+  get liveness(): readonly CheckedProperty[] {
+    return this.#liveness.map(({ property }) => property);
+  }
+
+  /** Lists the liveness properties that a run violates if it may fairly stay where it is. */
+  pendingIn({ obligations }: Status): readonly CheckedProperty[] {
+    return this.liveness.filter((_, at) => {
+      const obligation = obligations[at]!;
+      return obligation instanceof FormulaMonitor ? obligation.isViolatedByStuttering : obligation;
+    });
+  }
+
+  /**
+   * Checks the state that a run has entered.
+   * @param before the run before its last step; null in an initial state.
+   * @throws InvalidModel
+   */
+  statusOf(position: Position, before: { position: Position; status: Status } | null): Status {
+    const earlier = before?.status;
+    let sights = earlier?.sights ?? [];
+    for (let at = 0; at < this.#observers.length; at++) {
+      const sight = this.#observers[at]!.sightOf(position, earlier?.sights[at]);
+      if (sight !== sights[at]) sights = sights.toSpliced(at, 1, sight);
+    }
+    const isOutside = this.#isOutside(position, sights);
+    if (sights === earlier?.sights && !isOutside) return earlier;
+
+    const { interpreter } = this.#machine;
+    const snapshot = interpreter.snapshot(position.world);
+    const isSettled = ({ property, sight, memo }: Watched): boolean => {
+      const isOfSteps = propertyScope(property) === "step";
+      const now = sights[sight]!;
+      const then = earlier?.sights[sight];
+      if (now === then) return false;
+      const key = now.id + (isOfSteps && then ? SIGHTS * (then.id + 1) : 0);
+      const evaluate = () =>
+        settles(snapshot, property, before ? interpreter.snapshot(before.position.world) : undefined);
+      return getOrCreate(memo, key, () => Number(evaluate())) === 1;
+    };
+
+    // As in a search, a state outside the bounds can violate an invariant, but meets no goal.
+    const violated = this.#safety.find(
+      (watched) => !(isOutside && watched.property.outOfReach) && isSettled(watched),
+    );
+    const met = new Set(earlier?.met);
+    if (!isOutside)
+      for (const watched of this.#witnesses) if (isSettled(watched)) met.add(watched.property);
+
+    const obligations = this.#liveness.map(({ property, sight, memo }, at) => {
+      const { definition } = property;
+      const { id } = sights[sight]!;
+      const obligation = earlier?.obligations[at];
+      if (definition.kind === "temporal") {
+        const formula =
+          obligation instanceof FormulaMonitor ? obligation : FormulaMonitor.of(definition);
+        return formula.after(
+          getOrCreate(memo, id, () => letterIn(snapshot, property)),
+          0,
+        );
+      }
+
+      const flagsOf = (): number =>
+        settles(snapshot, property)
+          ? GOAL_IS_FALSE | (isTriggered(snapshot, property, false) ? IS_TRIGGERED : 0)
+          : 0;
+      const flags = getOrCreate(memo, id, flagsOf);
+      const isEventually = definition.kind === "eventually";
+      if (flags === 0 && isEventually && !isOutside) met.add(property);
+      const isDue = obligation === true || (isEventually && before === null);
+      return flags !== 0 && (isDue || (flags & IS_TRIGGERED) !== 0);
+    });
+    const broken = this.#liveness.find((_, at) => Object(obligations[at]).isViolated === true);
+    const { property = null } = violated ?? broken ?? {};
+    return { sights, violated: property, isOutside, met: [...met], obligations };
+  }
+
+  #isOutside({ world }: Position, sights: readonly Sight[]): boolean {
+    const { interpreter, instance } = this.#machine;
+    const { within, caps } = instance.scenario;
+    if (caps !== undefined) return !isWithinBounds(interpreter, world);
+    if (within === undefined) return false;
+    return !(this.#isWithin[sights[0]!.id] ??= satisfiesWithin(interpreter.snapshot(world)));
+  }
+}

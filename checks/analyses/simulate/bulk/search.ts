@@ -1,0 +1,154 @@
+/**
+ * Bulk runs: random runs for protocols with quorums and traitors, which never list the messages that
+ * could be forged. A rule is called only for the message at hand.
+ *
+ * - Traitors run as twins (`run.ts`), after Bano et al., "Twins: BFT Systems Made Robust" (2021), and
+ *   tell lies that are drawn one at a time (`liar.ts`).
+ * - A run consists of phases, in which each kind of message reaches all, some or no nodes (`phase.ts`).
+ * - A phase may end at a step that a property sees, and keep only that step's causes (`rewind.ts`).
+ *
+ * For example, one node decides in the first phase and is cut off. The quorum of the next view change
+ * then consists of the traitors and the nodes that know least, and may decide otherwise.
+ *
+ * The runs depend only on their PRNG stream, never on what has been memoised. Decision 37 has the reasons.
+ */
+import { increase } from "../../../base/collections.ts";
+import { fmix32 } from "../../../base/random.ts";
+import { MAX_COUNTED_STATES } from "../../../results/constants.ts";
+import { isFault } from "../../../semantics/actions.ts";
+import { firedBy } from "../../../semantics/traces/counterexample.ts";
+import { pathTextOf } from "../../../semantics/traces/path-text.ts";
+import { noCounts } from "../coverage.ts";
+import type { FailingSchedule } from "../failing-schedule.ts";
+import { raiseSpending, recordSpending } from "../spending.ts";
+import type { Dice } from "./dice.ts";
+import { violationAtEnd } from "./ending.ts";
+import { Environment } from "./environment.ts";
+import { BulkPhase, FINAL_IDLE } from "./phase.ts";
+import { type Actor, BulkRun, copiesOf, LIE, type Point, type Step } from "./run.ts";
+import type { Stage } from "./stage.ts";
+import { drawStyle, type Style } from "./style.ts";
+
+/** A bulk run that violates a property, as plain data that another process can read. */
+export interface ViolatingBulkRun {
+  readonly property: string;
+  readonly path: string;
+}
+
+/** The end of a phase that has hit its target, from which further runs branch off. */
+interface Branch {
+  readonly run: BulkRun;
+  readonly point: Point;
+  readonly actors: readonly Actor[];
+  readonly target: number;
+  runsLeft: number;
+}
+
+const MAX_PHASES = 60;
+/** The number of runs that continue from a first decision, since what follows it is the hard part. */
+const BRANCHES = Number(process.env.BR ?? 4);
+/** The fraction of runs that go on until they are quiescent, if no property needs that. */
+const FINISHING_SHARE = 1 / 8;
+
+export class BulkSearch {
+  readonly counts = noCounts();
+  readonly #stage: Stage;
+  readonly #dice: Dice;
+  readonly #maxLength: number;
+  /** The hashes of the nodes' states that runs have visited together. */
+  readonly #visited = new Set<number>();
+  #run: BulkRun | null = null;
+  #branch: Branch | null = null;
+
+  /** @param maxLength the maximum number of steps from an initial state. */
+  constructor(stage: Stage, dice: Dice, maxLength: number) {
+    this.#stage = stage;
+    this.#dice = dice;
+    this.#maxLength = maxLength;
+  }
+
+  /** The latest run, in which the model may have failed; null before the first. */
+  get latestRun(): FailingSchedule | null {
+    return this.#run && { interned: this.#run.memos.machine, path: this.#run.path };
+  }
+
+  /** Plays one run, and returns its violation, or null. @throws InvalidModel */
+  play(): ViolatingBulkRun | null {
+    const dice = this.#dice;
+    const branch = this.#branch;
+    const run = branch?.run ?? new BulkRun(this.#stage.memos, dice, this.#stage.drawStart(dice), this.#maxLength);
+    const style = drawStyle(dice, branch ? [branch.target] : run.memos.monitor.targets);
+    this.#run = run;
+    if (branch === null) {
+      const firstSends = run.start((node) => this.#stage.drawInitial(node, dice));
+      this.#countState(run.point);
+      this.#playPhases(run, style, firstSends);
+    } else {
+      run.point = branch.point;
+      run.setActors(branch.actors);
+      this.#playPhases(run, style);
+      if (--branch.runsLeft === 0) this.#branch = null;
+    }
+
+    const violated = run.point.status.violated ?? violationAtEnd(run, this.counts);
+    this.#countRun(run);
+    return violated && { property: violated.name, path: pathTextOf(run.memos.machine, run.path) };
+  }
+
+  #playPhases(run: BulkRun, style: Style, firstSends?: readonly (readonly number[])[]): void {
+    const dice = this.#dice;
+    const { monitor, machine } = run.memos;
+    const environment = new Environment(run, dice);
+    const needsEnd = monitor.terminal.length + monitor.liveness.length > 0 || machine.instance.time !== null;
+    const maxIdle = needsEnd || dice.chance(FINISHING_SHARE) ? FINAL_IDLE : FINAL_IDLE - 1;
+    const onStep = (step: Step): void => this.#countStep(run, step);
+
+    let partition: ReadonlySet<number> | null = null;
+    for (let count = 0, idle = 0; count < MAX_PHASES && idle <= maxIdle && !run.isOver; count++) {
+      const isSplit = idle < FINAL_IDLE && dice.chance(style.splits);
+      if (isSplit && (partition === null || dice.chance(0.4))) partition = this.#drawSide(run);
+      const side = isSplit ? partition : null;
+      const phase = new BulkPhase({ run, dice, style, environment, idle, side, onStep });
+      phase.play(count === 0 ? firstSends : []);
+      if (!phase.hasMoved) idle++;
+      else if (idle < FINAL_IDLE || machine.instance.time !== null) idle = 0;
+
+      if (phase.hasHit && !run.isOver && BRANCHES > 0)
+        this.#branch ??= { run, point: run.point, actors: copiesOf(run.actors), target: style.target, runsLeft: BRANCHES };
+    }
+  }
+
+  /** Draws one side of a partition: some loyal nodes, and the first twin of each traitor. */
+  #drawSide({ actors, loyal }: BulkRun): ReadonlySet<number> {
+    const some = this.#dice.shuffled(loyal).slice(0, 1 + this.#dice.below(loyal.length - 1));
+    return new Set([...some, ...actors.filter(({ twin }) => twin === 1)].map(({ index }) => index));
+  }
+
+  #countStep({ memos, point }: BulkRun, { action, letter }: Step): void {
+    const { counts } = this;
+    const { machine } = memos;
+    counts.steps++;
+    // What a twin sends is what a loyal node could have sent, and so is no lie.
+    if (isFault(action) || letter?.from === LIE) counts.faultsAndLies++;
+    for (const pool of point.spends) raiseSpending(counts.spending, pool, 1);
+    const event = firedBy(machine, action);
+    if (event !== null) increase(counts.rules, event.name);
+    this.#countState(point);
+  }
+
+  #countState({ position }: Point): void {
+    if (this.#visited.size >= MAX_COUNTED_STATES) return;
+    this.#visited.add(position.locals.reduce((sum, { hash }) => fmix32(sum + hash) >> 2, 0));
+    this.counts.states = this.#visited.size;
+  }
+
+  #countRun({ memos, point }: BulkRun): void {
+    const { counts } = this;
+    counts.schedules++;
+    increase(counts.lengths, point.length);
+    recordSpending(counts.spending, memos.machine.instance, point.position.world.left);
+    for (const { name, definition } of point.status.met)
+      if (definition.kind === "eventually") counts.decided.add(name);
+      else increase(counts.witnesses, name);
+  }
+}

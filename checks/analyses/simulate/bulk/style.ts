@@ -1,0 +1,53 @@
+/**
+ * The probabilities that stay the same for a whole run. As in swarm testing, each run leaves out some
+ * kinds of trouble and overdoes others, since a bug needs a few of them and is hidden by the rest.
+ */
+import type { Dice } from "./dice.ts";
+
+export interface Style {
+  /** The index in `Status.sights` of the observation at whose changes the run aims; -1 for none. */
+  readonly target: number;
+  /** That a phase ends at a step that changes the target. */
+  readonly aims: number;
+  /** Whether no node comes to a value of the target that another shows, such as its decision. */
+  readonly dissents: boolean;
+  /** That a kind of message does not reach all nodes in a phase. */
+  readonly trouble: number;
+  /** That the messages which have not arrived in their phase are held back afterwards. */
+  readonly loss: number;
+  /** That a phase has a partition, with one twin of each traitor on each side. */
+  readonly splits: number;
+  /** That the timers fire at the start of a phase. */
+  readonly timers: number;
+  /** That only some nodes, or some kinds of timer, fire then. */
+  readonly ragged: number;
+  /** That a node makes a request in a phase. */
+  readonly requests: number;
+  /** That a phase takes single steps by random weights, in place of bulk deliveries. */
+  readonly singleSteps: number;
+  /** That a twin misses a kind of message in a phase. */
+  readonly deafness: number;
+  /** That the traitors lie about a kind of message in a phase. */
+  readonly lies: number;
+  /** That the traitors invent a message when nothing else moves. */
+  readonly inventions: number;
+  /** That a fault happens while all actors get one turn. */
+  readonly faults: number;
+}
+
+export const drawStyle = (dice: Dice, targets: readonly number[]): Style => ({
+  target: dice.pick(targets) ?? -1,
+  aims: dice.pick([0, 0.5, 1, 1]),
+  dissents: dice.chance(0.6),
+  trouble: dice.pick([0.1, 0.25, 0.5]),
+  loss: dice.pick([0.3, 1, 1]),
+  splits: dice.pick([0, 0, 0, 0.3, 1]),
+  timers: dice.pick([0.5, 1, 1]),
+  ragged: dice.pick([0, 0, 0.3]),
+  requests: dice.pick([0.3, 0.9, 0.9]),
+  singleSteps: dice.pick([0, 0, 0, 0, 0, 0, 0.3, 1]),
+  deafness: dice.pick([0, 0.3, 0.6]),
+  lies: dice.pick([0, 0.15, 0.4]),
+  inventions: dice.pick([0, 0, 0.3, 1]),
+  faults: dice.pick([0.02, 0.1, 0.4]),
+});
