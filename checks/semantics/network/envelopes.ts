@@ -229,6 +229,15 @@ export class EnvelopeTable {
     );
   }
 
+  /** Returns the id of a copy of a message for another node of the same role, without encoding it. */
+  readdressed(envelope: number, receiver: number): number {
+    const payload = this.key(envelope).subarray(HEADER_BYTES);
+    const tag = this.tag(envelope);
+    const copy = this.#intern(this.sender(envelope), receiver, tag, this.round(envelope), payload);
+    if (copy < MAX_CACHED_EVENTS) this.#events[copy] ??= this.event(envelope);
+    return copy;
+  }
+
   /** Returns the id of a copy of a message that has been in flight for the time `age`. */
   aged(envelope: number, age: number): number {
     const from = this.sender(envelope);
