@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { SEARCH_SIZE } from "../../checks/analyses/simulate/guided/searcher.ts";
+import { SEARCH_SIZE } from "../../checks/analyses/simulate/plan.ts";
 import { cached } from "../../checks/base/collections.ts";
 import { strategos, temporaryFolder, write } from "../cli/strategos.ts";
 

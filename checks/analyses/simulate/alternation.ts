@@ -122,6 +122,11 @@ export class Alternation {
     return search.play();
   }
 
+  /** Whether an observation has read `inboxEmpty` in the latest bulk run, or in an earlier one. */
+  get hasSeenInbox(): boolean {
+    return this.#bulk?.hasSeenInbox ?? false;
+  }
+
   /** Lists every rule as unfired, and the properties that only the search by novelty can test. */
   #addUntested(counts: ScheduleCounts): void {
     const { instance, properties } = this.#schedulers;

@@ -1,4 +1,4 @@
-import type { Instance } from "../../../model/instance.ts";
+import { hasDetectors, type Instance } from "../../../model/instance.ts";
 import {
   type CheckedProperty,
   isViolation,
@@ -18,4 +18,26 @@ export const isRefutableBySimulation = (
   if (scope === "state" || scope === "step") return true;
   if (time !== null || scenario.lossy === true) return false;
   return scope !== "run" || scenario.countsVotes !== true;
+};
+
+/**
+ * Whether a violation that a bulk run has found owes nothing to a simplification of the scenario. Such
+ * a run fills no tables of the engine, from which a check could verify these.
+ * @param seesInbox whether an observation reads `inboxEmpty`.
+ */
+export const isRefutableByBulkRun = (
+  instance: Instance,
+  property: CheckedProperty,
+  seesInbox: boolean,
+): boolean => {
+  const { time, scenario, nodes } = instance;
+  const limitsDeadlines = nodes.some(({ inputs }) =>
+    inputs.some(({ left, budget }) => left !== undefined && budget >= 0),
+  );
+  if (time !== null && (time.resolution > 1 || limitsDeadlines)) return false;
+  if (seesInbox && scenario.lossy === true) return false;
+
+  const hasObsolete = nodes.some(({ receives }) => receives.some(({ obsolete }) => obsolete));
+  const isOfSteps = ["state", "step"].includes(propertyScope(property));
+  return !hasObsolete || (isOfSteps && !seesInbox && !hasDetectors(instance));
 };

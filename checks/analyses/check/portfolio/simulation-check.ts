@@ -5,24 +5,25 @@
 import { Interrupted, InvalidModel, OutOfMemory } from "../../../base/errors.ts";
 import { host } from "../../../base/host/host.ts";
 import { Pacer, type StopReason } from "../../../base/pacer.ts";
-import { Random } from "../../../base/random.ts";
 import { withDeadline } from "../../../base/replay-deadline.ts";
 import { runMetered } from "../../../engine/memos/work-meter.ts";
 import { runReliesOnObsolete } from "../../../engine/reductions/assumptions.ts";
 import { confirmPath } from "../../../engine/reductions/votes/confirm-path.ts";
 import { NotReducible } from "../../../model/reductions.ts";
+import { Alternation, Schedulers } from "../../simulate/alternation.ts";
+import type { ExplainedViolation } from "../../simulate/coverage.ts";
 import { explainViolatingPath } from "../../simulate/guided/counterexample.ts";
-import { Explorer } from "../../simulate/guided/explorer.ts";
-import { GuidedSearch, type ViolatingPath } from "../../simulate/guided/search.ts";
-import { GUIDED_BUDGET, SEARCH_SIZE } from "../../simulate/guided/searcher.ts";
+import type { Explorer } from "../../simulate/guided/explorer.ts";
+import type { ViolatingPath } from "../../simulate/guided/search.ts";
+import { GUIDED_BUDGET } from "../../simulate/plan.ts";
 import { type Confirmation, NO_EVIDENCE, openLedger } from "../evidence/ledger.ts";
-import { reductionsOfTables } from "../evidence/techniques.ts";
+import { reductionsOfTables, type Technique } from "../evidence/techniques.ts";
 import { isViolable } from "../evidence/verdict.ts";
 import type { SimulationRequest } from "../method-request.ts";
 import { type InstanceResult, resultOfLedger } from "../result.ts";
 import { type CheckTask, searchSettingsOf } from "../task.ts";
 import { verifyTime } from "../time/verify-time.ts";
-import { isRefutableBySimulation } from "./refutable.ts";
+import { isRefutableByBulkRun, isRefutableBySimulation } from "./refutable.ts";
 
 const SEED = 1;
 /** Errors that end a simulation with no verdict. */
@@ -67,17 +68,23 @@ class SimulationCheck {
     const sought = properties.map((property) =>
       isRefutableBySimulation(instance, property) ? property : { ...property, decides: false },
     );
-    const explorer = runMetered(this.#meter, () => new Explorer(instance, sought));
+    const schedulers = new Schedulers(instance, sought);
+    const { runs, searchSize } = schedulers.plan;
 
-    for (let index = 0; index < GUIDED_BUDGET.runs / SEARCH_SIZE; index++) {
-      const search = new GuidedSearch(explorer, new Random(SEED, index), GUIDED_BUDGET.steps);
-      while (search.schedules < SEARCH_SIZE) {
+    for (let index = 0; index < runs / searchSize; index++) {
+      const search = new Alternation(schedulers, { seed: SEED, index, steps: GUIDED_BUDGET.steps });
+      while (search.schedules < searchSize) {
         if (this.#pacer.shouldYield) await this.#pause();
         if (this.#stopped !== null) return null;
 
         const found = runMetered(this.#meter, () => search.play());
-        this.#states = Math.max(this.#states, explorer.run.states);
-        if (found !== null) return this.#resultOf(explorer, found);
+        this.#states = Math.max(this.#states, search.states);
+        if (found === null) continue;
+        if (!("path" in found)) return this.#resultOf(schedulers.explorer, found);
+
+        const property = sought.find(({ name }) => name === found.property)!;
+        if (!isRefutableByBulkRun(instance, property, search.hasSeenInbox)) continue;
+        return this.#resultWith(this.#whileInTime(() => schedulers.explain(found)), [], []);
       }
     }
     return null;
@@ -87,10 +94,7 @@ class SimulationCheck {
   async #resultOf(explorer: Explorer, found: ViolatingPath): Promise<InstanceResult | null> {
     const task = this.#task;
     const { tables } = explorer;
-    const violation = withDeadline(
-      () => this.#pacer.poll() !== null,
-      () => explainViolatingPath(explorer, found, confirmPath),
-    );
+    const violation = this.#whileInTime(() => explainViolatingPath(explorer, found, confirmPath));
     tables.obsolete.verify(null);
 
     const property = task.properties.find(({ name }) => name === violation.property)!;
@@ -99,16 +103,31 @@ class SimulationCheck {
       ...(tables.observed.dependsOnInbox ? [] : (["lossy", "countsVotes"] as const)),
       ...(runReliesOnObsolete(tables, property) ? [] : (["obsolete"] as const)),
     ];
+    const result = this.#resultWith(violation, reductionsOfTables(tables), confirmed);
+    return result && verifyTime(result, task, tables);
+  }
+
+  /** Returns null unless the violation counts, given the reductions that its run has used. */
+  #resultWith(
+    violation: ExplainedViolation,
+    reductions: readonly Technique[],
+    confirmed: readonly Technique[],
+  ): InstanceResult | null {
+    const task = this.#task;
     const ledger = openLedger(task)
-      .record(["simulation", ...reductionsOfTables(tables)], (obligation) =>
-        isViolable(obligation) && obligation.name === property.name
+      .record(["simulation", ...reductions], (obligation) =>
+        isViolable(obligation) && obligation.name === violation.property
           ? { answer: "run" }
           : NO_EVIDENCE,
       )
       .confirm(...confirmed.map((technique): Confirmation => ({ technique, answer: "run" })));
 
     const result = resultOfLedger(ledger, task, { ...this.statistics, ...violation });
-    return result.verdict === "violated" ? verifyTime(result, task, tables) : null;
+    return result.verdict === "violated" ? result : null;
+  }
+
+  #whileInTime<T>(shrink: () => T): T {
+    return withDeadline(() => this.#pacer.poll() !== null, shrink);
   }
 
   /** Counts a unit of work, and returns whether a limit is reached. */

@@ -1,6 +1,6 @@
 /**
- * The signatures that the traitors of a run have collected. Most runs seldom need them, so the
- * messages to traitors are only listed, and are read when a lie or a twin's message is verified.
+ * The signatures that the traitors of a run have collected. A run only lists the messages to traitors,
+ * so that it can be rewound. They are read when a lie or a twin's message is verified.
  */
 import { getOrCreate } from "../../../base/collections.ts";
 import type { SignedValue } from "../../../model/byzantine/signatures.ts";
@@ -16,11 +16,14 @@ export interface Overheard {
 
 export class Collection {
   readonly #interned: Interned;
-  /** The memo of what can be learnt from a message, with the keys of these values. */
-  readonly #lessons = new Map<number, readonly (readonly [string, SignedValue])[]>();
+  /** The memo of what can be learnt from the event of a message, with the keys of these values. */
+  readonly #lessons = new WeakMap<object, readonly (readonly [string, SignedValue])[]>();
   #known = new Map<string, SignedValue>();
   #bySchema: object[][] = [];
   #read: Overheard | null = null;
+  /** The events of the messages that `#traitors` can make from `#known`. A broadcast has one event. */
+  #forgeable = new WeakSet<object>();
+  #traitors: ReadonlySet<number> | null = null;
 
   constructor(interned: Interned) {
     this.#interned = interned;
@@ -34,6 +37,7 @@ export class Collection {
     if (link !== this.#read) {
       this.#known = new Map();
       this.#bySchema = [];
+      this.#traitors = null;
     }
     this.#read = overheard;
 
@@ -53,15 +57,23 @@ export class Collection {
   }
 
   canForge(overheard: Overheard | null, traitors: ReadonlySet<number>, envelope: number): boolean {
-    const holdsKey = (key: string): boolean => this.knowledgeOf(overheard).has(key);
-    return canForge(this.#interned, traitors, envelope, holdsKey);
+    const known = this.knowledgeOf(overheard);
+    if (traitors !== this.#traitors) this.#forgeable = new WeakSet();
+    this.#traitors = traitors;
+
+    const event = this.#interned.envelopes.event(envelope);
+    if (this.#forgeable.has(event)) return true;
+    if (!canForge(this.#interned, traitors, envelope, (key) => known.has(key))) return false;
+    this.#forgeable.add(event);
+    return true;
   }
 
   #lessonsOf(envelope: number) {
     const { instance, envelopes } = this.#interned;
     const { signatures } = instance;
-    return getOrCreate(this.#lessons, envelope, () => {
-      const within = signatures.within(envelopes.type(envelope).shape, envelopes.event(envelope));
+    const event = envelopes.event(envelope);
+    return getOrCreate(this.#lessons, event, () => {
+      const within = signatures.within(envelopes.type(envelope).shape, event);
       return derivableFrom(signatures, within).map(
         (signed) => [signatures.keyOf(signed), signed] as const,
       );

@@ -5,11 +5,12 @@
  */
 import { multisetOf } from "../../../../models/language/counted-votes.ts";
 import { equal } from "../../../../models/language/protocol.ts";
-import { range } from "../../../base/collections.ts";
+import { getOrCreate, range } from "../../../base/collections.ts";
 import type { Fields } from "../../../base/values.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { signedFieldsOf } from "../../../model/schema/counted-certificates.ts";
 import { accepts } from "../../../model/schema/explain.ts";
+import { chooserOf } from "../../../model/schema/members.ts";
 import { randomValueOf } from "../../../model/schema/random-value.ts";
 import {
   type Field,
@@ -33,6 +34,9 @@ export interface Means {
 const SMALL_RANGE = 16;
 /** A drawn collection has at most this many items more than its schema's minimum. */
 const MAX_ITEMS = 2;
+
+/** For each union, the function that finds the index of a value's member. */
+const CHOOSERS = new WeakMap<Shape, (value: unknown) => number>();
 
 /** Its methods return undefined if the traitors lack the signatures for the value. */
 export class Forger {
@@ -92,8 +96,10 @@ export class Forger {
     if (shape.kind === "refined") return this.changed(shape.of, value);
     if (shape.kind === "union" && value !== null) {
       // A traitor often hides what it knows.
-      if (accepts(shape, null) && dice.chance(0.4)) return null;
-      const member = shape.members.find((one) => accepts(one, value));
+      const isNullable = shape.members.some((one) => one.kind === "literal" && one.values.includes(null));
+      if (isNullable && dice.chance(0.4)) return null;
+      const choose = getOrCreate(CHOOSERS, shape, () => chooserOf(shape.members, accepts));
+      const member = shape.members[choose(value)];
       if (member !== undefined && dice.chance(0.5)) return this.changed(member, value);
     }
     if (shape.kind === "struct") return this.#changedRecord(shape, value as Fields);

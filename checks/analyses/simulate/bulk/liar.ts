@@ -4,6 +4,7 @@
  */
 import { isChoice } from "../../../../models/language/one-of.ts";
 import { attempt, InvalidModel, OutsideSchema, unlessThrows } from "../../../base/errors.ts";
+import type { Fields } from "../../../base/values.ts";
 import { charge } from "../../../engine/memos/work-meter.ts";
 import { callRule, uncheckedOf } from "../../../model/apply.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
@@ -74,7 +75,8 @@ export class Liar {
     if (model === null) payload = forger.anyValue(type.shape);
     else {
       const sender = instance.nodes[envelopes.sender(model)]!;
-      payload = forger.changed(type.shape, resigned(envelopes.payload(model), sender, signer));
+      const { from: _, ...real } = envelopes.event(model) as Fields;
+      payload = forger.changed(type.shape, resigned(real, sender, signer));
       if (payload !== undefined && dice.chance(0.4)) payload = forger.changed(type.shape, payload);
     }
     if (payload === undefined) return null;
@@ -106,7 +108,7 @@ export class Liar {
     const copies: number[] = [];
     for (const { index, tagNumber } of instance.nodes.filter((node) => node.role === role)) {
       const intern = () => envelopes.intern(traitor.index, index, tagNumber.get(tag)!, own);
-      const copy = unlessThrows(OutsideSchema, intern);
+      const copy = copies.length > 0 ? envelopes.readdressed(copies[0]!, index) : unlessThrows(OutsideSchema, intern);
       if (copy === null || !this.#run.canForge(copy)) break;
       copies.push(copy);
     }

@@ -8,6 +8,7 @@ import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { callModel, type Handler, outcomesOfRule, withSchemaErrors } from "../../../model/apply.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
 import { bindRecorder, recorderOf } from "../../../model/recorders.ts";
+import { envelopesOf, type InternEnvelope } from "../../../model/sends.ts";
 import type { Action } from "../../../semantics/actions.ts";
 import { Interpreter } from "../../../semantics/interpreter/interpreter.ts";
 import type { GlobalState } from "../../../semantics/interpreter/world.ts";
@@ -36,6 +37,8 @@ export interface Effect {
   readonly choice: string | undefined;
   readonly next: LocalState;
   readonly sends: readonly number[];
+  /** The step's update of the history variable, once it is needed. */
+  record?: (history: object) => object;
 }
 
 export interface Move {
@@ -231,7 +234,20 @@ export class Machine {
     const place = { rule };
     const internState = () => this.#locals[node]!.intern(outcome.state, before);
     const next = withSchemaErrors("state", place, internState);
-    return { next, sends: this.interpreter.rules.sends(node, outcome, place) };
+    return { next, sends: envelopesOf(this.instance, this.#internerOfSends(), node, outcome, place) };
+  }
+
+  /** Returns a function that interns the messages of one step, and encodes a broadcast only once. */
+  #internerOfSends(): InternEnvelope {
+    const { envelopes, instance } = this;
+    let last: { readonly payload: unknown; readonly role: string; readonly id: number } | undefined;
+    return (sender, receiver, tag, payload) => {
+      const { role } = instance.nodes[receiver]!;
+      if (last?.role === role && last.payload === payload && envelopes.tag(last.id) === tag)
+        return envelopes.readdressed(last.id, receiver);
+      last = { payload, role, id: envelopes.intern(sender, receiver, tag, payload) };
+      return last.id;
+    };
   }
 
   #record(history: LocalState, node: Node, local: LocalState, effect: Effect): LocalState {
@@ -242,7 +258,8 @@ export class Machine {
 
     const place = { rule: `history.${name}` };
     const step = { node, tag, event, before: local.value, after: next.value, choice };
-    const recorded = callModel(() => bindRecorder(recorder, step)(history.value), place);
+    const record = (effect.record ??= bindRecorder(recorder, step));
+    const recorded = callModel(() => record(history.value), place);
     return withSchemaErrors("history", place, () => this.#histories!.intern(recorded, history));
   }
 

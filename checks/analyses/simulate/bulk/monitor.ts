@@ -76,6 +76,11 @@ export class Monitor {
     this.terminal = properties.filter(isTerminal);
   }
 
+  /** Whether an observation has read `inboxEmpty`. */
+  get hasSeenInbox(): boolean {
+    return this.#observers.some(({ hasSeenInbox }) => hasSeenInbox);
+  }
+
   get liveness(): readonly CheckedProperty[] {
     return this.#liveness.map(({ property }) => property);
   }

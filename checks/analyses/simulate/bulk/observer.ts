@@ -27,6 +27,8 @@ interface View {
 const UNSEEN = -1;
 
 export class Observer {
+  /** Whether the observation has read `inboxEmpty`. */
+  hasSeenInbox = false;
   readonly #machine: Machine;
   readonly #observation: Observation;
   /** The name under which the observation reads each node and the history variable, if it does. */
@@ -69,7 +71,8 @@ export class Observer {
     }
 
     const { view, looksAtInbox } = this.#observe(position, at, local);
-    if (!looksAtInbox) memo.set(local.id, view);
+    if (looksAtInbox) this.hasSeenInbox = true;
+    else memo.set(local.id, view);
     return view.value;
   }
 

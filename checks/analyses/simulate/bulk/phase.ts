@@ -49,7 +49,7 @@ interface InputGroup {
 export const FINAL_IDLE = 3;
 /** The most steps of all actors in a phase, since nodes may answer each other forever. */
 const MAX_STEPS = 600;
-const SINGLE_STEPS = 30;
+const SINGLE_STEPS = 50;
 
 export class BulkPhase implements Listener {
   /** Whether a step of a loyal node has had an effect. */
@@ -303,27 +303,31 @@ export class BulkPhase implements Listener {
       if (run.traitors.size > 0 && dice.chance(this.#style.inventions / 10)) this.#post.invent();
       if (dice.chance(this.#style.faults / 4)) environment.injectFault(this);
 
-      const moves: (() => boolean)[] = [];
-      const weights: number[] = [];
-      for (const actor of run.actors) {
-        const speed = speeds[actor.index]!;
-        for (const letter of actor.inbox) {
-          moves.push(() => this.#receive(actor, letter));
-          weights.push(speed);
-        }
-        for (const group of inputGroupsOf(actor.node)) {
-          moves.push(() => this.#fire(actor, group));
-          weights.push(speed * getOrCreate(rates, group.tag, () => drawRate(dice)));
-        }
-      }
-      for (let left = moves.length; !this.#isOver; left--) {
-        if (left === 0) return environment.passTime(this);
-        const at = dice.weighted(weights);
-        if (moves[at]!()) break;
-        weights[at] = 0;
-      }
+      const weights = speeds.map((speed, index) => (this.#post.awake.has(index) ? speed : 0));
+      if (this.#post.awake.size === 0) break;
+      const actor = run.actors[dice.weighted(weights)]!;
+      if (!this.#takeSingleStep(actor, rates)) this.#post.awake.delete(actor.index);
     }
     this.#post.twist();
+    environment.passTime(this);
+  }
+
+  /** Returns false if the actor can do nothing. */
+  #takeSingleStep(actor: Actor, rates: Map<string, number>): boolean {
+    const dice = this.#dice;
+    const groups = inputGroupsOf(actor.node);
+    const letters = [...actor.inbox];
+    const weights = [
+      ...letters.map(() => 1),
+      ...groups.map(({ tag }) => getOrCreate(rates, tag, () => drawRate(dice))),
+    ];
+    for (let left = weights.length; left > 0; left--) {
+      const at = dice.weighted(weights);
+      const letter = letters[at];
+      if (letter ? this.#receive(actor, letter) : this.#fire(actor, groups[at - letters.length]!)) return true;
+      weights[at] = 0;
+    }
+    return false;
   }
 }
 

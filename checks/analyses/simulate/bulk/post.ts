@@ -52,10 +52,9 @@ export class Post {
       const receiver = envelopes.receiver(envelope);
       if (twin !== null && receiver !== sender && this.#told?.has(envelope)) continue;
 
-      for (const { index, node, twin: isTwin } of run.actors) {
+      for (const { index, node } of run.actors) {
         if (node.index !== receiver) continue;
-        if (twin !== null && (receiver === sender ? index !== twin.index : !isTwin && !run.canForge(envelope)))
-          continue;
+        if (twin !== null && receiver === sender && index !== twin.index) continue;
         const letter = { envelope, to: index, from: author?.index ?? index, cause };
         if (twin !== null && receiver !== sender && pending) pending.withheld.push(letter);
         else this.#deliver(letter);

@@ -22,8 +22,7 @@ export const rewind = (run: BulkRun, record: PhaseRecord): void => {
   const { machine } = run.memos;
   const taken = new Set<Step | null>();
   const read = new Set<Letter | null>();
-  const isAvailable = ({ envelope, to }: Letter): boolean =>
-    run.actors[to]!.twin > 0 ||
+  const isAvailable = ({ envelope }: Letter): boolean =>
     !run.traitors.has(machine.envelopes.sender(envelope)) ||
     run.canForge(envelope);
 
@@ -44,7 +43,7 @@ export const rewind = (run: BulkRun, record: PhaseRecord): void => {
   }
 
   for (const letter of record.letters)
-    if (letter.from !== LIE && taken.has(letter.cause) && !read.has(letter) && isAvailable(letter))
+    if (letter.from !== LIE && taken.has(letter.cause) && !read.has(letter))
       run.actors[letter.to]!.inbox.push(letter);
   for (const actor of run.actors) actor.inbox = actor.inbox.filter((letter) => !read.has(letter));
 };

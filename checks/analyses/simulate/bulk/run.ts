@@ -180,7 +180,11 @@ export class BulkRun {
     const action: Action = isForged
       ? { kind: "deliver", node: node.index, subject: envelope, said: "lie" }
       : { kind: "deliver", node: node.index, subject: envelope };
-    const effect = this.#drawEffect(actor, action, messageEvent(envelope));
+    const effects = this.#effectsOf(actor, messageEvent(envelope));
+    const isIdle = !(effects instanceof InvalidModel) && effects.every((one) => !this.#matters(actor, one));
+    if (isForged && twin === 0 && !isIdle && !this.canForge(envelope)) return true;
+
+    const effect = this.#drawEffect(actor, action, effects);
     const network = machine.envelopes.kind(envelope);
     if (effect === undefined) {
       if (!discardsDeclined(network)) return false;
@@ -201,7 +205,7 @@ export class BulkRun {
     if (world.left[budget] === 0 || (twin === 0 && !isRunning(world, node.index))) return false;
 
     const action: Action = { kind, node: node.index, subject: input };
-    const effect = this.#drawEffect(actor, action, inputEvent(input));
+    const effect = this.#drawEffect(actor, action, this.#effectsOf(actor, inputEvent(input)));
     if (effect === undefined || !this.#matters(actor, effect)) return false;
     return this.#step(actor, withChoice(action, effect.choice), effect, null, listener);
   }
@@ -231,18 +235,21 @@ export class BulkRun {
     return { position, status, overheard, length: before.length + 1, before, action, sends, spends };
   }
 
-  #drawEffect(actor: Actor, action: Action, event: number): Effect | undefined {
-    const { machine } = this.memos;
-    const local = this.localOf(actor);
-    let effects: readonly Effect[];
-    if (actor.twin === 0) {
-      this.#attempted = action;
-      effects = machine.effectsOf(actor.node, local, event);
-      this.#attempted = null;
-    } else {
+  #effectsOf(actor: Actor, event: number): readonly Effect[] | InvalidModel {
+    return attempt(() => this.memos.machine.effectsOf(actor.node, this.localOf(actor), event));
+  }
+
+  /** Picks one outcome of an action's rule; undefined if it is not enabled. @throws InvalidModel */
+  #drawEffect(
+    actor: Actor,
+    action: Action,
+    effects: readonly Effect[] | InvalidModel,
+  ): Effect | undefined {
+    if (effects instanceof InvalidModel) {
       // A twin may get messages in an order that no loyal node sees, so its errors are no defects.
-      const result = attempt(() => machine.effectsOf(actor.node, local, event));
-      effects = result instanceof InvalidModel ? [] : result;
+      if (actor.twin > 0) return undefined;
+      this.#attempted = action;
+      throw effects;
     }
     if (effects.length === 0) charge(COST.declined);
     return effects.length > 1 ? this.#dice.pick(effects) : effects[0];

@@ -32,6 +32,7 @@ import { drawStyle, type Style } from "./style.ts";
 /** A bulk run that violates a property, as plain data that another process can read. */
 export interface ViolatingBulkRun {
   readonly property: string;
+  /** The run, in the format of `replay --path`. */
   readonly path: string;
 }
 
@@ -70,6 +71,10 @@ export class BulkSearch {
   /** The latest run, in which the model may have failed; null before the first. */
   get latestRun(): FailingSchedule | null {
     return this.#run && { interned: this.#run.memos.machine, path: this.#run.path };
+  }
+
+  get hasSeenInbox(): boolean {
+    return this.#run?.memos.monitor.hasSeenInbox ?? false;
   }
 
   /** Plays one run, and returns its violation, or null. @throws InvalidModel */
@@ -131,8 +136,9 @@ export class BulkSearch {
     // What a twin sends is what a loyal node could have sent, and so is no lie.
     if (isFault(action) || letter?.from === LIE) counts.faultsAndLies++;
     for (const pool of point.spends) raiseSpending(counts.spending, pool, 1);
-    const event = firedBy(machine, action);
-    if (event !== null) increase(counts.rules, event.name);
+    // `firedBy` decodes the message, which is too slow for the most common step.
+    const rule = action.kind === "deliver" ? machine.envelopes.type(action.subject) : firedBy(machine, action);
+    if (rule !== null) increase(counts.rules, rule.name);
     this.#countState(point);
   }
 
