@@ -49,6 +49,7 @@ interface InputGroup {
 export const FINAL_IDLE = 3;
 /** The most steps of all actors in a phase, since nodes may answer each other forever. */
 const MAX_STEPS = 600;
+const LAST_RANK = 8;
 const SINGLE_STEPS = 50;
 
 export class BulkPhase implements Listener {
@@ -68,6 +69,10 @@ export class BulkPhase implements Listener {
   readonly #hearers = new Map<string, readonly boolean[]>();
   /** Whether each request, or timer with a limit, is still to happen in this phase. */
   readonly #wanted = new Map<string, boolean>();
+  /** For each traitor and each timer or request, the order in which its first twin tries payloads. */
+  readonly #payloads = new Map<string, readonly number[]>();
+  /** For each actor, the twin of each traitor that it hears first; null if all hear the same first. */
+  readonly #camps: readonly number[] | null;
   #maxSteps = MAX_STEPS;
 
   constructor(setting: PhaseSetting) {
@@ -79,6 +84,7 @@ export class BulkPhase implements Listener {
     this.#isFinal = idle >= FINAL_IDLE;
     this.#isCalm = dice.chance(idle / FINAL_IDLE);
     this.#post = new Post(run, dice, this.#isFinal ? 0 : style.lies, side !== null);
+    this.#camps = dice.chance(style.camps) ? run.actors.map(({ twin }) => twin || 1 + dice.below(2)) : null;
   }
 
   /** @param firstSends the messages that each actor sends in its initial state, in the first phase. */
@@ -195,9 +201,15 @@ export class BulkPhase implements Listener {
   }
 
   /** Fires a timer or request with a random payload that has an effect, if there is one. */
-  #fire(actor: Actor, { inputs }: InputGroup): boolean {
-    const order = inputs.length > 1 ? this.#dice.shuffled(inputs) : inputs;
-    return !this.#isOver && order.some((input) => this.#run.fire(actor, input, this));
+  #fire(actor: Actor, { tag, inputs }: InputGroup): boolean {
+    if (this.#isOver) return false;
+    if (inputs.length === 1) return this.#run.fire(actor, inputs[0]!, this);
+
+    // The twins of a traitor try the payloads in opposite orders, so that they equivocate.
+    const { node, twin } = actor;
+    const shuffle = () => this.#dice.shuffled(inputs);
+    const order = twin === 0 ? shuffle() : getOrCreate(this.#payloads, `${tag} ${node.index}`, shuffle);
+    return (twin === 2 ? order.toReversed() : order).some((input) => this.#run.fire(actor, input, this));
   }
 
   #flow(): void {
@@ -251,7 +263,11 @@ export class BulkPhase implements Listener {
     const open = actor.inbox.filter((letter) => this.#passes(letter));
     if (open.length === 0) return;
     const order = ranks ?? [...this.#run.actors, LIE].map(() => this.#dice.next());
-    open.sort((a, b) => order.at(a.from)! - order.at(b.from)!);
+    const { actors } = this.#run;
+    const otherCamp = this.#camps === null ? -1 : 3 - this.#camps[actor.index]!;
+    const rankOf = ({ from }: Letter): number =>
+      order.at(from)! + (from !== LIE && actors[from]!.twin === otherCamp ? LAST_RANK : 0);
+    if (open.length > 1) open.sort((a, b) => rankOf(a) - rankOf(b));
     for (const letter of open) if (!this.#isOver) this.#receive(actor, letter);
   }
 
@@ -281,7 +297,8 @@ export class BulkPhase implements Listener {
     if (!this.#isCalm && dice.chance(trouble)) {
       const receivers = loyal.filter(({ node }) => node.tagNumber.has(tag));
       const { length } = receivers;
-      const count = dice.pick([0, 1, length - 1, dice.below(length), dice.below(length)]);
+      const some = 2 + dice.below(Math.max(0, length - 3));
+      const count = Math.min(length - 1, dice.pick([0, 1, length - 1, some, some]));
       for (const { index } of dice.shuffled(receivers).slice(count)) hears[index] = false;
     }
     this.#hearers.set(tag, hears);

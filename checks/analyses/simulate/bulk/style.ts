@@ -17,6 +17,8 @@ export interface Style {
   readonly loss: number;
   /** That a phase has a partition, with one twin of each traitor on each side. */
   readonly splits: number;
+  /** That in a phase some nodes hear the first twins first, and the others the second twins. */
+  readonly camps: number;
   /** That the timers fire at the start of a phase. */
   readonly timers: number;
   /** That only some nodes, or some kinds of timer, fire then. */
@@ -42,6 +44,7 @@ export const drawStyle = (dice: Dice, targets: readonly number[]): Style => ({
   trouble: dice.pick([0.1, 0.25, 0.5]),
   loss: dice.pick([0.3, 1, 1]),
   splits: dice.pick([0, 0, 0, 0.3, 1]),
+  camps: dice.pick([0, 0.3, 1]),
   timers: dice.pick([0.5, 1, 1]),
   ragged: dice.pick([0, 0, 0.3]),
   requests: dice.pick([0.3, 0.9, 0.9]),
