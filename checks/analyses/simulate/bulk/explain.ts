@@ -15,7 +15,7 @@ import { seesLostMessages } from "../../../semantics/traces/lost-messages.ts";
 import { runOfPathText } from "../../../semantics/traces/path-text.ts";
 import { isWithinBounds } from "../../../semantics/traces/state-bounds.ts";
 import type { ExplainedViolation } from "../coverage.ts";
-import { explainRun } from "../explain-run.ts";
+import { explainActions } from "../explain-run.ts";
 import { isLivenessProperty } from "../liveness.ts";
 import type { ViolatingBulkRun } from "./search.ts";
 
@@ -31,7 +31,7 @@ export const explainBulkRun = (
   const interpreter = new Interpreter(instance, readsHistory(instance, properties));
   const property = properties.find(({ name }) => name === found.property)!;
   const run = runOfPathText(interpreter, found.path);
-  if (!isLivenessProperty(property)) return explainRun(interpreter, properties, property, run);
+  if (!isLivenessProperty(property)) return explainActions(interpreter, properties, property, run);
 
   const shrunk = withFewestLies(interpreter, shrinkLiveness(interpreter, property, run));
   const ending = endingOf(interpreter, property, shrunk, shrunk.actions.length);
