@@ -201,3 +201,52 @@ it("a sample finds a run to a witness, and leaves one that it misses unknown", a
   expect(await witnessWith(2)).toMatchObject({ status: "met", witness: { length: 2 } });
   expect(await witnessWith(1)).toMatchObject({ status: "unknown", witness: null });
 });
+
+describe("with more forgeries than could be listed", () => {
+  const Wide = int(0, 99_999);
+  const relays = vocabulary({
+    parameters: S.Struct({ traitors: int(0, 1), limit: Wide }),
+    roles: {
+      relay: {
+        state: S.Struct({ heard: Wide }),
+        requests: { Speak: {} },
+        receives: { Note: { first: Wide, second: Wide, third: Wide } },
+      },
+    },
+  });
+  const heard = relays.observe({ relay: (node) => node.heard });
+  const wide = relays.model({
+    name: "relays",
+    population: () => ({ relay: 4 }),
+    traitors: "traitors",
+    initial: { relay: () => [become({ heard: 0 })] },
+    rules: {
+      relay: relays.rules.relay({
+        Speak: (node, _, { peers }) =>
+          become(node, relays.to(peers, "Note", { first: 1, second: 1, third: 1 })),
+        Note: (_, { first }, { parameters }) =>
+          first > parameters.limit ? null : become({ heard: first }),
+      }),
+    },
+    properties: {
+      modest: always(heard, ({ relay }) => relay.every((value) => value <= 1)),
+      hears: sometimes(heard, ({ relay }) => relay.includes(1)),
+    },
+    scenarios: {
+      only: {
+        parameters: { traitors: 1, limit: 1 },
+        limits: { Speak: 2 },
+        method: "simulation",
+        runs: 30,
+        steps: 30,
+      },
+    },
+    bugs: { credulous: { breaks: "modest", in: "only", parameters: { limit: 99_999 } } },
+  });
+
+  it("a sample passes, with its probes, and finds a declared bug", async () => {
+    await assertHolds(wide);
+    const report = await check(wide, { bug: "credulous" });
+    expect(report).toMatchObject({ verdict: "violated", counterexample: { lies: 1 } });
+  });
+});
