@@ -4,8 +4,42 @@ import type { Mutant } from "./mutant.ts";
 const WORLDS: readonly string[] = ["test/sim/search/budgets.test.ts"];
 const FAILURES: readonly string[] = ["test/sim/search/failures.test.ts"];
 const MODELS: readonly string[] = ["test/analyses/simulate/spending.test.ts"];
+const BULK: readonly string[] = ["test/analyses/simulate/bulk.full.test.ts"];
+const BULK_STEPS: readonly string[] = ["test/analyses/simulate/bulk-steps.full.test.ts"];
 
 export const SAMPLING: readonly Mutant[] = [
+  {
+    name: "bulk-runs-forge-any-signature",
+    class: "unsound verdict",
+    file: "checks/analyses/simulate/bulk/collection.ts",
+    find: "(key) => known.has(key)",
+    replace: "() => true",
+    tests: BULK,
+  },
+  {
+    name: "twins-count-as-liars",
+    class: "lie not counted",
+    file: "checks/analyses/simulate/bulk/search.ts",
+    find: "letter?.from === LIE",
+    replace: "action.said !== undefined",
+    tests: BULK,
+  },
+  {
+    name: "bulk-runs-ignore-limits",
+    class: "limit not enforced",
+    file: "checks/analyses/simulate/bulk/run.ts",
+    find: "world.left[budget] === 0",
+    replace: "false",
+    tests: BULK_STEPS,
+  },
+  {
+    name: "bulk-runs-observe-stale-values",
+    class: "distinct cases merged",
+    file: "checks/analyses/simulate/bulk/observer.ts",
+    find: "inherited && agreeOn(inherited.reads, origin, local)",
+    replace: "inherited",
+    tests: BULK_STEPS,
+  },
   {
     name: "storms-ignore-marks",
     class: "wrong fault semantics",

@@ -1,5 +1,5 @@
 /**
- * Measures simulation on one model of the catalogue, and prints JSON.
+ * Measures simulation on one model of the catalogue or of `large-designs.ts`, and prints JSON.
  *
  *     simulate-model.js bugs MODEL SECONDS PARAMETERS BUG...   the time to a shrunk counterexample
  *     simulate-model.js rates MODEL SECONDS SCENARIO           steps a second, guided and not
@@ -7,6 +7,7 @@
 import { simulate } from "../../checks/analyses/simulate/simulate.ts";
 import type { SimulateOptions } from "../../checks/results/simulate-report.ts";
 import { catalogue } from "../../models/index.ts";
+import { LARGE_DESIGNS } from "./large-designs.ts";
 import { cpuSeconds } from "./usage.ts";
 
 /** The result of guided simulation on one bug. */
@@ -29,7 +30,7 @@ export interface StepRates {
 }
 
 const [mode, name, limit, choice = "", ...bugs] = process.argv.slice(2);
-const model = catalogue.find((one) => one.name === name)!;
+const model = [...catalogue, ...LARGE_DESIGNS].find((one) => one.name === name)!;
 const startUp = cpuSeconds();
 
 const timed = async (options: SimulateOptions) => {

@@ -1,4 +1,4 @@
-/** Measures which bugs of the catalogue guided simulation finds on one core, and how quickly. */
+/** Measures which bugs of the catalogue and of large designs guided simulation finds on one core, and how quickly. */
 import { grouped } from "../../checks/base/text.ts";
 import { KINDS } from "../../checks/model/kinds.ts";
 import { isWitnessIn } from "../../checks/model/properties/witnesses.ts";
@@ -6,6 +6,7 @@ import { catalogue } from "../../models/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import type { Benchmark } from "./benchmark.ts";
 import { runJsonScript } from "./command.ts";
+import { LARGE_DESIGNS } from "./large-designs.ts";
 import { printTable } from "./output.ts";
 import { scriptOf } from "./program.ts";
 import type { BugDetection, StepRates } from "./simulate-model.ts";
@@ -70,10 +71,13 @@ export const measureSimulation: Benchmark = async ({ build, smoke }) => {
   await table("liveness bugs", 10, ofCatalogue("liveness"));
   await table("deep bugs", 5, alone);
   await table("bugs with five servers", 60, [["raft", '{"servers":5}', "figure-8"]]);
+  const large = LARGE_DESIGNS.flatMap(({ name, bugs }) => Object.keys(bugs).map((bug) => [name, "", bug]));
+  await table("bugs of large designs", 30, large);
   return rateTexts(
-    await measured<StepRates>(
-      deep.map(([model, [bug]]) => ["rates", model, RATE_SECONDS, scenarioOf(model, bug!)]),
-    ),
+    await measured<StepRates>([
+      ...deep.map(([model, [bug]]) => ["rates", model, RATE_SECONDS, scenarioOf(model, bug!)]),
+      ["rates", "chonky", RATE_SECONDS, "traitor"],
+    ]),
   );
 };
 

@@ -58,7 +58,7 @@ describe("a guided search", () => {
       new GuidedSearcher(instance, options),
       new GuidedSearcher(instance, options),
     ];
-    const other = new GuidedSearch(warm.explorer, new Random(2), options.steps);
+    const other = new GuidedSearch(warm.schedulers.explorer, new Random(2), options.steps);
     while (other.schedules < options.runs) other.play();
     expect(await warm.search(0, limits)).toEqual(await cold.search(0, limits));
   });

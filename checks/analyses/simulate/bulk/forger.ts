@@ -62,7 +62,7 @@ export class Forger {
       case "list":
         return this.#items(shape.item, shape.min, shape.max);
       case "set":
-        return new Set(this.#someItems(shape.item));
+        return setOf(this.#someItems(shape.item));
       case "map": {
         const entry: Shape = { kind: "tuple", items: [shape.key, shape.value] };
         const entries = (this.#items(entry, 0, MAX_ITEMS) ?? []) as [string, unknown][];
@@ -112,7 +112,7 @@ export class Forger {
       if (shape.kind === "list") return this.#changedItems(shape.item, value as unknown[]);
       if (shape.kind === "set") {
         const items = this.#changedItems(shape.item, [...(value as Set<unknown>)]);
-        return items && new Set(items);
+        return items && setOf(items);
       }
       if (shape.kind === "map") {
         const entry: Shape = { kind: "tuple", items: [shape.key, shape.value] };
@@ -211,11 +211,10 @@ export class Forger {
 
   #mixedCertificate(shape: SignedShape): unknown {
     const votes = this.#similarVotes(shape);
-    if (shape.needed === undefined) return new Set(votes);
     const { signatures } = this.#instance;
-    if (votes.length < shape.needed && !signatures.isUnchecked(shape)) return undefined;
+    if (votes.length < shape.needed! && !signatures.isUnchecked(shape)) return undefined;
     const contents = votes.slice(0, shape.needed).map(({ by: _, ...content }) => content);
-    return signatures.keepsCounts ? multisetOf(contents) : new Set(contents);
+    return signatures.keepsCounts ? multisetOf(contents) : setOf(contents);
   }
 
   /** Draws votes of distinct nodes, the traitors first, that agree in one field, such as the view. */
@@ -249,6 +248,10 @@ export class Forger {
     return votes[Math.max(this.#dice.below(votes.length), this.#dice.below(votes.length))];
   }
 }
+
+/** Outside a model's code, a `Set` keeps equal records apart. */
+const setOf = (items: readonly unknown[]): ReadonlySet<unknown> =>
+  new Set(items.filter((item, at) => items.findIndex((other) => equal(other, item)) === at));
 
 const whole = (parts: readonly unknown[]): readonly unknown[] | undefined =>
   parts.includes(undefined) ? undefined : parts;

@@ -7,8 +7,9 @@ import { attempt, InvalidModel, OutsideSchema, unlessThrows } from "../../../bas
 import type { Fields } from "../../../base/values.ts";
 import { charge } from "../../../engine/memos/work-meter.ts";
 import { callRule, uncheckedOf } from "../../../model/apply.ts";
-import { deepFreeze } from "../../../model/freeze.ts";
+import { canonicalCopy, deepFreeze } from "../../../model/freeze.ts";
 import type { Node } from "../../../model/instance.ts";
+import { holdsMixedCertificate } from "../../../model/schema/counted-certificates.ts";
 import { isPlainObject } from "../../../model/schema/shape.ts";
 import type { Dice } from "./dice.ts";
 import { Forger } from "./forger.ts";
@@ -79,7 +80,10 @@ export class Liar {
       payload = forger.changed(type.shape, resigned(real, sender, signer));
       if (payload !== undefined && dice.chance(0.4)) payload = forger.changed(type.shape, payload);
     }
-    if (payload === undefined) return null;
+    // Only a decoded certificate knows how many votes it has merged.
+    if (payload !== undefined && !instance.signatures.keepsCounts && holdsMixedCertificate(type.shape))
+      payload = unlessThrows(OutsideSchema, () => canonicalCopy(type.payload, payload));
+    if (payload === undefined || payload === null) return null;
     return { signer, role: receiver!.role, tag: type.tag, payload: deepFreeze(payload as object) };
   }
 

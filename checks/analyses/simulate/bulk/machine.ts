@@ -137,7 +137,8 @@ export class Machine {
       (sent) =>
         before.traitors.includes(this.envelopes.receiver(sent)) && !result.cutOff?.includes(sent),
     );
-    const added = result.world.inboxes.flatMap((inbox, at) => addedTo(before.inboxes[at]!, inbox));
+    const added = result.world.inboxes.flatMap((inbox, at) => addedTo(before.inboxes[at]!, inbox))
+      .filter((sent) => !before.traitors.includes(this.envelopes.sender(sent)));
     const after = this.#positionOf({ ...result.world, left }, position);
     return { position: after, sends: [...added, ...toTraitors], spends };
   }

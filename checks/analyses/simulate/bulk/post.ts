@@ -63,6 +63,17 @@ export class Post {
     }
   }
 
+  /** Replaces the inboxes of the loyal nodes by all that loyal nodes have in flight to them. */
+  recallAll(): void {
+    const { loyal, point, memos } = this.#run;
+    for (const actor of loyal)
+      actor.inbox = [...point.position.world.inboxes[actor.node.index]!].flatMap((envelope) => {
+        const sender = memos.machine.envelopes.sender(envelope);
+        const from = loyal.findIndex(({ node }) => node.index === sender);
+        return from < 0 ? [] : [{ envelope, to: actor.index, from, cause: null }];
+      });
+  }
+
   /** Tells the lies that are due. The twins' messages go out where no lie is found. */
   twist(): void {
     for (const [tag, { model, withheld }] of this.#pending) {

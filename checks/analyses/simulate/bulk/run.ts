@@ -79,6 +79,8 @@ export interface Step {
 
 /** Lets a scheduler refuse steps, and see those that are taken. */
 export interface Listener {
+  /** Whether the scheduler wants no further step. */
+  readonly isOver: boolean;
   readonly allows: (actor: Actor, next: Point) => boolean;
   readonly onStep: (step: Step, before: Point) => void;
 }

@@ -24,6 +24,7 @@ import { raiseSpending, recordSpending } from "../spending.ts";
 import type { Dice } from "./dice.ts";
 import { violationAtEnd } from "./ending.ts";
 import { Environment } from "./environment.ts";
+import { drawSide } from "./hearing.ts";
 import { BulkPhase, FINAL_IDLE } from "./phase.ts";
 import { type Actor, BulkRun, copiesOf, LIE, type Point, type Step } from "./run.ts";
 import type { Stage } from "./stage.ts";
@@ -47,7 +48,7 @@ interface Branch {
 
 const MAX_PHASES = 60;
 /** The number of runs that continue from a first decision, since what follows it is the hard part. */
-const BRANCHES = Number(process.env.BR ?? 4);
+const BRANCHES = 4;
 /** The fraction of runs that go on until they are quiescent, if no property needs that. */
 const FINISHING_SHARE = 1 / 8;
 
@@ -69,7 +70,7 @@ export class BulkSearch {
   }
 
   /** The latest run, in which the model may have failed; null before the first. */
-  get latestRun(): FailingSchedule | null {
+  get latestRun(): Extract<FailingSchedule, { interned: unknown }> | null {
     return this.#run && { interned: this.#run.memos.machine, path: this.#run.path };
   }
 
@@ -91,7 +92,7 @@ export class BulkSearch {
     } else {
       run.point = branch.point;
       run.setActors(branch.actors);
-      this.#playPhases(run, style);
+      this.#playPhases(run, style, []);
       if (--branch.runsLeft === 0) this.#branch = null;
     }
 
@@ -100,7 +101,7 @@ export class BulkSearch {
     return violated && { property: violated.name, path: pathTextOf(run.memos.machine, run.path) };
   }
 
-  #playPhases(run: BulkRun, style: Style, firstSends?: readonly (readonly number[])[]): void {
+  #playPhases(run: BulkRun, style: Style, firstSends: readonly (readonly number[])[]): void {
     const dice = this.#dice;
     const { monitor, machine } = run.memos;
     const environment = new Environment(run, dice);
@@ -111,22 +112,16 @@ export class BulkSearch {
     let partition: ReadonlySet<number> | null = null;
     for (let count = 0, idle = 0; count < MAX_PHASES && idle <= maxIdle && !run.isOver; count++) {
       const isSplit = idle < FINAL_IDLE && dice.chance(style.splits);
-      if (isSplit && (partition === null || dice.chance(0.4))) partition = this.#drawSide(run);
+      if (isSplit && (partition === null || dice.chance(0.4))) partition = drawSide(run, dice);
       const side = isSplit ? partition : null;
       const phase = new BulkPhase({ run, dice, style, environment, idle, side, onStep });
       phase.play(count === 0 ? firstSends : []);
       if (!phase.hasMoved) idle++;
       else if (idle < FINAL_IDLE || machine.instance.time !== null) idle = 0;
 
-      if (phase.hasHit && !run.isOver && BRANCHES > 0)
+      if (phase.hasHit && !run.isOver)
         this.#branch ??= { run, point: run.point, actors: copiesOf(run.actors), target: style.target, runsLeft: BRANCHES };
     }
-  }
-
-  /** Draws one side of a partition: some loyal nodes, and the first twin of each traitor. */
-  #drawSide({ actors, loyal }: BulkRun): ReadonlySet<number> {
-    const some = this.#dice.shuffled(loyal).slice(0, 1 + this.#dice.below(loyal.length - 1));
-    return new Set([...some, ...actors.filter(({ twin }) => twin === 1)].map(({ index }) => index));
   }
 
   #countStep({ memos, point }: BulkRun, { action, letter }: Step): void {

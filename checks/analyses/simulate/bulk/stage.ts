@@ -19,7 +19,7 @@ import { Monitor } from "./monitor.ts";
 import type { Memos } from "./run.ts";
 
 /** The memos start afresh once they hold this many states and messages. */
-const MAX_INTERNED = Number(process.env.MI ?? 100_000);
+const MAX_INTERNED = 150_000;
 /** After this many draws that `initially` rejects, the allowed initial states are listed. */
 const START_DRAWS = 50;
 

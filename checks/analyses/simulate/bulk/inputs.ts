@@ -1,0 +1,83 @@
+/** Fires the timers and requests of one phase. Restarts and failure detectors belong to the environment. */
+import { getOrCreate, groupedBy } from "../../../base/collections.ts";
+import type { Node } from "../../../model/instance.ts";
+import type { Dice } from "./dice.ts";
+import type { Actor, BulkRun, Listener } from "./run.ts";
+
+/** The payloads of one timer or request, as indices into a node's `inputs`. */
+export interface InputGroup {
+  readonly tag: string;
+  readonly inputs: readonly number[];
+  readonly isLimited: boolean;
+  /** Whether it is a timer without a limit, which fires at all nodes together. */
+  readonly isPeriodic: boolean;
+}
+
+export class Inputs {
+  readonly #run: BulkRun;
+  readonly #dice: Dice;
+  readonly #listener: Listener;
+  /** Whether each request, or timer with a limit, is still to happen in this phase. */
+  readonly #wanted = new Map<string, boolean>();
+  /** For each timer or request of a traitor, the order in which its first twin tries the payloads. */
+  readonly #orders = new Map<string, readonly number[]>();
+
+  constructor(run: BulkRun, dice: Dice, listener: Listener) {
+    this.#run = run;
+    this.#dice = dice;
+    this.#listener = listener;
+  }
+
+  /** @param ragged the probability that some nodes are left out, and that a kind of timer is. */
+  fireTimers(ragged: number): void {
+    const dice = this.#dice;
+    const share = dice.chance(ragged) ? 0.6 : 1;
+    const skipped = new Map<string, boolean>();
+    for (const actor of this.#run.actors.filter(() => dice.chance(share)))
+      for (const group of inputGroupsOf(actor.node))
+        if (group.isPeriodic && !getOrCreate(skipped, group.tag, () => dice.chance(ragged)))
+          this.fire(actor, group);
+  }
+
+  /**
+   * Lets an actor make each request that it has not made in this phase. A request or timer with a
+   * limit happens at a single node.
+   */
+  request(actor: Actor, chances: Readonly<Record<"limited" | "other", number>>): void {
+    for (const group of inputGroupsOf(actor.node)) {
+      if (group.isPeriodic) continue;
+      const name = group.isLimited ? group.tag : `${group.tag} ${actor.index}`;
+      const chance = group.isLimited ? chances.limited : chances.other;
+      const isWanted = getOrCreate(this.#wanted, name, () => this.#dice.chance(chance));
+      if (isWanted && this.fire(actor, group)) this.#wanted.set(name, false);
+    }
+  }
+
+  /** Fires a timer or request with a random payload that has an effect, and returns whether it has. */
+  fire(actor: Actor, { tag, inputs }: InputGroup): boolean {
+    if (this.#listener.isOver) return false;
+    const fire = (input: number): boolean => this.#run.fire(actor, input, this.#listener);
+    if (inputs.length === 1) return fire(inputs[0]!);
+
+    const { node, twin } = actor;
+    const shuffle = () => this.#dice.shuffled(inputs);
+    if (twin === 0) return shuffle().some(fire);
+    // The twins of a traitor try the payloads in opposite orders, so that they equivocate.
+    const order = getOrCreate(this.#orders, `${tag} ${node.index}`, shuffle);
+    return (twin === 1 ? order : order.toReversed()).some(fire);
+  }
+}
+
+const INPUT_GROUPS = new WeakMap<Node, readonly InputGroup[]>();
+
+export const inputGroupsOf = (node: Node): readonly InputGroup[] =>
+  getOrCreate(INPUT_GROUPS, node, () => {
+    const plain = [...node.inputs.keys()].filter(
+      (at) => node.inputs[at]!.kind !== "restart" && node.inputs[at]!.detects === null,
+    );
+    const byTag = groupedBy(plain, (at) => node.inputs[at]!.tag);
+    return Array.from(byTag, ([tag, inputs]) => {
+      const { kind, budget } = node.inputs[inputs[0]!]!;
+      return { tag, inputs, isLimited: budget >= 0, isPeriodic: kind === "timer" && budget < 0 };
+    });
+  });
