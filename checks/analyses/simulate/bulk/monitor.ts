@@ -81,6 +81,11 @@ export class Monitor {
     return this.#observers.some(({ hasSeenInbox }) => hasSeenInbox);
   }
 
+  /** Whether a property depends on how a run ends. */
+  get needsEnd(): boolean {
+    return this.terminal.length + this.#liveness.length > 0;
+  }
+
   get liveness(): readonly CheckedProperty[] {
     return this.#liveness.map(({ property }) => property);
   }

@@ -48,7 +48,7 @@ export class Post {
     for (const envelope of sends) {
       const sender = envelopes.sender(envelope);
       const author = twin ?? run.loyal.find(({ node }) => node.index === sender);
-      const pending = author?.isCutOff ? undefined : this.#pendingFor(envelope);
+      const pending = author?.isCutOff ? undefined : this.#pendingFor(envelope, twin !== null);
       const receiver = envelopes.receiver(envelope);
       if (twin !== null && receiver !== sender && this.#told?.has(envelope)) continue;
 
@@ -105,10 +105,12 @@ export class Post {
     return copies.length > 0;
   }
 
-  #pendingFor(envelope: number) {
+  #pendingFor(envelope: number, isOfTwin: boolean) {
     if (this.#lieChance === 0) return undefined;
     const { tag } = this.#run.memos.machine.envelopes.type(envelope);
-    if (!getOrCreate(this.#liesAbout, tag, () => this.#dice.chance(this.#lieChance))) return undefined;
+    // A kind that a twin sends first may be one that only the traitor may send, as a leader.
+    const chance = this.#lieChance * (isOfTwin ? 2 : 1 / 2);
+    if (!getOrCreate(this.#liesAbout, tag, () => this.#dice.chance(chance))) return undefined;
     return getOrCreate(this.#pending, tag, () => ({ model: envelope, withheld: [] }));
   }
 

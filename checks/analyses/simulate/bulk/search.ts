@@ -84,29 +84,30 @@ export class BulkSearch {
     const branch = this.#branch;
     const run = branch?.run ?? new BulkRun(this.#stage.memos, dice, this.#stage.drawStart(dice), this.#maxLength);
     const style = drawStyle(dice, branch ? [branch.target] : run.memos.monitor.targets);
+    const finishes = run.memos.monitor.needsEnd || dice.chance(FINISHING_SHARE);
     this.#run = run;
     if (branch === null) {
       const firstSends = run.start((node) => this.#stage.drawInitial(node, dice));
       this.#countState(run.point);
-      this.#playPhases(run, style, firstSends);
+      this.#playPhases(run, style, finishes, firstSends);
     } else {
       run.point = branch.point;
       run.setActors(branch.actors);
-      this.#playPhases(run, style, []);
+      this.#playPhases(run, style, finishes, []);
       if (--branch.runsLeft === 0) this.#branch = null;
     }
 
-    const violated = run.point.status.violated ?? violationAtEnd(run, this.counts);
+    const violated = run.point.status.violated ?? (finishes ? violationAtEnd(run, this.counts) : null);
     this.#countRun(run);
     return violated && { property: violated.name, path: pathTextOf(run.memos.machine, run.path) };
   }
 
-  #playPhases(run: BulkRun, style: Style, firstSends: readonly (readonly number[])[]): void {
+  #playPhases(run: BulkRun, style: Style, finishes: boolean, firstSends: readonly (readonly number[])[]): void {
     const dice = this.#dice;
-    const { monitor, machine } = run.memos;
     const environment = new Environment(run, dice);
-    const needsEnd = monitor.terminal.length + monitor.liveness.length > 0 || machine.instance.time !== null;
-    const maxIdle = needsEnd || dice.chance(FINISHING_SHARE) ? FINAL_IDLE : FINAL_IDLE - 1;
+    // Time stands still while a message is overdue, and only a final phase surely delivers it.
+    const isTimed = run.memos.machine.instance.time !== null;
+    const maxIdle = finishes || isTimed ? FINAL_IDLE : FINAL_IDLE - 1;
     const onStep = (step: Step): void => this.#countStep(run, step);
 
     let partition: ReadonlySet<number> | null = null;
@@ -117,7 +118,7 @@ export class BulkSearch {
       const phase = new BulkPhase({ run, dice, style, environment, idle, side, onStep });
       phase.play(count === 0 ? firstSends : []);
       if (!phase.hasMoved) idle++;
-      else if (idle < FINAL_IDLE || machine.instance.time !== null) idle = 0;
+      else if (idle < FINAL_IDLE || isTimed) idle = 0;
 
       if (phase.hasHit && !run.isOver)
         this.#branch ??= { run, point: run.point, actors: copiesOf(run.actors), target: style.target, runsLeft: BRANCHES };

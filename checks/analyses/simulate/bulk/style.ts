@@ -48,7 +48,7 @@ export const drawStyle = (dice: Dice, targets: readonly number[]): Style => ({
   timers: dice.pick([0.5, 1, 1]),
   ragged: dice.pick([0, 0, 0.3]),
   requests: dice.pick([0.3, 0.9, 0.9]),
-  singleSteps: dice.pick([0, 0, 0, 0, 0, 0, 0, 0, 0, 0.2, 0.2, 1]),
+  singleSteps: dice.pick([0, 0, 0, 0, 0, 0, 0, 0, 0, 0.1, 0.2, 0.7]),
   deafness: dice.pick([0, 0.3, 0.6]),
   lies: dice.pick([0, 0.15, 0.4]),
   inventions: dice.pick([0, 0, 0.3, 1]),
