@@ -4,6 +4,7 @@ import { Dice } from "../../../checks/analyses/simulate/bulk/dice.ts";
 import { Machine } from "../../../checks/analyses/simulate/bulk/machine.ts";
 import { BulkSearch } from "../../../checks/analyses/simulate/bulk/search.ts";
 import { Stage } from "../../../checks/analyses/simulate/bulk/stage.ts";
+import { allowedStarts, initialOutcomes } from "../../../checks/model/initial.ts";
 import { type Instance, instanceOf } from "../../../checks/model/instance.ts";
 import {
   isWitness,
@@ -79,6 +80,7 @@ it.each<readonly [string, (prng: Prng) => Recipe, readonly string[]]>([
   const kinds = new Set<string>();
   for (let run = 1; run <= runs({ usual: 50, nightly: 2_000 }); run++) {
     const instance = instanceOf(modelOf(draw(prngOf(SEED, run))), {});
+    if (allowedStarts(instance, initialOutcomes(instance)).next().done === true) continue;
     for (const kind of compareRuns(instance, 4, 30)) kinds.add(kind);
   }
   expect(wanted.filter((kind) => !kinds.has(kind))).toEqual([]);

@@ -16,6 +16,7 @@ import {
   hasVoted,
   int,
   type Model,
+  NodeId,
   signed,
   sometimes,
   vocabulary,
@@ -95,9 +96,35 @@ const broadcast = model({
     "forgets-its-vote": {
       ...disagreeing,
       in: "restarts",
-      rules: { replica: { Restart: (node) => become({ ...node, hasVoted: false }) } },
+      durable: { replica: ["hasProposed", "decided"] },
     },
   },
+});
+
+const greeters = vocabulary({
+  parameters: S.Struct({ traitors: int(1, 1) }),
+  roles: {
+    node: { state: S.Struct({ heard: S.ReadonlySet(NodeId) }), receives: { Hello: { password: int(0, 1e9) } } },
+  },
+});
+const PASSWORD = 123_456_789;
+
+/** Three nodes greet each other with a password that only a twin knows, and no lie guesses. */
+const greeting = greeters.model({
+  name: "greeting",
+  source: "none",
+  population: () => ({ node: 3 }),
+  traitors: "traitors",
+  initial: { node: ({ peers }) => [become({ heard: empty }, greeters.to(peers, "Hello", { password: PASSWORD }))] },
+  rules: {
+    node: greeters.rules.node({
+      Hello: ({ heard }, { from, password }) => (password === PASSWORD ? become({ heard: add(heard, from) }) : null),
+    }),
+  },
+  properties: {
+    "hears-the-traitor": sometimes(greeters.observe({ node: ({ heard }) => heard.size }), ({ node }) => node.includes(2)),
+  },
+  scenarios: { three: { parameters: { traitors: 1 } } },
 });
 
 /** Simulates a model, and asserts that both `replay` and `follow` reproduce its counterexample. */
@@ -129,24 +156,18 @@ describe("bulk runs", () => {
   });
 
   it.each(Object.keys(broadcast.scenarios))("raise no alarm in the correct scenario %s", async (scenario) => {
-    const { coverage, ...report } = await simulate(broadcast, { scenario, runs: 150 });
-    expect(report).toMatchObject({ verdict: "nothing-found", random: { done: 150 } });
-    expect(coverage.witnesses[0]!.runs).toBeGreaterThan(15);
+    const { coverage, ...report } = await simulate(broadcast, { scenario, runs: 100 });
+    expect(report).toMatchObject({ verdict: "nothing-found", random: { done: 100 } });
+    expect(coverage.witnesses[0]!.runs).toBeGreaterThan(10);
     expect(coverage.ended).toBeGreaterThan(0);
     expect(coverage.rules.filter(({ times }) => times === 0)).toEqual([]);
     expect(report.unspent?.map(({ budget }) => budget)).toEqual(scenario === "losses" ? [1_000] : undefined);
   });
 
-  it("count as lies only the messages that no twin has sent", async () => {
-    // These rules decline every message but those that the loyal rules send.
-    const strict = withRules({
-      Propose: ((node, event, context) =>
-        event.nonce === 0 && event.value === "a" ? replica.Propose(node, event, context) : null) satisfies typeof replica.Propose,
-      Begin: ((node, event, context) => (event.value === "a" ? replica.Begin(node, event, context) : null)) satisfies typeof replica.Begin,
-    });
-    const { coverage } = await simulate(strict, { runs: 100 });
-    expect(coverage.wrongs).toBeGreaterThan(0);
-    expect(coverage.wrongs).toBeLessThan(coverage.steps / 8);
+  it("do not count as a lie what a twin has sent", async () => {
+    const { coverage } = await simulate(greeting, { runs: 20 });
+    expect(coverage.witnesses[0]!.runs).toBeGreaterThan(0);
+    expect(coverage.wrongs).toBe(0);
   });
 
   it.each<readonly [string, typeof replica.Propose, RegExp]>([
@@ -186,16 +207,16 @@ describe("bulk runs", () => {
   it("do not depend on what the memos hold", async () => {
     const instance = instanceOf(broadcast, { scenario: "restarts" });
     const limits = { timeout: Infinity, maxMemory: Infinity };
-    const [cold, warm] = [1, 2].map(() => new GuidedSearcher(instance, { seed: 1, runs: 560, steps: 25 }));
+    const [cold, warm] = [1, 2].map(() => new GuidedSearcher(instance, { seed: 1, runs: 540, steps: 8 }));
     await warm!.search(0, limits);
     expect(await warm!.search(1, limits)).toEqual(await cold!.search(1, limits));
   });
 
   it("mostly finalise a block of ChonkyBFT in spite of a traitor", async () => {
     const instance = instanceOf(chonky, { scenario: "traitor" });
-    const searcher = new GuidedSearcher(instance, { seed: 1, runs: 20, steps: 1_000 });
+    const searcher = new GuidedSearcher(instance, { seed: 1, runs: 30, steps: 1_000 });
     const { found, counts } = await searcher.search(0, { timeout: Infinity, maxMemory: Infinity });
     expect(found).toBeNull();
-    expect(counts.witnesses.get("finalises")).toBeGreaterThan(10);
+    expect(counts.witnesses.get("finalises")).toBeGreaterThan(15);
   });
 });

@@ -38,7 +38,8 @@ export interface Style {
 }
 
 export const drawStyle = (dice: Dice, targets: readonly number[]): Style => ({
-  target: dice.pick(targets) ?? -1,
+  // A model mostly declares its main property first.
+  target: (dice.chance(0.5) ? targets[0] : dice.pick(targets)) ?? -1,
   aims: dice.pick([0, 0.5, 1, 1]),
   dissents: dice.chance(0.6),
   trouble: dice.pick([0.1, 0.25, 0.5]),
