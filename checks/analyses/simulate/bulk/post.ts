@@ -48,7 +48,7 @@ export class Post {
     for (const envelope of sends) {
       const sender = envelopes.sender(envelope);
       const author = twin ?? run.loyal.find(({ node }) => node.index === sender);
-      const pending = author?.isCutOff ? undefined : this.#pendingFor(envelope);
+      const pending = author?.isCutOff ? undefined : this.#pendingFor(envelope, twin !== null);
       const receiver = envelopes.receiver(envelope);
       if (twin !== null && receiver !== sender && this.#told?.has(envelope)) continue;
 
@@ -61,6 +61,17 @@ export class Post {
       }
       if (twin !== null) this.#told?.add(envelope);
     }
+  }
+
+  /** Replaces the inboxes of the loyal nodes by all that loyal nodes have in flight to them. */
+  recallAll(): void {
+    const { loyal, point, memos } = this.#run;
+    for (const actor of loyal)
+      actor.inbox = [...point.position.world.inboxes[actor.node.index]!].flatMap((envelope) => {
+        const sender = memos.machine.envelopes.sender(envelope);
+        const from = loyal.findIndex(({ node }) => node.index === sender);
+        return from < 0 ? [] : [{ envelope, to: actor.index, from, cause: null }];
+      });
   }
 
   /** Tells the lies that are due. The twins' messages go out where no lie is found. */
@@ -94,10 +105,12 @@ export class Post {
     return copies.length > 0;
   }
 
-  #pendingFor(envelope: number) {
+  #pendingFor(envelope: number, isOfTwin: boolean) {
     if (this.#lieChance === 0) return undefined;
     const { tag } = this.#run.memos.machine.envelopes.type(envelope);
-    if (!getOrCreate(this.#liesAbout, tag, () => this.#dice.chance(this.#lieChance))) return undefined;
+    // A kind that a twin sends first may be one that only the traitor may send, as a leader.
+    const chance = this.#lieChance * (isOfTwin ? 2 : 1 / 2);
+    if (!getOrCreate(this.#liesAbout, tag, () => this.#dice.chance(chance))) return undefined;
     return getOrCreate(this.#pending, tag, () => ({ model: envelope, withheld: [] }));
   }
 

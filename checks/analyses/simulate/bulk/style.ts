@@ -38,7 +38,8 @@ export interface Style {
 }
 
 export const drawStyle = (dice: Dice, targets: readonly number[]): Style => ({
-  target: dice.pick(targets) ?? -1,
+  // A model mostly declares its main property first.
+  target: (dice.chance(0.5) ? targets[0] : dice.pick(targets)) ?? -1,
   aims: dice.pick([0, 0.5, 1, 1]),
   dissents: dice.chance(0.6),
   trouble: dice.pick([0.1, 0.25, 0.5]),
@@ -48,7 +49,7 @@ export const drawStyle = (dice: Dice, targets: readonly number[]): Style => ({
   timers: dice.pick([0.5, 1, 1]),
   ragged: dice.pick([0, 0, 0.3]),
   requests: dice.pick([0.3, 0.9, 0.9]),
-  singleSteps: dice.pick([0, 0, 0, 0, 0, 0, 0, 0, 0, 0.2, 0.2, 1]),
+  singleSteps: dice.pick([0, 0, 0, 0, 0, 0, 0, 0, 0, 0.1, 0.2, 0.7]),
   deafness: dice.pick([0, 0.3, 0.6]),
   lies: dice.pick([0, 0.15, 0.4]),
   inventions: dice.pick([0, 0, 0.3, 1]),
