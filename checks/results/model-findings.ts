@@ -1,6 +1,6 @@
 /** The caveats that come from a report's warnings and notes, as opposed to its assumptions. */
 import { listed } from "../base/text.ts";
-import { type Caveat, type CaveatKind, mistake, open } from "./caveats.ts";
+import { type Caveat, type CaveatKind, mistake, open, refusalsOf } from "./caveats.ts";
 import { type AnyVerdict, conclusionOf } from "./conclusion.ts";
 import { ACCEPTABLE_NOTES, caveatsOfNotes } from "./notes.ts";
 import type { CheckReport } from "./report.ts";
@@ -43,7 +43,7 @@ const findingOf = (kind: keyof typeof FINDINGS, names: readonly string[] = []): 
   ...FINDINGS[kind].word(names),
 });
 
-/** A rule that no check of its model fires cannot be accepted: its code is untested. */
+/** The caveat for rules that no check of their model fires. `accepts` cannot list it. */
 export const caveatOfDeadRules = (rules: readonly string[]): Caveat => ({
   kind: "dead-rule",
   class: "vacuous",
@@ -61,7 +61,7 @@ export const caveatOfPossiblyDeadRules = (rules: readonly string[], isSearch: bo
     : "give the sampled scenario more runs or steps, add a scenario that fires it, or correct its guard",
 });
 
-/** The kinds of warning and note that a scenario may list in `accepts`. */
+/** The kinds of warning, note and finding that a scenario may list in `accepts`. */
 export const ACCEPTABLE_FINDINGS: readonly string[] = [
   ...new Set([
     ...ACCEPTABLE_WARNINGS,
@@ -71,7 +71,9 @@ export const ACCEPTABLE_FINDINGS: readonly string[] = [
 ];
 
 /** The fields that reports of `check`, `simulate` and `prove` have for their findings. */
-interface Findings extends Partial<Pick<CheckReport, "bug" | "mutant" | "warned" | "unexercised">> {
+export interface ModelFindings extends Partial<
+  Pick<CheckReport, "bug" | "mutant" | "warned" | "unexercised" | "refused">
+> {
   readonly verdict: AnyVerdict;
   readonly rounding?: Readings;
 }
@@ -80,10 +82,10 @@ interface Findings extends Partial<Pick<CheckReport, "bug" | "mutant" | "warned"
  * Only a pass of the model's own rules has such caveats. A declared bug or a mutant may well discard
  * a message, and is judged by its verdict alone.
  */
-const isOwnPass = ({ verdict, bug = null, mutant }: Findings): boolean =>
+const isOwnPass = ({ verdict, bug = null, mutant }: ModelFindings): boolean =>
   conclusionOf(verdict) === "passed" && bug === null && mutant === undefined;
 
-export const caveatsOfFindings = (report: Findings): readonly Caveat[] => {
+export const caveatsOfFindings = (report: ModelFindings): readonly Caveat[] => {
   if (!isOwnPass(report)) return [];
 
   const { warned = [], unexercised = [], rounding } = report;
@@ -96,6 +98,14 @@ export const caveatsOfFindings = (report: Findings): readonly Caveat[] => {
     ...(rounding === undefined ? [] : caveatsOfReadings(rounding)),
   ];
 };
+
+/** Returns the findings that would refuse a report's pass, had its scenario not accepted them. */
+export const acceptedFindingsOf = (report: ModelFindings): readonly Caveat[] =>
+  caveatsOfFindings(report).filter(
+    (caveat) =>
+      refusalsOf([caveat]).refused !== undefined &&
+      !report.refused?.some(({ kind }) => kind === caveat.kind),
+  );
 
 /** A formula with two readings is harmless only if both are known to give the same result. */
 const caveatsOfReadings = ({ exact, integer }: Readings): readonly Caveat[] => {
