@@ -115,7 +115,7 @@ const caveatsOfReadings = ({ exact, integer }: Readings): readonly Caveat[] => {
 };
 
 /** Returns the caveats of a simulation whose schedules have missed a witness, or not tested a property. */
-export const caveatsOfSchedules = (report: Findings & Schedules): readonly Caveat[] => {
+export const caveatsOfSchedules = (report: ModelFindings & Schedules): readonly Caveat[] => {
   if (!isOwnPass(report)) return [];
 
   const unmet = report.coverage.witnesses.flatMap(({ property, runs }) =>
@@ -131,7 +131,7 @@ export const caveatsOfSchedules = (report: Findings & Schedules): readonly Cavea
 };
 
 /** Like `caveatsOfSchedules`, for a sampled check. As in a search, each fault budget must be used. */
-export const caveatsOfSample = (report: Findings, schedules: Schedules): readonly Caveat[] => {
+export const caveatsOfSample = (report: ModelFindings, schedules: Schedules): readonly Caveat[] => {
   if (!isOwnPass(report)) return [];
 
   const unused = (schedules.unspent ?? []).flatMap(({ name, most }) => (most > 0 ? [] : name));

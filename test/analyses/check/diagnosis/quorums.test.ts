@@ -66,8 +66,7 @@ it("the share of faulty nodes does not rise", async () => {
 it.for<Partial<Model>>([
   { resilience: "n > 2t + 2" },
   {
-    predicts: ({ nodes, crashes }) =>
-      Number(nodes) > 2 * Number(crashes) + 2 ? "holds" : "violated",
+    predicts: (size) => (Object(size).nodes > 2 * Object(size).crashes + 2 ? "holds" : "violated"),
   },
 ])("a smaller scenario meets the model's own condition: %o", async (condition) => {
   const { largest } = await diagnosisOf({
