@@ -3,7 +3,7 @@ import { Schema as S } from "@effect/schema";
 import { NOT_CHECKED_REASONS } from "./constants.ts";
 import { count, type Decoded, defaulted, described, optional, struct } from "./fields.ts";
 
-export const Names = S.Array(S.Struct({ name: S.String }));
+export const NamedProperties = S.Array(S.Struct({ name: S.String }));
 
 const notCheckedFields = {
   name: S.String,
@@ -71,7 +71,7 @@ export const schedulesFields = {
    * stay forever and, if the simulation is guided, on the fair cycles that its runs complete.
    */
   partlyChecked: defaulted(
-    Names,
+    NamedProperties,
     [],
     "Liveness properties: checked in quiescent states and, if guided, on the cycles found.",
   ),

@@ -16,7 +16,7 @@ import {
   WarnedSchema,
   reportFields,
 } from "./report.ts";
-import { Names, schedulesFields } from "./schedules-report.ts";
+import { NamedProperties, schedulesFields } from "./schedules-report.ts";
 import { CounterexampleSchema } from "./trace.ts";
 
 /**
@@ -55,7 +55,7 @@ export const simulateReportFields = {
   /** The overall result. `nothing-found` applies only to the runs that were tried. */
   verdict: S.Literal("nothing-found", "violated", "budget-exceeded", "invalid-model"),
   /** All properties that were checked. The verdict does not cover any others. */
-  properties: defaulted(Names, []),
+  properties: defaulted(NamedProperties, []),
   ...schedulesFields,
   /** The violated property; null if there is none. */
   property: Text,
