@@ -8,7 +8,12 @@ import type { Model, Scenario } from "../../models/language/protocol.ts";
 import { ASSUMPTION_KINDS, caveatsOfAssumptions, UNNAMED } from "./assumptions.ts";
 import { acceptsLine, type Caveat, refusalsOf } from "./caveats.ts";
 import { conclusionOf } from "./conclusion.ts";
-import { ACCEPTABLE_FINDINGS, caveatsOfFindings, caveatsOfSchedules } from "./model-findings.ts";
+import {
+  ACCEPTABLE_FINDINGS,
+  caveatsOfFindings,
+  caveatsOfSample,
+  caveatsOfSchedules,
+} from "./model-findings.ts";
 import { UNDECIDED_MUTANT } from "./mutants.ts";
 import type { ProveReport, ResilienceReport } from "./prove-report.ts";
 import type { CheckReport, PropertyReport } from "./report.ts";
@@ -70,9 +75,14 @@ export const caveatsOfReport = (
   if ("queries" in report) return common;
 
   const scenario = scenarios[report.scenario];
+  const { schedules, properties } = report;
   return [
     ...common,
-    ...report.properties.flatMap((property) => caveatsOfProperty(property, scenario, isStrict)),
+    ...(schedules === undefined ? [] : caveatsOfSample(report, schedules)),
+    // A sample has its own caveat for the properties that its runs have not checked.
+    ...properties
+      .filter(({ status }) => schedules === undefined || status === "not-judged")
+      .flatMap((property) => caveatsOfProperty(property, scenario, isStrict)),
   ];
 };
 

@@ -539,13 +539,13 @@ export const counterexampleFields = {
   ),
   /**
    * The argument for `replay --path`: the index of the initial state, then each action's index
-   * among the enabled actions in canonical order, joined by dots. Null if the trace has no such
-   * path, as when it comes from a log or the simulator.
+   * among the enabled actions in canonical order, joined by dots. A path that begins with `v4` names
+   * its actions instead. Null if the trace has no path, as when it comes from a log or the simulator.
    */
   path: defaulted(
     Text,
     null,
-    "Dot-separated indices for `replay --path`: the initial state, then each action.",
+    "The run for `replay --path`: the initial state, then each action, separated by dots.",
   ),
   /** Explains why the trace violates or meets its property; null in older traces. */
   why: defaulted(S.NullOr(struct<Why>(whyFields, "Why")), null),

@@ -13,12 +13,8 @@ import {
 } from "../../model/properties/checked-property.ts";
 import { MAX_COUNTED_STATES } from "../../results/constants.ts";
 import type { Counterexample } from "../../results/report.ts";
-import type {
-  NotChecked,
-  RunCoverage,
-  SimulateOptions,
-  SimulateReport,
-} from "../../results/simulate-report.ts";
+import type { NotChecked, RunCoverage } from "../../results/schedules-report.ts";
+import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { unfiredRules } from "../check/coverage.ts";
 import { isLivenessProperty } from "./liveness.ts";
 import { raiseSpending, type Spending } from "./spending.ts";
@@ -100,6 +96,8 @@ export const addCounts = (sum: ScheduleCounts, more: ScheduleCounts): void => {
  */
 export interface SampledRuns extends Pick<SimulateReport, "stopped"> {
   readonly counts: ScheduleCounts;
+  /** The instance on whose reductions the result rests, if the runs have turned some off. */
+  readonly instance?: Instance;
   /**
    * A function that shrinks the violation and builds its counterexample; null if nothing was
    * violated.

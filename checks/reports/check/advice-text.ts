@@ -2,6 +2,7 @@
 import type { Advice } from "../../analyses/check/advice.ts";
 import { grouped, listed } from "../../base/text.ts";
 import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
+import { OVERRUN } from "../../model/stuck.ts";
 import type { CheckReport, Coverage, UnboundedChannel } from "../../results/report.ts";
 import type { Ending, NextStep } from "../render/ending.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
@@ -97,7 +98,8 @@ const scenarioSteps = (report: CheckReport, remedies?: Remedies): readonly NextS
 
 /** Suggests how to make a search smaller, or which other method to use, as list items. */
 const searchAdvice = (report: CheckReport, remedies?: Remedies): readonly string[] => {
-  if (report.verdict !== "budget-exceeded" || report.skipped !== undefined) return [];
+  if (report.verdict !== "budget-exceeded" || (report.skipped ?? report.schedules) !== undefined)
+    return [];
 
   const { coverage, diagnosis, stopped, problem } = report;
   const hasGrowth = (diagnosis?.growth.length ?? 0) > 0;
@@ -109,8 +111,21 @@ const searchAdvice = (report: CheckReport, remedies?: Remedies): readonly string
     ...compositionAdvice(report),
     ...lemmaAdvice(report, remedies?.lemmaTrial, remedies?.lemmaCommand),
     ...(remedies ? remediesOf(report, remedies) : []),
+    ...(report.method === "search" && canFail(report) && remedies?.simulateCommand !== null
+      ? [adviceItem(sampleAdvice(report.scenario), `${SAMPLE_LINE},`)]
+      : []),
   ];
 };
+
+/** Whether random runs could find a violation. After an overrun, a report lists no properties. */
+const canFail = ({ properties, problem }: CheckReport): boolean =>
+  problem?.message.startsWith(OVERRUN) ?? properties.some(({ kind }) => !isWitnessKind(kind));
+
+/** The line that makes a scenario a sampled one. */
+export const SAMPLE_LINE = 'method: "simulation", seed: 1, runs: 10_000';
+
+const sampleAdvice = (scenario: string): string =>
+  `to keep this size in your tests, let check take a sample of its runs. Set in scenario ${scenario}`;
 
 const compositionAdvice = ({ method, properties }: CheckReport): readonly string[] => {
   const reasons = properties.flatMap(({ reason }) => reason ?? []);
@@ -177,7 +192,7 @@ const retryStep = (reason: string, checked: readonly string[]): NextStep => {
 };
 
 const ASK_FOR_DIAGNOSIS =
-  "a check that is stopped by a limit, such as --max-states 100000, says why it does not finish";
+  "a check that is stopped by a limit, such as --timeout 60s, says why it does not finish";
 
 const parametersOption: ParameterLine = (parameters) => {
   const fields = Object.entries(parameters).map(([name, value]) => `${name}: ${value}`);
@@ -216,13 +231,12 @@ const liesText = (share: number): string =>
 
 const remediesOf = (report: CheckReport, remedies: Remedies): readonly string[] => {
   const { canReduce, interchangeable, canCountVotes, reduceCommand, simulateCommand } = remedies;
-  const canFail = report.properties.some(({ kind }) => !isWitnessKind(kind));
   return [
     ...(canReduce ? [adviceItem(REDUCE, reduceCommand)] : []),
     ...(remedies.canAbstract === true ? [adviceItem(ABSTRACT)] : []),
     ...(canCountVotes ? [adviceItem(COUNT_VOTES)] : []),
     ...(interchangeable.length > 0 ? [adviceItem(symmetryText(interchangeable))] : []),
-    ...(simulateCommand !== null && canFail ? [adviceItem(SIMULATE, simulateCommand)] : []),
+    ...(simulateCommand !== null && canFail(report) ? [adviceItem(SIMULATE, simulateCommand)] : []),
   ];
 };
 

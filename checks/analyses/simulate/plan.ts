@@ -1,0 +1,53 @@
+/**
+ * Decides how a guided simulation divides its work between the search by novelty and bulk runs. The
+ * plan depends on the model's declarations alone, and not on a clock, so that a seed gives the same
+ * result on every machine.
+ */
+import type { Instance } from "../../model/instance.ts";
+import { estimateForgeries } from "./forgery-estimate.ts";
+
+export interface SimulationPlan {
+  /** The default number of runs. */
+  readonly runs: number;
+  /** The number of runs in each of the independent searches, which can run in parallel. */
+  readonly searchSize: number;
+  /**
+   * The steps of bulk runs for each new state of the search by novelty: 0 for no bulk runs, and
+   * `Infinity` for nothing else.
+   */
+  readonly bulkShare: number;
+  /** The steps of bulk runs that are left out at first, so that shallow bugs cost no more. */
+  readonly headStart: number;
+}
+
+/** The default number of runs, and of steps per run. */
+export const GUIDED_BUDGET = { runs: 100_000, steps: 1_000 };
+export const SEARCH_SIZE = 10_000;
+
+const SHORT_RUNS = { runs: GUIDED_BUDGET.runs, searchSize: SEARCH_SIZE };
+/** A bulk run takes about ten times the steps of a run of the search by novelty. */
+const LONG_RUNS = { runs: 10_000, searchSize: 500 };
+/** The search by novelty lists what traitors can forge, so it is left out if that is more. */
+const MAX_FORGERIES = 100_000;
+/** Each this many forgeries make a state of that search so costly that bulk runs get a further step. */
+const FORGERIES_PER_STEP = 500;
+/** Single steps seldom complete the quorums of more nodes than this. */
+const FEW_NODES = 4;
+
+export const planOf = (instance: Instance): SimulationPlan => {
+  const { inRounds, model, nodes, traitors, time, connections, joint } = instance;
+  // Bulk runs take these actions in the interpreter, which is worth its cost only with a traitor.
+  const isSlow = time !== null || connections.length + joint.length > 0;
+  if (inRounds || (isSlow && traitors === 0)) return { ...SHORT_RUNS, bulkShare: 0, headStart: 0 };
+  if (model.traitors === undefined) return { ...SHORT_RUNS, bulkShare: 1 / 32, headStart: 1_000 };
+
+  const forgeries = estimateForgeries(instance);
+  const isLarge = nodes.length > FEW_NODES;
+  if (forgeries > MAX_FORGERIES && traitors > 0)
+    return { ...LONG_RUNS, bulkShare: Infinity, headStart: 0 };
+  // Large messages come with large states, on which the search by novelty is slow without a traitor too.
+  if (forgeries > MAX_FORGERIES && isLarge) return { ...LONG_RUNS, bulkShare: 32, headStart: 5_000 };
+
+  const ofListing = traitors > 0 ? forgeries / FORGERIES_PER_STEP : 0;
+  return { ...SHORT_RUNS, bulkShare: (isLarge ? 2 : 1 / 4) + ofListing, headStart: 5_000 };
+};
