@@ -7,6 +7,7 @@ import type { Command } from "commander";
 import { UsageError } from "../base/errors.ts";
 import { packageRoot } from "../base/host/paths.ts";
 import { listed } from "../base/text.ts";
+import { CONFLICTS_OF_MUTATE } from "../results/constants.ts";
 import type { CommandName, Flags } from "./commands/all.ts";
 import {
   CHECK_ALL_OPTIONS,
@@ -85,9 +86,6 @@ const singleModelOf = async (operands: readonly string[], flags: Flags<"check">)
   if (choices.length === 1) return choices[0]!;
   return refuse((option) => `${option} is for one model; name ${listed(choices, "or")}`);
 };
-
-/** `--mutate` needs a pass of the correct rules from their initial states. Only the keys matter. */
-const CONFLICTS_OF_MUTATE = { bug: 0, mutant: 0, from: 0, expect: 0 };
 
 /** The options that need `--checkpoint`. Only the keys matter. */
 const CHECKPOINT_OPTIONS = { resume: 0, checkpointEvery: 0 };

@@ -14,12 +14,30 @@ import type { MutantReport, MutationReport } from "./mutation-report.ts";
 /** The words with which a comment in a model accepts the mutants of its code. */
 export const ACCEPTANCE = "accepted mutant";
 
-/** Lists the mutants with an outcome that no comment in the source accepts. */
+/** Whether a mutant is undecided, or has passed its checks although it changes what happens. */
+export const needsAcceptance = ({
+  outcome,
+  reason,
+}: Pick<MutantReport, "outcome" | "reason">): boolean =>
+  outcome === "survived"
+    ? reason !== undefined
+    : outcome === "unnoticed" || outcome === "undecided";
+
+/** Lists the mutants with some outcomes that need a comment in the source to accept them, and lack it. */
 export const unacceptedMutants = (
   { mutants }: MutationReport,
-  outcome: "unnoticed" | "undecided",
+  ...outcomes: readonly ("unnoticed" | "survived" | "undecided")[]
 ): readonly MutantReport[] =>
-  mutants.filter((mutant) => mutant.outcome === outcome && mutant.accepted === undefined);
+  mutants.filter(
+    (mutant) =>
+      outcomes.some((outcome) => outcome === mutant.outcome) &&
+      needsAcceptance(mutant) &&
+      mutant.accepted === undefined,
+  );
+
+/** What can be said of the properties: only complete searches show that none notices a mutant. */
+export const noticesText = (mutants: readonly MutantReport[]): string =>
+  mutants.every(({ outcome }) => outcome === "unnoticed") ? "notices" : "was found to notice";
 
 export const placesText = (mutants: readonly MutantReport[]): string =>
   listed([...new Set(mutants.map(({ source }) => source))]);
@@ -73,18 +91,20 @@ const outgrown: Wording = (mutation) =>
     "bound their runs with limits, allow more states",
   );
 
-const unnoticed: Wording = (mutation) =>
-  ofMutants(
-    unacceptedMutants(mutation, "unnoticed"),
-    "there are lines whose slips no property notices",
+const unnoticed: Wording = (mutation) => {
+  const mutants = unacceptedMutants(mutation, "unnoticed", "survived");
+  return ofMutants(
+    mutants,
+    `there are lines whose slips no property ${noticesText(mutants)}`,
     "add a property that notices each mutant",
   );
+};
 
 const noViolation: Wording = ({ mutants, skipped }) =>
   skipped !== undefined || mutants.some(({ property }) => property !== undefined)
     ? null
     : {
-        text: "no mutant violates a property, so the properties may be unable to fail",
+        text: "no mutant was found to violate a property, so the properties may be unable to fail",
         remedy: "add a property that a slip in the rules violates",
       };
 

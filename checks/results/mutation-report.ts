@@ -1,6 +1,6 @@
 /** What the option `mutate` adds to the report of a pass. Scripts rely on these JSON fields. */
 import { Schema as S } from "@effect/schema";
-import { count, type Decoded, optional, struct, Text, Texts } from "./fields.ts";
+import { count, type Decoded, defaulted, optional, struct, Text, Texts } from "./fields.ts";
 
 const mutantFields = {
   /** The value for `--mutant`: a line and a letter, after the file's name unless it is the model's. */
@@ -21,7 +21,10 @@ const mutantFields = {
    * - `unneeded`: it never differs, or only changes a test while the nodes reach the same states;
    * - `progress`: the nodes reach no new state, and every rule still fires, but a run may get stuck;
    * - `unnoticed`: it changes what happens, and no property notices;
+   * - `survived`: no violation was found, but some scenario was only sampled, or not searched to its end. It has a `reason` if it changes what happens in `scenario`;
    * - `undecided`: a check has reached its limit.
+   *
+   * `unneeded`, `progress` and `unnoticed` rest on complete searches of all the scenarios.
    */
   outcome: S.Literal(
     "violated",
@@ -31,6 +34,7 @@ const mutantFields = {
     "unneeded",
     "progress",
     "unnoticed",
+    "survived",
     "undecided",
   ),
   /** The scenario in which the outcome was found. */
@@ -41,9 +45,9 @@ const mutantFields = {
   length: optional(count, "The length of the counterexample."),
   /** The further fault or bound that the violation needs, such as `duplicate: 1`. */
   beyond: optional(S.String, "The fault or bound that the violation needs, such as duplicate: 1."),
-  /** What an unnoticed mutant changes, or why another mutant has its outcome. */
-  reason: optional(S.String, "What an unnoticed mutant changes, or why another has its outcome."),
-  /** The reason with which a comment accepts an unnoticed or undecided mutant. */
+  /** What an unnoticed or surviving mutant changes, or why another mutant has its outcome. */
+  reason: optional(S.String, "What a mutant that passes changes, or why another has its outcome."),
+  /** The reason with which a comment accepts a mutant that is undecided, or passes although it changes what happens. */
   accepted: optional(S.String, "The reason with which a comment in the source accepts the mutant."),
   /** For such a mutant that no comment accepts, the code by which a comment can name it. */
   quote: optional(S.String, "The code by which a comment can name the mutant, to accept it."),
@@ -61,7 +65,13 @@ const mutationFields = {
   mutants: S.Array(struct<MutantReport>(mutantFields, "Mutant")),
   /** The scenarios in which mutants were checked. */
   scenarios: Texts,
-  /** The other scenarios and the trials in which they could not be checked, mostly for their size. */
+  /** Those of `scenarios` that had random runs in place of a complete search. */
+  sampled: defaulted(
+    Texts,
+    [],
+    "The scenarios that had random runs in place of a complete search.",
+  ),
+  /** The other scenarios and the trials in which no mutant was checked, such as a trial that is too large. */
   leftOut: Texts,
   /** The properties, other than witnesses, that no mutant was found to violate. */
   unviolated: Texts,

@@ -8,7 +8,7 @@ import { cached } from "../../checks/base/collections.ts";
 import { picked } from "../../checks/base/values.ts";
 import { check } from "../../checks/index.ts";
 import { sourceOfLoaded } from "../../checks/io/mutants/model-source.ts";
-import { withRulesOf } from "../../checks/model/mutant.ts";
+import { mutantOf, withRulesOf } from "../../checks/model/mutant.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { type Prng, prngOf } from "../fuzz/prng.ts";
 import { law } from "./law.ts";
@@ -65,7 +65,7 @@ export const OF_MUTANTS = [
 
       const site = prng.pick(sites);
       const mutant = {
-        ...withRulesOf(model, await source.withSlip(site)),
+        ...(await mutantOf(model, source, site)),
         ...picked(model, "obsolete", "votes", "recursion"),
       };
       const name = `${model.name} > ${Object.keys(model.scenarios)[0]}, mutant ${site.id}`;

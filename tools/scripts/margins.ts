@@ -48,7 +48,7 @@ export const marginOf = async (name: string): Promise<Margin> => {
   return { digest: digestOf(text), mutants };
 };
 
-const findingOf = ({ outcome, scenario, property, beyond }: MutantReport): string => {
+const findingOf = ({ outcome, scenario, property, beyond, reason }: MutantReport): string => {
   const bounds = beyond === undefined ? scenario : `${scenario} with ${beyond}`;
   switch (outcome) {
     case "violated":
@@ -64,6 +64,10 @@ const findingOf = ({ outcome, scenario, property, beyond }: MutantReport): strin
       return `reaches nothing new in ${bounds}, but a run may get stuck`;
     case "unnoticed":
       return `changes what happens in ${bounds}, but no property notices`;
+    case "survived":
+      return reason === undefined
+        ? "was not found to violate a property, but not every scenario was searched whole"
+        : `changes what happens in ${bounds}, but no property was found to notice`;
     case "undecided":
       return "is undecided, since a search has reached its limit";
   }

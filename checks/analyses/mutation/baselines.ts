@@ -1,90 +1,92 @@
 /**
  * A *baseline* is a check of the correct rules with which mutants are compared. There is one for each
  * passing scenario, and one for each trial: the user's scenario with a further fault or a larger bound.
+ * It is a search, or else a sample of random runs if the scenario asks for that or is too large.
  */
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import type { Deadline } from "../../base/deadline.ts";
-import { UsageError } from "../../base/errors.ts";
 import { nonEmptyTexts } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
-import type { CheckingSearch } from "../../engine/search/checking-search.ts";
-import { type MutableSource, type MutationSite, withRulesOf } from "../../model/mutant.ts";
+import { type MutableSource, withRulesOf } from "../../model/mutant.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
+import { isPassVerdict } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
-import { check } from "../check/check.ts";
-import {
-  changedParameters,
-  modelWith,
-  UNCHANGED,
-  type Variant,
-} from "../check/diagnosis/variant.ts";
+import { UNCHANGED } from "../check/diagnosis/variant.ts";
 import { widerVariants } from "../check/diagnosis/wider-variants.ts";
 import type { InternalCheckOptions } from "../check/options.ts";
-import { type Behaviour, behaviourOf } from "./behaviour.ts";
+import { unsampled } from "../check/scenario-method.ts";
+import type { Behaviour } from "./behaviour.ts";
+import {
+  briefSampleOf,
+  checkWithin,
+  isCompleteSample,
+  MAX_SECONDS,
+  type MutationBounds,
+} from "./bounded-check.ts";
 
 /** The most states of the baseline of the user's scenario, unless the option `maxStates` is given. */
 const MAX_STATES = 50_000;
 /** The same for another scenario or a trial, relative to that limit. */
 const SHARE_OF_OTHERS = 1 / 2;
-/** The most seconds of one check. It is meant for a mutant whose rule never returns. */
-const MAX_SECONDS = 60;
+/** A mutant gets this many times the states or seconds of its baseline, and `EXTRA_STATES` more. */
+const MAX_GROWTH = 4;
+const EXTRA_STATES = 5_000;
+/** The units of work of a baseline's brief sample, and of all brief samples of one mutant together. */
+export const SAMPLE_WORK = 64;
 
-interface Bounds {
-  readonly scenario: string;
-  readonly variant: Variant;
-  readonly options: CheckOptions;
-  /** For a trial, its change to the scenario, such as `duplicate: 1`. */
-  readonly beyond?: string;
-}
-
-export interface MutationBaseline extends Bounds {
+export interface MutationBaseline extends MutationBounds {
+  /**
+   * - `complete`: a search of all states;
+   * - `partial`: a search of the user's scenario that has reached its limit;
+   * - `brief`: a brief sample of a scenario that is too large to search;
+   * - `declared`: the sample of a scenario whose method is simulation, with its own seed and runs.
+   */
+  readonly kind: "complete" | "partial" | "brief" | "declared";
   readonly report: CheckReport;
-  /** Null if the search has reached its limit. */
-  readonly behaviour: Behaviour | null;
-  /** The sites that rules have evaluated, each with whether its mutant would ever have differed. */
-  readonly reached: ReadonlyMap<MutationSite, boolean>;
+  /** Set for the complete search of a scenario. */
+  readonly behaviour?: Behaviour;
+  /**
+   * The ids of the sites that rules have evaluated, each with whether its mutant would ever have
+   * differed. Sites are no keys, since a map compares objects by value while a rule runs.
+   */
+  readonly reached: ReadonlyMap<string, boolean>;
 }
-
-export interface BoundedCheck {
-  readonly report: CheckReport;
-  /** Computed on demand, since only a mutant that passes needs it; null if nothing was searched. */
-  readonly behaviour: () => Behaviour | null;
-}
-
-/** Checks a model or a mutant by a plain search. Returns null if there is no model, or it refuses the bounds. */
-export const checkWithin = async (
-  model: Model | null,
-  { scenario, variant, options }: Bounds,
-  deadline: Deadline,
-  more: InternalCheckOptions,
-): Promise<BoundedCheck | null> => {
-  if (model === null) return null;
-  let search: CheckingSearch | undefined;
-  const given: InternalCheckOptions = {
-    ...options,
-    scenario,
-    parameters: { ...options.parameters, ...changedParameters(variant) },
-    timeout: Math.max(0.01, Math.min(MAX_SECONDS, deadline.remainingSeconds)),
-    anyLies: true,
-    onSearched: (finished) => (search = finished),
-    ...more,
-  };
-  try {
-    const report = await check(modelWith(model, scenario, variant), given);
-    return { report, behaviour: () => (search === undefined ? null : behaviourOf(search)) };
-  } catch (error) {
-    if (error instanceof UsageError) return null;
-    throw error;
-  }
-};
 
 export interface Baselines {
-  /** The user's scenario, and then the others, the smallest first. */
-  readonly scenarios: readonly MutationBaseline[];
+  /** The baseline of the user's scenario, which is also among `searches` or `samples`. */
+  readonly own: MutationBaseline;
+  /** The complete searches: of the user's scenario, and then of the others, the smallest first. */
+  readonly searches: readonly MutationBaseline[];
+  /** The brief samples, and then the declared ones. */
+  readonly samples: readonly MutationBaseline[];
+  /** The search of the user's scenario, if it has reached its limit. */
+  readonly partial: MutationBaseline | undefined;
   readonly trials: readonly MutationBaseline[];
-  /** Names the passing scenarios and the trials that have no baseline, mostly since they are too large. */
-  readonly leftOut: readonly string[];
+  /** The passing scenarios in which not even random runs of the correct rules have passed. */
+  readonly untriedScenarios: readonly string[];
+  /** Names the trials that are too large. */
+  readonly untriedTrials: readonly string[];
 }
+
+/** Returns the limits and the method with which a mutant is checked against a baseline. */
+export const effortAgainst = ({
+  kind,
+  report,
+  options,
+}: MutationBaseline): InternalCheckOptions => {
+  switch (kind) {
+    case "complete":
+      return {
+        maxStates: Math.max(MAX_GROWTH * report.states + EXTRA_STATES, options.maxStates ?? 0),
+      };
+    case "partial":
+      return { maxStates: report.states };
+    case "brief":
+      return briefSampleOf(SAMPLE_WORK);
+    case "declared":
+      return { timeout: Math.max(MAX_SECONDS, MAX_GROWTH * report.seconds) };
+  }
+};
 
 /**
  * Checks the correct rules in all bounds. Returns a reason instead if the user's scenario does not
@@ -97,60 +99,116 @@ export const baselinesOf = async (
   { options, pass }: { readonly options: CheckOptions; readonly pass: CheckReport },
   deadline: Deadline,
 ): Promise<Baselines | string> => {
-  let reached = new Map<MutationSite, boolean>();
-  const probed = withRulesOf(
-    model,
-    await source.withProbes((site, differs) => {
-      if (reached.get(site) !== true) reached.set(site, differs);
-    }),
-  );
-  const baselineOf = async (
-    bounds: Bounds,
-    maxStates: number,
-  ): Promise<MutationBaseline | null> => {
-    reached = new Map();
-    const checked = await checkWithin(probed, bounds, deadline, { maxStates });
-    if (checked === null) return null;
-    const { report } = checked;
-    const behaviour = report.verdict === "holds-within-bounds" ? checked.behaviour() : null;
-    return { ...bounds, report, behaviour, reached };
-  };
-
+  const { probed, search, sample } = await proberOf(model, source, deadline);
   const { maxStates = MAX_STATES } = options;
   const shared = picked(options, "properties", "signal", "maxMemory", "onProgress");
-  const own = {
+  const isSampled = pass.method === "simulation";
+  const bounds: MutationBounds = {
     scenario: pass.scenario,
     variant: UNCHANGED,
-    options: { ...shared, ...picked(options, "parameters", "maxDepth", "maxStates") },
+    options: {
+      ...shared,
+      ...picked(options, "parameters", "maxDepth", "maxStates"),
+      ...(isSampled ? { method: "simulation" } : unsampled(model, { scenario: pass.scenario })),
+    },
   };
-  const first = await baselineOf(own, maxStates);
-  if (first === null || (first.behaviour === null && first.report.verdict !== "budget-exceeded"))
-    return `without the hints for the engines, the scenario is ${failureText(first?.report)}`;
+  const first = await (isSampled ? sample(bounds, "declared") : search(bounds, maxStates));
+  const partial = first?.kind === "partial" && first.report.verdict === "budget-exceeded";
+  const own = partial ? await sample(bounds, "brief") : first;
+  if (!hasPassed(own))
+    return `without the hints for the engines, the scenario is ${failureText(own)}`;
 
   const limit = Math.ceil(SHARE_OF_OTHERS * maxStates);
   const others: MutationBaseline[] = [];
-  const leftOut: string[] = [];
+  const untriedScenarios: string[] = [];
   for (const [scenario, declared] of otherScenariosOf(model, options, pass)) {
-    const baseline = mayFit(declared, limit)
-      ? await baselineOf({ scenario, variant: UNCHANGED, options: shared }, limit)
-      : null;
-    if (baseline?.behaviour) others.push(baseline);
-    else leftOut.push(scenario);
+    const other = { scenario, variant: UNCHANGED, options: shared };
+    const searched = mayFit(declared, limit) ? await search(other, limit) : null;
+    const kind = declared.method === "simulation" && !declared.nightly ? "declared" : "brief";
+    const baseline =
+      searched === null || isTooLarge(searched) ? await sample(other, kind) : searched;
+    if (hasPassed(baseline) && (baseline === searched || baseline.reached.size > 0))
+      others.push(baseline);
+    else untriedScenarios.push(scenario);
   }
 
   const trials: MutationBaseline[] = [];
-  const hasTrials = first.report.states < limit;
-  if (!hasTrials) leftOut.push("any trial");
-  for (const { variant, change } of hasTrials ? widerVariants(probed, options, first.report) : []) {
-    const baseline = await baselineOf({ ...own, variant, beyond: change }, limit);
-    if (baseline?.behaviour) trials.push(baseline);
-    else if (baseline?.report.verdict === "budget-exceeded") leftOut.push(`the trial ${change}`);
+  const hasTrials = own.kind === "complete" && own.report.states < limit;
+  const untriedTrials = hasTrials ? [] : ["any trial"];
+  for (const { variant, change } of hasTrials ? widerVariants(probed, options, own.report) : []) {
+    const trial = await search({ ...bounds, variant, beyond: change }, limit);
+    if (trial?.kind === "complete") trials.push(trial);
+    else if (trial?.report.verdict === "budget-exceeded") untriedTrials.push(`the trial ${change}`);
   }
-  return { scenarios: [first, ...smallestFirst(others)], trials: smallestFirst(trials), leftOut };
+
+  const ofKind = (kind: MutationBaseline["kind"]) =>
+    [own, ...smallestFirst(others)].filter((baseline) => baseline.kind === kind);
+  return {
+    own,
+    searches: ofKind("complete"),
+    samples: [...ofKind("brief"), ...ofKind("declared")],
+    partial: partial ? first : undefined,
+    trials: smallestFirst(trials),
+    untriedScenarios,
+    untriedTrials,
+  };
 };
 
-const failureText = (report: CheckReport | undefined): string =>
-  nonEmptyTexts([report?.verdict ?? "refused", report?.problem?.message]).join(": ");
+/** Returns the correct model with probes, and functions that check it and record what they reach. */
+const proberOf = async (model: Model, source: MutableSource, deadline: Deadline) => {
+  let reached = new Map<string, boolean>();
+  const probed = withRulesOf(
+    model,
+    await source.withProbes(({ id }, differs) => {
+      if (differs || !reached.has(id)) reached.set(id, differs);
+    }),
+  );
+  const probe = (bounds: MutationBounds, effort: InternalCheckOptions) => {
+    reached = new Map();
+    return checkWithin(probed, bounds, deadline, effort);
+  };
+
+  const search = async (
+    bounds: MutationBounds,
+    maxStates: number,
+  ): Promise<MutationBaseline | null> => {
+    const checked = await probe(bounds, { maxStates });
+    if (checked === null) return null;
+    const { report } = checked;
+    const partial = { ...bounds, kind: "partial", report, reached } as const;
+    if (report.verdict !== "holds-within-bounds") return partial;
+    if (bounds.beyond !== undefined) return { ...partial, kind: "complete" };
+
+    const behaviour = checked.behaviour();
+    return behaviour === null ? partial : { ...partial, kind: "complete", behaviour };
+  };
+  const sample = async (
+    bounds: MutationBounds,
+    kind: "brief" | "declared",
+  ): Promise<MutationBaseline | null> => {
+    const effort = kind === "brief" ? briefSampleOf(SAMPLE_WORK) : { timeout: Infinity };
+    const checked = await probe(bounds, effort);
+    return checked && { ...bounds, kind, report: checked.report, reached };
+  };
+  return { probed, search, sample };
+};
+
+/** Whether a search has reached its limit, or has given way to a method that stores no states. */
+const isTooLarge = ({ kind, report: { verdict } }: MutationBaseline): boolean =>
+  kind === "partial" && (verdict === "budget-exceeded" || verdict === "holds-within-bounds");
+
+const hasPassed = (baseline: MutationBaseline | null): baseline is MutationBaseline =>
+  baseline !== null &&
+  baseline.kind !== "partial" &&
+  (baseline.kind === "complete" || isCompleteSample(baseline.report));
+
+const failureText = (baseline: Pick<MutationBaseline, "report"> | null): string =>
+  nonEmptyTexts([baseline?.report.verdict ?? "refused", baseline?.report.problem?.message]).join(
+    ": ",
+  );
+
+export const isMeantToPass = (scenario: Scenario | undefined): boolean =>
+  scenario?.expect === undefined || isPassVerdict(scenario.expect.verdict);
 
 /** Lists the scenarios that are meant to pass, unless the user has chosen or changed one. */
 const otherScenariosOf = ({ scenarios }: Model, options: CheckOptions, pass: CheckReport) =>
@@ -158,8 +216,7 @@ const otherScenariosOf = ({ scenarios }: Model, options: CheckOptions, pass: Che
   Object.keys(options.parameters ?? {}).length > 0
     ? []
     : Object.entries(scenarios).filter(
-        ([name, { expect }]) =>
-          name !== pass.scenario && (expect?.verdict ?? pass.verdict) === pass.verdict,
+        ([name, scenario]) => name !== pass.scenario && isMeantToPass(scenario),
       );
 
 const mayFit = ({ nightly, method, expect }: Scenario, limit: number): boolean =>

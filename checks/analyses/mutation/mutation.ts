@@ -4,7 +4,6 @@
  * while the check still passes shows a property that is missing or too weak.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import { Deadline } from "../../base/deadline.ts";
 import { UsageError } from "../../base/errors.ts";
 import { isAborted } from "../../base/pacer.ts";
@@ -17,30 +16,41 @@ import {
   type MutableSource,
   type MutantAcceptance,
   type MutationSite,
-  withRulesOf,
+  mutantOf,
 } from "../../model/mutant.ts";
 import type { Shape } from "../../model/schema/shape.ts";
 import { chosenScenario } from "../../model/validation/named.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
-import { refusalsOfMutation } from "../../results/mutants.ts";
+import { isPassVerdict } from "../../results/conclusion.ts";
+import { CONFLICTS_OF_MUTATE } from "../../results/constants.ts";
+import { needsAcceptance, refusalsOfMutation } from "../../results/mutants.ts";
 import type { MutantReport, MutationReport } from "../../results/mutation-report.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { selectionOf } from "../check/identity.ts";
-import { type Baselines, baselinesOf, checkWithin } from "./baselines.ts";
-import { type MutantFinding, judgeMutant, stateLimitOf } from "./judge-mutant.ts";
+import {
+  type Baselines,
+  baselinesOf,
+  effortAgainst,
+  isMeantToPass,
+  type MutationBaseline,
+} from "./baselines.ts";
+import { checkWithin } from "./bounded-check.ts";
+import type { MutantFinding } from "./finding.ts";
+import { MutantJudge } from "./judge-mutant.ts";
 
 /** @throws UsageError unless the options ask for a pass of the correct rules, from their initial states. */
 export const assertMutable = (model: Model, options: CheckOptions): void => {
-  const conflict = (["bug", "from", "seek"] as const).find((name) => options[name] !== undefined);
+  const [conflict] =
+    Object.entries(options).find(
+      ([name, value]) => name in CONFLICTS_OF_MUTATE && value !== undefined,
+    ) ?? [];
   if (conflict !== undefined) throw new UsageError(`mutate cannot be combined with ${conflict}`);
 
   const { scenarios } = withGivenFaults(model, options);
-  const isMeantToPass = (name: string): boolean =>
-    (scenarios[name]?.expect?.verdict ?? "holds-within-bounds") === "holds-within-bounds";
   const chosen = chosenScenario(model, options);
-  if (isMeantToPass(chosen) || Object.keys(options.parameters ?? {}).length > 0) return;
+  if (isMeantToPass(scenarios[chosen]) || Object.keys(options.parameters ?? {}).length > 0) return;
 
-  const passing = Object.keys(scenarios).filter(isMeantToPass);
+  const passing = Object.keys(scenarios).filter((name) => isMeantToPass(scenarios[name]));
   const choice = passing.length === 0 ? "" : `; choose ${listed(passing, "or")}`;
   throw new UsageError(
     `mutate needs a scenario that passes, but ${chosen} is meant to fail${choice}`,
@@ -59,7 +69,7 @@ export const withMutation = async (
   { options, report }: { readonly options: CheckOptions; readonly report: CheckReport },
   onMutant: (done: number, total: number) => void = () => {},
 ): Promise<CheckReport> => {
-  if (report.verdict !== "holds-within-bounds") return report;
+  if (!isPassVerdict(report.verdict)) return report;
   const checked = withGivenFaults(model, options);
   const mutation = await new Mutation(checked, source, options, report).run(onMutant);
 
@@ -78,7 +88,6 @@ class Mutation {
   readonly #options: CheckOptions;
   readonly #pass: CheckReport;
   readonly #deadline: Deadline;
-  readonly #mutants = new Map<MutationSite, Promise<Model | null>>();
 
   constructor(model: Model, source: MutableSource, options: CheckOptions, pass: CheckReport) {
     this.#model = model;
@@ -91,7 +100,7 @@ class Mutation {
   async run(onMutant: (done: number, total: number) => void): Promise<MutationReport> {
     const subject = { options: this.#options, pass: this.#pass };
     const baselines = await baselinesOf(this.#model, this.#source, subject, this.#deadline);
-    if (typeof baselines === "string") return skipped(baselines);
+    if (typeof baselines === "string") return skipped(this.#isOver() ? STOPPED : baselines);
     const sites = await this.#sitesOfRules(baselines);
     if (this.#isOver()) return skipped(STOPPED);
     if (sites.length === 0)
@@ -102,10 +111,12 @@ class Mutation {
       onMutant(findings.size, sites.length);
       findings.set(site, await this.#judge(site, baselines));
     }
+    const { own, searches, samples, untriedScenarios, untriedTrials } = baselines;
     return {
       mutants: [...findings].map(([site, finding]) => reportOf(site, finding, sites)),
-      scenarios: baselines.scenarios.map(({ scenario }) => scenario),
-      leftOut: baselines.leftOut,
+      scenarios: [...new Set([own, ...searches, ...samples])].map(({ scenario }) => scenario),
+      sampled: samples.map(({ scenario }) => scenario),
+      leftOut: [...untriedScenarios, ...untriedTrials],
       unviolated: await this.#unviolatedProperties(findings, baselines),
       ...(this.#isOver() && { skipped: STOPPED }),
     };
@@ -115,24 +126,21 @@ class Mutation {
     return this.#deadline.isPast || isAborted(this.#options.signal);
   }
 
-  /**
-   * Resolves to null if the model's files throw while they load with the slip. Unlike `mutantOf`, it
-   * does not record the correct rules, so that no check spends time on a faulty step that nobody sees.
-   */
-  #mutantOf(site: MutationSite): Promise<Model | null> {
-    return getOrCreate(this.#mutants, site, () =>
-      this.#source.withSlip(site).then(
-        (changed) => withRulesOf(this.#model, changed),
-        () => null,
-      ),
-    );
+  /** Resolves to null if the model's files throw while they load with the slip. */
+  #load(site: MutationSite): Promise<Model | null> {
+    return mutantOf(this.#model, this.#source, site).catch(() => null);
   }
 
   /** If the time runs out meanwhile, a trial may have missed a violation, so no survivor is decided. */
   async #judge(site: MutationSite, baselines: Baselines): Promise<MutantFinding> {
     const undecided: MutantFinding = { outcome: "undecided", scenario: this.#pass.scenario };
     if (this.#isOver()) return undecided;
-    const finding = await judgeMutant(site, () => this.#mutantOf(site), baselines, this.#deadline);
+    const finding = await new MutantJudge(
+      site,
+      () => this.#load(site),
+      baselines,
+      this.#deadline,
+    ).judge();
     return this.#isOver() && finding.property === undefined ? undecided : finding;
   }
 
@@ -140,8 +148,9 @@ class Mutation {
    * Selects the sites of the functions that rules have called, in the order of the source. Other
    * functions belong to properties, declared bugs or other models.
    */
-  async #sitesOfRules({ scenarios, trials }: Baselines): Promise<readonly MutationSite[]> {
-    const reached = [...scenarios, ...trials].flatMap((baseline) => [...baseline.reached.keys()]);
+  async #sitesOfRules(baselines: Baselines): Promise<readonly MutationSite[]> {
+    const all = everyBaselineOf(baselines);
+    const reached = this.#source.sites.filter(({ id }) => all.some((one) => one.reached.has(id)));
     const called = new Set(reached.map(({ owner }) => owner));
     const { nodes } = instanceOf(this.#model, selectionOf(this.#options));
     const fields = new Set(nodes.flatMap(({ shape }) => fieldNamesOf(shape)));
@@ -150,18 +159,17 @@ class Mutation {
     for (const site of this.#source.sites) {
       const isOfRule =
         site.kind === "durable"
-          ? durableTextOf((await this.#mutantOf(site)) ?? this.#model) !==
-            durableTextOf(this.#model)
+          ? durableTextOf((await this.#load(site)) ?? this.#model) !== durableTextOf(this.#model)
           : called.has(site.owner) && (site.field === undefined || fields.has(site.field));
       if (isOfRule) sites.push(site);
     }
     return sites.toSorted((a, b) => a.id.localeCompare(b.id, "en", { numeric: true }));
   }
 
-  /** A search ends at its first violation, so the refuted mutants are searched again for the others. */
+  /** A check ends at its first violation, so the refuted mutants are checked again for the others. */
   async #unviolatedProperties(
     findings: ReadonlyMap<MutationSite, MutantFinding>,
-    { scenarios, trials }: Baselines,
+    baselines: Baselines,
   ): Promise<readonly string[]> {
     const declared = (name: string): string => declaredName(this.#model, name);
     const checked = this.#pass.properties.filter(({ kind }) => !isWitnessKind(kind));
@@ -171,11 +179,11 @@ class Mutation {
 
     for (const [site, { scenario, beyond }] of refuted) {
       if (left.size === 0 || this.#isOver()) break;
-      const baseline = [...scenarios, ...trials].find(
+      const baseline = everyBaselineOf(baselines).find(
         (candidate) => candidate.scenario === scenario && candidate.beyond === beyond,
       )!;
-      const more = { properties: [...left], goOn: true, maxStates: stateLimitOf(baseline) };
-      const result = await checkWithin(await this.#mutantOf(site), baseline, this.#deadline, more);
+      const more = { ...effortAgainst(baseline), properties: [...left], goOn: true };
+      const result = await checkWithin(await this.#load(site), baseline, this.#deadline, more);
       for (const { name, status } of result?.report.properties ?? [])
         if (status === "violated") left.delete(declared(name));
     }
@@ -183,9 +191,22 @@ class Mutation {
   }
 }
 
+const everyBaselineOf = ({
+  searches,
+  partial,
+  samples,
+  trials,
+}: Baselines): readonly MutationBaseline[] => [
+  ...searches,
+  ...(partial ? [partial] : []),
+  ...samples,
+  ...trials,
+];
+
 const skipped = (reason: string): MutationReport => ({
   mutants: [],
   scenarios: [],
+  sampled: [],
   leftOut: [],
   unviolated: [],
   skipped: reason,
@@ -197,7 +218,7 @@ const reportOf = (
   sites: readonly MutationSite[],
 ): MutantReport => {
   const { id, source, rule, kind, change } = site;
-  const isOpen = finding.outcome === "unnoticed" || finding.outcome === "undecided";
+  const isOpen = needsAcceptance(finding);
   return { id, source, rule, kind, change, ...finding, ...(isOpen && acceptanceOf(site, sites)) };
 };
 

@@ -1,5 +1,4 @@
 /** Finds the source of a model, for the option `mutate` and for `--mutant`. */
-import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { areEqual } from "../../base/collections.ts";
@@ -8,18 +7,21 @@ import { splitReference } from "../../base/export-reference.ts";
 import { fileOf } from "../../base/host/locate-model.ts";
 import { locateRules } from "../../base/host/locate.ts";
 import { catalogueFileOf } from "../../base/host/paths.ts";
-import { parseModule } from "../../base/host/syntax.ts";
 import { commandLine } from "../../base/text.ts";
-import { type MutableSource, mutantOf } from "../../model/mutant.ts";
+import { markAsMutantOf, type MutableSource, mutantOf } from "../../model/mutant.ts";
 import { isModel } from "../../model/validation/validate.ts";
 import type { StoredSlip } from "../../results/faulty-step-report.ts";
 import { exportOf, isPath, type Loaded } from "../loaders/load-model.ts";
-import { mutableSourceOf, valueImportsOf } from "./mutable-source.ts";
+import { mutableSourceOf, ownModulesOf, valueImportsOf } from "./mutable-source.ts";
 import { siteOfSlip, storedSlipOf } from "./stored-slip.ts";
 
 export const sourceOfLoaded = ({ model, module }: Loaded): Promise<MutableSource> => {
   const { file, exported } = splitReference(module ?? catalogueFileOf(model.name));
-  return mutableSourceOf(model, resolve(file), (exports) => exportOf(exports, exported) as Model);
+  return mutableSourceOf(
+    model,
+    ownModulesOf(resolve(file)),
+    (exports) => exportOf(exports, exported) as Model,
+  );
 };
 
 /**
@@ -36,7 +38,8 @@ export const withMutant = async (
   const { sites } = source;
   const site = slip ? siteOfSlip(slip, sites) : sites.find((candidate) => candidate.id === id);
   if (site !== undefined) {
-    const model = await mutantOf(loaded.model, source, site, storedSlipOf(site, sites));
+    const model = await mutantOf(loaded.model, source, site);
+    markAsMutantOf(model, loaded.model, { mutant: site.id, slip: storedSlipOf(site, sites) });
     return { ...loaded, model };
   }
 
@@ -62,15 +65,15 @@ export const sourceOfModel = (model: Model): Promise<MutableSource> => {
   };
   const name = fileOf(model) ?? refuse();
   const file = isPath(name) ? resolve(name) : catalogueFileOf(name);
-  const module = parseModule(readFileSync(file, "utf8")) ?? refuse();
-  if (valueImportsOf(module).some((specifier) => RUNNERS.has(specifier))) refuse();
+  const modules = ownModulesOf(file);
+  if (valueImportsOf(modules.get(file)!).some((specifier) => RUNNERS.has(specifier))) refuse();
 
   // A variant such as `{ ...base, rules }` seems to come from the file of its base. So an export counts
   // only if its rules are written at the same lines as the model's.
   let exported: string | undefined;
   const isSame = (other: unknown): boolean =>
     isModel(other) && other.name === model.name && areEqual(outlineOf(other), outlineOf(model));
-  return mutableSourceOf(model, file, (exports) => {
+  return mutableSourceOf(model, modules, (exports) => {
     exported ??= ["default", ...Object.keys(Object(exports))].find((key) =>
       isSame(exportOf(exports, key)),
     );

@@ -19,17 +19,18 @@ import { type Slip, slipsIn } from "./slips.ts";
 import { Ancestry } from "./tree.ts";
 
 /**
- * @param file the absolute path of the module that exports the model.
+ * @param modules the result of `ownModulesOf` for the module that exports the model.
  * @param modelIn picks the model from the exports of that module.
  */
 export const mutableSourceOf = async (
   { rules }: Model,
-  file: string,
+  modules: ReadonlyMap<string, ParsedModule>,
   modelIn: (exports: unknown) => Model,
 ): Promise<MutableSource> => {
+  const file = [...modules.keys()].at(-1)!;
   const sites: MutationSite[] = [];
   const sources = new Map<string, string>();
-  for (const [path, module] of ownModulesOf(file)) {
+  for (const [path, module] of modules) {
     const ancestry = new Ancestry(module, tagsOf(rules));
     const slips = slipsIn(module, ancestry);
     sources.set(path, instrumented(module.text, slips, sites.length));
@@ -133,7 +134,7 @@ const isOwn = (file: string): boolean =>
     : !isOurs(file) && !file.split(sep).includes("node_modules");
 
 /** Parses a module and the user's modules that it imports. Each follows those that it imports. */
-const ownModulesOf = (entry: string): ReadonlyMap<string, ParsedModule> => {
+export const ownModulesOf = (entry: string): ReadonlyMap<string, ParsedModule> => {
   const modules = new Map<string, ParsedModule>();
   const visited = new Set<string>();
   const visit = (file: string): void => {

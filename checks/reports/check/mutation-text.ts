@@ -5,6 +5,8 @@ import {
   acceptingComment,
   ambiguityText,
   hasOutgrown,
+  needsAcceptance,
+  noticesText,
   placesText,
   unacceptedMutants,
 } from "../../results/mutants.ts";
@@ -27,6 +29,7 @@ const FOLDED: Partial<Record<MutantReport["outcome"], string>> = {
   invalid: "Needed to keep the model within its schemas, or a rule from throwing",
   progress: "Needed at most for progress that no property checks",
   unneeded: "Not needed here, since the nodes reach the same states without them",
+  survived: "Survived what was tried, but may be needed in a scenario that was not searched whole",
 };
 
 export const mutationText = (raw: MutationReport, context: MutationContext): string => {
@@ -47,9 +50,8 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
   const undecided = unacceptedMutants(mutation, "undecided");
   const unnoticed = unacceptedMutants(mutation, "unnoticed");
   const untried = withOutcome("unneeded").filter(({ reason }) => reason !== undefined);
-  const accepted = [...withOutcome("unnoticed"), ...withOutcome("undecided")].filter(
-    (mutant) => mutant.accepted !== undefined,
-  );
+  const survived = unacceptedMutants(mutation, "survived");
+  const accepted = mutants.filter((mutant) => mutant.accepted !== undefined);
   return paragraphs([
     section("Needed by a property", violated),
     violated
@@ -60,7 +62,9 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
       ...Object.entries(FOLDED).flatMap(([outcome, heading]) =>
         section(
           heading,
-          withOutcome(outcome).filter((mutant) => !untried.includes(mutant)),
+          withOutcome(outcome).filter(
+            (mutant) => !untried.includes(mutant) && !needsAcceptance(mutant),
+          ),
           true,
         ),
       ),
@@ -73,7 +77,8 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
       !undecided.every(hasOutgrown) && undecided.every(({ ambiguous }) => ambiguous === undefined),
     ),
     section("No property notices", unnoticed),
-    acceptanceLines(unnoticed),
+    section("Survived what was tried, although they change what happens", survived),
+    acceptanceLines(unacceptedMutants(mutation, "unnoticed", "survived")),
   ]);
 };
 
@@ -113,9 +118,9 @@ const resultText = (mutant: MutantReport, inRounds: boolean): string => {
 
 export const mutationWarnings = (mutation: MutationReport): readonly string[] => {
   const { unviolated } = mutation;
-  const unnoticed = unacceptedMutants(mutation, "unnoticed");
+  const passing = unacceptedMutants(mutation, "unnoticed", "survived");
   return nonEmptyTexts([
-    unnoticed.length > 0 && `no property notices a slip at ${placesText(unnoticed)}`,
+    passing.length > 0 && `no property ${noticesText(passing)} a slip at ${placesText(passing)}`,
     unviolated.length > 0 && `no mutant was found to violate ${listed(unviolated, "or")}`,
   ]);
 };
@@ -125,7 +130,7 @@ export const mutationParts = (
   mutation: MutationReport,
   { commandOf }: MutationContext,
 ): Partial<Ending> => {
-  const { mutants, scenarios, leftOut } = mutation;
+  const { mutants, scenarios, sampled, leftOut } = mutation;
   const warnings = mutationWarnings(mutation);
   if (mutants.length === 0) return { warnings };
 
@@ -137,12 +142,20 @@ export const mutationParts = (
     ),
   );
   const unnoticed = unacceptedMutants(mutation, "unnoticed");
-  const [first] = unnoticed;
+  const survived = mutants.filter(
+    ({ outcome, accepted }) => outcome === "survived" && accepted === undefined,
+  );
+  const passed = nonEmptyTexts([
+    (unnoticed.length > 0 || (survived.length === 0 && sampled.length === 0)) &&
+      `${unnoticed.length} passed unnoticed`,
+    (survived.length > 0 || sampled.length > 0) && `${survived.length} survived what was tried`,
+  ]);
+  const [first] = unacceptedMutants(mutation, "unnoticed", "survived");
   const hasAccepted = mutants.some(({ accepted }) => accepted !== undefined);
   return {
     details: nonEmptyTexts([
       `Of ${counted(mutants.length, "mutant")} in ${counted(scenarios.length, "scenario")}, ` +
-        `${violated.length} violated a property, and ${unnoticed.length} passed unnoticed` +
+        `${violated.length} violated a property, and ${listed(passed)}` +
         (hasAccepted ? ", apart from those that a comment accepts." : "."),
       faults.size > 0 && `Some lines are needed only with ${listed([...faults], "or")}.`,
     ]),
@@ -150,6 +163,7 @@ export const mutationParts = (
       undecided.length > 0 &&
         counted(undecided.length, "undecided mutant") +
           (undecided.every(hasOutgrown) ? "" : " (--max-states raises the limit)"),
+      sampled.length > 0 && `mutants beyond random runs of ${listed(sampled)}`,
       leftOut.length > 0 && `mutants in ${listed(leftOut)}`,
     ]),
     warnings,

@@ -7,7 +7,7 @@ import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import type { Frame } from "../../base/host/stack.ts";
 import { sanitize } from "../../base/text.ts";
 import type { CheckResult, NotRun, SilentRule } from "../../results/check-all-report.ts";
-import { unacceptedMutants } from "../../results/mutants.ts";
+import { noticesText, unacceptedMutants } from "../../results/mutants.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { stripColours } from "../render/terminal.ts";
@@ -65,17 +65,17 @@ const failureCommand = (result: CheckResult, again: string, folder: string): str
   );
 };
 
-/** Annotates each line of a model whose mutant no property notices. They are errors under `--strict`. */
+/** Annotates each line of a model whose mutant changes what happens, and passes. They are errors under `--strict`. */
 export const mutantAnnotations = (report: CheckReport, folder: string): string => {
   const { mutation, refused } = sanitizeReport(report);
   const isRefused = refused?.some(({ kind }) => kind === "unnoticed-mutant") === true;
-  return (mutation ? unacceptedMutants(mutation, "unnoticed") : [])
-    .map(({ id, source, change, reason }) =>
+  return (mutation ? unacceptedMutants(mutation, "unnoticed", "survived") : [])
+    .map((mutant) =>
       annotation(
         isRefused ? "error" : "warning",
-        `mutant ${id}`,
-        `No property notices if ${change}: ${reason}`,
-        parseRepositoryLocation(source, folder),
+        `mutant ${mutant.id}`,
+        `No property ${noticesText([mutant])} if ${mutant.change}: ${mutant.reason}`,
+        parseRepositoryLocation(mutant.source, folder),
       ),
     )
     .join("");

@@ -31,12 +31,15 @@ const reportOf = cached(
 );
 const mutationOf = async (model: string) => (await reportOf(model)).mutation!;
 
-it.for(CHECKS)("%s has a reason for each unnoticed mutant", async (model) => {
-  const mutation = await mutationOf(model);
-  expect(mutation.skipped).toBeUndefined();
-  expect(mutation.mutants.map(({ outcome }) => outcome)).toContain("violated");
-  expect(unacceptedMutants(mutation, "unnoticed")).toEqual([]);
-});
+it.for(CHECKS)(
+  "%s has a reason for each mutant that changes what happens, and passes",
+  async (model) => {
+    const mutation = await mutationOf(model);
+    expect(mutation.skipped).toBeUndefined();
+    expect(mutation.mutants.map(({ outcome }) => outcome)).toContain("violated");
+    expect(unacceptedMutants(mutation, "unnoticed", "survived")).toEqual([]);
+  },
+);
 
 it.for(STARTING_POINTS)("the mutants of %s leave nothing open", async (model) => {
   expect((await reportOf(model)).refused).toBeUndefined();

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { check, follow, simulate } from "../../../checks/index.ts";
 import { modelNamed } from "../../../checks/io/loaders/catalogue.ts";
 import { sourceOfModel } from "../../../checks/io/mutants/model-source.ts";
-import { mutantOf } from "../../../checks/model/mutant.ts";
+import { markAsMutantOf, mutantOf } from "../../../checks/model/mutant.ts";
 import { faultyStepText } from "../../../checks/reports/trace/faulty-step-text.ts";
 import { atLeast } from "../../../models/language/protocol.ts";
 import oneSlot from "../../../models/traitors/pbft-one-slot.ts";
@@ -72,6 +72,7 @@ describe("does not blame an earlier step that sends a certificate with equal vot
       ({ rule, change }) => rule === "Commit" && change === "view !== node.view is always false",
     );
     const mutant = await mutantOf(oneSlot, source, site!);
+    markAsMutantOf(mutant, oneSlot, { mutant: site!.id });
     const report = await check(mutant, { scenario: "no-traitor", parameters: { views: 4 } });
     expect(report.faultyStep).toMatchObject({ rule: "replica.Commit", isDeclined: true });
     expect(JSON.stringify(report.counterexample)).not.toContain("~copy");
