@@ -31,7 +31,7 @@ const SHARE_OF_OTHERS = 1 / 2;
 /** A mutant gets this many times the states or seconds of its baseline, and `EXTRA_STATES` more. */
 const MAX_GROWTH = 4;
 const EXTRA_STATES = 5_000;
-/** The units of work of a baseline's brief sample, and of all brief samples of one mutant together. */
+/** The units of work of a baseline's brief sample. A mutant's brief samples share about as many. */
 export const SAMPLE_WORK = 64;
 
 export interface MutationBaseline extends MutationBounds {
@@ -46,10 +46,10 @@ export interface MutationBaseline extends MutationBounds {
   /** Set for the complete search of a scenario. */
   readonly behaviour?: Behaviour;
   /**
-   * The ids of the sites that rules have evaluated, each with whether its mutant would ever have
-   * differed. Sites are no keys, since a map compares objects by value while a rule runs.
+   * The ids of the sites that rules have evaluated, each with the number of times that its mutant
+   * would have differed. Sites are no keys, since a map compares objects by value while a rule runs.
    */
-  readonly reached: ReadonlyMap<string, boolean>;
+  readonly reached: ReadonlyMap<string, number>;
 }
 
 export interface Baselines {
@@ -156,11 +156,11 @@ export const baselinesOf = async (
 
 /** Returns the correct model with probes, and functions that check it and record what they reach. */
 const proberOf = async (model: Model, source: MutableSource, deadline: Deadline) => {
-  let reached = new Map<string, boolean>();
+  let reached = new Map<string, number>();
   const probed = withRulesOf(
     model,
     await source.withProbes(({ id }, differs) => {
-      if (differs || !reached.has(id)) reached.set(id, differs);
+      reached.set(id, (reached.get(id) ?? 0) + Number(differs));
     }),
   );
   const probe = (bounds: MutationBounds, effort: InternalCheckOptions) => {

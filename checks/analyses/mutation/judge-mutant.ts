@@ -10,10 +10,13 @@ import { type Baselines, effortAgainst, type MutationBaseline, SAMPLE_WORK } fro
 import { briefSampleOf, checkWithin } from "./bounded-check.ts";
 import { failureOfMutant, type MutantFinding, OUTGROWN, survivalOf } from "./finding.ts";
 
-/** The part of `SAMPLE_WORK` for the user's scenario, if its search does not finish. */
+/** The work of a mutant's brief sample of the user's scenario, if its search does not finish. */
 const OWN_WORK = SAMPLE_WORK / 2;
-/** The least work of a brief sample, however many scenarios share the rest. */
-const MIN_WORK = 4;
+/**
+ * The most other scenarios in which one mutant gets a brief sample. With less than such a share of the
+ * work, a sample of a large model may end before its first run does.
+ */
+const MAX_BRIEF_SAMPLES = 4;
 
 const NO_RESTART = "no node restarts in the scenarios that were used";
 
@@ -32,7 +35,7 @@ const PRECEDENCE: readonly MutantFinding["outcome"][] = [
  * correct value in every rule call, then its check has the same states, or the same random runs.
  */
 const mayDiffer = ({ kind, report, reached }: MutationBaseline, site: MutationSite): boolean => {
-  if (site.kind !== "durable") return reached.get(site.id) === true;
+  if (site.kind !== "durable") return (reached.get(site.id) ?? 0) > 0;
   if (kind !== "complete") return true;
   return report.coverage!.actions.some(({ action, times }) => action === "restart" && times > 0);
 };
@@ -103,19 +106,7 @@ export class MutantJudge {
   async #sample(): Promise<MutantFinding | null> {
     if (this.#worst().outcome === "invalid") return null;
 
-    const { own, samples } = this.#baselines;
-    const isOwn = ({ scenario }: { readonly scenario: string }) => scenario === own.scenario;
-    const isOwnOpen = this.#survivals.some((one) => isOwn(one) && one.outcome === "undecided");
-    const outgrown =
-      isOwnOpen && own.kind === "complete" ? [{ ...own, kind: "brief" } as const] : [];
-    const differing = this.#differing([...outgrown, ...samples]);
-    const sharing = differing.filter((baseline) => baseline.kind === "brief" && !isOwn(baseline));
-    const left = SAMPLE_WORK - (isOwnOpen ? OWN_WORK : 0);
-    const share = Math.max(MIN_WORK, Math.floor(left / sharing.length));
-
-    for (const baseline of differing) {
-      const effort =
-        baseline.kind === "brief" ? briefSampleOf(isOwn(baseline) ? OWN_WORK : share) : undefined;
+    for (const [baseline, effort] of this.#planSamples()) {
       const failure = failureOfMutant(await this.#check(baseline, effort), baseline);
       if (refutes(failure)) return failure;
 
@@ -125,6 +116,32 @@ export class MutantJudge {
       if (failure !== null) this.#survivals.push(failure);
     }
     return null;
+  }
+
+  /**
+   * Lists the mutant's samples with their efforts. Of many large scenarios, it chooses those whose
+   * runs have met the slip most often.
+   */
+  #planSamples() {
+    const { own, samples } = this.#baselines;
+    const isOwnOpen = this.#survivals.some(
+      ({ scenario, outcome }) => scenario === own.scenario && outcome === "undecided",
+    );
+    const ofOwn = this.#differing(isOwnOpen ? [{ ...own, kind: "brief" }] : []);
+
+    const timesIn = ({ reached }: MutationBaseline): number => reached.get(this.#site.id) ?? 0;
+    const differing = this.#differing(samples);
+    const brief = differing
+      .filter((baseline) => baseline.kind === "brief" && baseline !== own)
+      .toSorted((a, b) => timesIn(b) - timesIn(a))
+      .slice(0, MAX_BRIEF_SAMPLES);
+    const share = Math.floor(SAMPLE_WORK / brief.length);
+    const declared = differing.filter(({ kind }) => kind === "declared");
+    return [
+      ...ofOwn.map((baseline) => [baseline, briefSampleOf(OWN_WORK)] as const),
+      ...brief.map((baseline) => [baseline, briefSampleOf(share)] as const),
+      ...declared.map((baseline) => [baseline, effortAgainst(baseline)] as const),
+    ];
   }
 
   /** A pass is not compared: what a further fault changes is no news about the user's scenario. */

@@ -39,7 +39,7 @@ const GUARD = "node.seated.size === 2 is always false";
 const DEAD_GUARD = "node.seated.size === 9 is always false";
 const LAMP = "lamp: true is left out";
 
-const ONE = "one: { parameters: { guests: 1 }, limits: { Knock: 1 } }";
+const ONE = 'one: { parameters: { guests: 1 }, limits: { Knock: 1 }, accepts: ["always-true"] }';
 const crowd = (fields = "") =>
   `crowd: { parameters: { guests: 6, spare: true }, limits: { Knock: 6 }, ${fields} }`;
 const SAMPLED = 'method: "simulation", seed: 3, runs: 50';
