@@ -7,6 +7,8 @@ import { drawSchedule } from "./draw.ts";
 import { PathWalker } from "./walker.ts";
 
 const MAX_STEPS = 100;
+/** With traitors, the schedules end once this many distinct steps of nodes are memoised. */
+const MAX_MEMOISED = 3_000;
 
 /** Returns the tables that have memoised the steps of the schedules. */
 export const sampleSchedules = (
@@ -21,10 +23,11 @@ export const sampleSchedules = (
     [],
     drawsLies ? tablesWithSampledLies(instance) : undefined,
   );
-  for (let run = 1; run <= runs && !isOver(); run++) {
+  const isDone = (): boolean => isOver() || (drawsLies && walker.tables.steps.size > MAX_MEMOISED);
+  for (let run = 1; run <= runs && !isDone(); run++) {
     const drawing = { random: new Random(seed, run), steps: Math.min(steps, MAX_STEPS) };
     // Errors are ignored: these runs must not change a verdict.
-    attempt(() => drawSchedule(walker, drawing, isOver));
+    attempt(() => drawSchedule(walker, drawing, isDone));
   }
   return walker.tables;
 };

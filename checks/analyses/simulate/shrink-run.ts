@@ -29,7 +29,7 @@ import { endsRun } from "./walker.ts";
 /** Shrinking stops once it has tried this many steps, so its result is the same on any machine. */
 const MAX_STEPS = 60_000;
 /** The part of `MAX_STEPS` after which pairs of steps are no longer tried, since few succeed. */
-const MAX_STEPS_FOR_PAIRS = 15_000;
+const MAX_STEPS_FOR_PAIRS = 5_000;
 
 /** A run up to its first violation. */
 interface Played {
