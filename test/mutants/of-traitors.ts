@@ -4,7 +4,7 @@ import type { Mutant } from "./mutant.ts";
 const ALONE: readonly string[] = ["test/semantics/adversary/traitors-without-rounds.test.ts"];
 const AND_FAULTS: readonly string[] = ["test/semantics/adversary/traitors-and-faults.test.ts"];
 const AT_RANDOM: readonly string[] = ["test/conform/random-traitors.full.test.ts"];
-const VERIFIED: readonly string[] = ["test/semantics/adversary/forgeable.test.ts"];
+const VERIFIED: readonly string[] = ["test/semantics/adversary/forgeable.full.test.ts"];
 const GIVEN: readonly string[] = ["test/analyses/simulate/given-lies.test.ts"];
 
 export const TRAITORS: readonly Mutant[] = [
