@@ -25,7 +25,7 @@ export interface Shadows {
   readonly inboxes: readonly Inbox[];
 }
 
-export interface ShadowStep {
+interface ShadowStep {
   readonly node: number;
   readonly after: Shadows;
   readonly sends: readonly number[];
