@@ -62,7 +62,7 @@ describe("the shared modules, from which users derive models", () => {
     const statesWith = async (choose: Choose) => {
       const replica = { ...pbft.rules["replica"], ...viewChange({ choose }) };
       const rules = { ...pbft.rules, replica };
-      const model = { ...pbft, rules, countsInCertificates: false } as typeof pbft;
+      const model = { ...pbft, rules } as typeof pbft;
       return (await check(model, { scenario: "single-votes", properties: ["agreement"] })).states;
     };
     expect(await statesWith((one) => one)).toBe(6_463);

@@ -165,7 +165,7 @@ interface Policy {
   /** The prepared certificates that a replica includes in its view-change message. */
   readonly shows?: (node: Replica) => Replica["prepared"];
   readonly rank?: Rank;
-  /** Replaces `rank` by any choice. It needs `countsInCertificates`, and no proof can follow it. */
+  /** Replaces `rank` by any choice, which no proof can follow. */
   readonly choose?: Choose;
   readonly restore?: Restore;
 }
