@@ -71,7 +71,9 @@ export const measureSimulation: Benchmark = async ({ build, smoke }) => {
   await table("liveness bugs", 10, ofCatalogue("liveness"));
   await table("deep bugs", 5, alone);
   await table("bugs with five servers", 60, [["raft", '{"servers":5}', "figure-8"]]);
-  const large = LARGE_DESIGNS.flatMap(({ name, bugs }) => Object.keys(bugs).map((bug) => [name, "", bug]));
+  const large = LARGE_DESIGNS.flatMap(({ name, bugs }) =>
+    Object.keys(bugs).map((bug) => [name, "", bug]),
+  );
   await table("bugs of large designs", 30, large);
   return rateTexts(
     await measured<StepRates>([

@@ -10,7 +10,7 @@ import { unfiredRules } from "../check/coverage.ts";
 import { Dice } from "./bulk/dice.ts";
 import { explainBulkRun } from "./bulk/explain.ts";
 import { BulkSearch, type ViolatingBulkRun } from "./bulk/search.ts";
-import { Stage } from "./bulk/stage.ts";
+import { BulkStage } from "./bulk/stage.ts";
 import { addCounts, type ExplainedViolation, noCounts, type ScheduleCounts } from "./coverage.ts";
 import { type FailingSchedule, pathOfNumbers } from "./failing-schedule.ts";
 import { explainViolatingPath } from "./guided/counterexample.ts";
@@ -30,7 +30,7 @@ export class Schedulers {
   readonly instance: Instance;
   readonly properties: readonly CheckedProperty[];
   #explorer: Explorer | null = null;
-  #stage: Stage | null = null;
+  #stage: BulkStage | null = null;
 
   constructor(instance: Instance, properties: readonly CheckedProperty[]) {
     this.plan = planOf(instance);
@@ -42,8 +42,8 @@ export class Schedulers {
     return (this.#explorer ??= new Explorer(this.instance, this.properties));
   }
 
-  get stage(): Stage {
-    return (this.#stage ??= new Stage(this.instance, this.properties));
+  get stage(): BulkStage {
+    return (this.#stage ??= new BulkStage(this.instance, this.properties));
   }
 
   get hasMemos(): boolean {
@@ -77,7 +77,10 @@ export class Alternation {
   #isBulkTurn = false;
 
   /** @param settings the seed, the index of the search, and the maximum length of a run. */
-  constructor(schedulers: Schedulers, settings: Readonly<Record<"seed" | "index" | "steps", number>>) {
+  constructor(
+    schedulers: Schedulers,
+    settings: Readonly<Record<"seed" | "index" | "steps", number>>,
+  ) {
     this.#schedulers = schedulers;
     this.#settings = settings;
   }
@@ -118,7 +121,11 @@ export class Alternation {
 
     const search = this.#isBulkTurn
       ? (this.#bulk ??= new BulkSearch(this.#schedulers.stage, new Dice(seed, -1 - index), steps))
-      : (this.#guided ??= new GuidedSearch(this.#schedulers.explorer, new Random(seed, index), steps));
+      : (this.#guided ??= new GuidedSearch(
+          this.#schedulers.explorer,
+          new Random(seed, index),
+          steps,
+        ));
     return search.play();
   }
 

@@ -49,6 +49,8 @@ export const estimateForgeries = ({ nodes, traitors }: Instance): number => {
     }
   };
 
-  const counts = nodes.map(({ receives }) => receives.reduce((sum, { shape }) => sum + count(shape), 0));
+  const counts = nodes.map(({ receives }) =>
+    receives.reduce((sum, { shape }) => sum + count(shape), 0),
+  );
   return Math.max(...counts);
 };

@@ -30,7 +30,7 @@ const LONG_RUNS = { runs: 10_000, searchSize: 500 };
 /** The search by novelty lists what traitors can forge, so it is left out if that is more. */
 const MAX_FORGERIES = 100_000;
 /** Each this many forgeries make a state of that search so costly that bulk runs get a further step. */
-const FORGERIES_PER_STEP = 500;
+const FORGERIES_PER_STEP = 250;
 /** Single steps seldom complete the quorums of more nodes than this. */
 const FEW_NODES = 4;
 
@@ -46,7 +46,8 @@ export const planOf = (instance: Instance): SimulationPlan => {
   if (forgeries > MAX_FORGERIES && traitors > 0)
     return { ...LONG_RUNS, bulkShare: Infinity, headStart: 0 };
   // Large messages come with large states, on which the search by novelty is slow without a traitor too.
-  if (forgeries > MAX_FORGERIES && isLarge) return { ...LONG_RUNS, bulkShare: 32, headStart: 5_000 };
+  if (forgeries > MAX_FORGERIES && isLarge)
+    return { ...LONG_RUNS, bulkShare: 32, headStart: 5_000 };
 
   const ofListing = traitors > 0 ? forgeries / FORGERIES_PER_STEP : 0;
   return { ...SHORT_RUNS, bulkShare: (isLarge ? 2 : 1 / 4) + ofListing, headStart: 5_000 };

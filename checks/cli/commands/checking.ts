@@ -226,7 +226,10 @@ const simulate = {
   operands: { "<MODEL>": `${shared.MODEL} or a world` },
   options: {
     property: shared.property,
-    runs: withHelpNote(shared.runs, "(default: 100,000; unguided 1,000; for a world or a large Byzantine model 10,000)"),
+    runs: withHelpNote(
+      shared.runs,
+      "(default: 100,000; unguided 1,000; for a world or a large Byzantine model 10,000)",
+    ),
     seed: withHelpNote(shared.seed, "(default: 1)"),
     steps: withHelpNote(
       shared.steps,

@@ -1,9 +1,9 @@
 /** Bulk runs against the interpreter, step by step, on random models and on the catalogue's. */
 import { expect, it } from "vitest";
 import { Dice } from "../../../checks/analyses/simulate/bulk/dice.ts";
-import { Machine } from "../../../checks/analyses/simulate/bulk/machine.ts";
+import { FastInterpreter } from "../../../checks/analyses/simulate/bulk/machine.ts";
 import { BulkSearch } from "../../../checks/analyses/simulate/bulk/search.ts";
-import { Stage } from "../../../checks/analyses/simulate/bulk/stage.ts";
+import { BulkStage } from "../../../checks/analyses/simulate/bulk/stage.ts";
 import { allowedStarts, initialOutcomes } from "../../../checks/model/initial.ts";
 import { type Instance, instanceOf } from "../../../checks/model/instance.ts";
 import {
@@ -30,11 +30,11 @@ import { runs, SEED } from "../../support/tiers.ts";
 /** Plays bulk runs, compares each with the interpreter, and returns the kinds of their actions. */
 const compareRuns = (given: Instance, count: number, steps: number): readonly string[] => {
   const properties = propertiesOf(given, undefined, false);
-  const stage = new Stage(given, properties);
+  const stage = new BulkStage(given, properties);
   const { instance } = stage;
   const search = new BulkSearch(stage, new Dice(SEED), steps);
   const keepsHistory = readsHistory(instance, properties);
-  const machine = new Machine(instance, keepsHistory);
+  const machine = new FastInterpreter(instance, keepsHistory);
   const interpreter = new Interpreter(instance, keepsHistory, machine.envelopes);
   const invariants = properties.filter(
     (property) => !isWitness(property) && ["state", "step"].includes(propertyScope(property)),
@@ -86,6 +86,9 @@ it.each<readonly [string, (prng: Prng) => Recipe, readonly string[]]>([
   expect(wanted.filter((kind) => !kinds.has(kind))).toEqual([]);
 });
 
-it.each([hotstuff, pbft])("each lie of a bulk run of $name is one that traitors can make", (model) => {
-  expect(compareRuns(instanceOf(model, {}), 15, 200)).toContain("lie");
-});
+it.each([hotstuff, pbft])(
+  "each lie of a bulk run of $name is one that traitors can make",
+  (model) => {
+    expect(compareRuns(instanceOf(model, {}), 15, 200)).toContain("lie");
+  },
+);

@@ -30,7 +30,12 @@ const { model, observe, rules, to } = vocabulary({
   roles: {
     replica: {
       ordered: "the first replica leads",
-      state: S.Struct({ hasProposed: S.Boolean, hasVoted: S.Boolean, votes: S.ReadonlySet(Vote), decided: S.NullOr(Value) }),
+      state: S.Struct({
+        hasProposed: S.Boolean,
+        hasVoted: S.Boolean,
+        votes: S.ReadonlySet(Vote),
+        decided: S.NullOr(Value),
+      }),
       durable: ["hasProposed", "hasVoted", "decided"],
       requests: { Begin: { value: Value } },
       receives: {
@@ -50,13 +55,19 @@ const replica = rules.replica({
   Propose: (node, { from, value }, { self, nodes }) =>
     node.hasVoted || from !== nodes.replica[0]
       ? null
-      : become({ ...node, hasVoted: true }, to(nodes.replica, "Vote", { vote: { value, by: self } })),
+      : become(
+          { ...node, hasVoted: true },
+          to(nodes.replica, "Vote", { vote: { value, by: self } }),
+        ),
   Vote: (node, { vote }, { peers, parameters }) => {
     if (node.decided !== null || hasVoted(node.votes, vote.by)) return null;
     const { value } = vote;
     const votes = add(node.votes, vote);
     return atLeast(parameters.quorum, votes, { value })
-      ? become({ ...node, votes: empty, decided: value }, to(peers, "Decide", { value, proof: { value } }))
+      ? become(
+          { ...node, votes: empty, decided: value },
+          to(peers, "Decide", { value, proof: { value } }),
+        )
       : become({ ...node, votes });
   },
   Decide: (node, { value, proof }) =>
@@ -64,7 +75,8 @@ const replica = rules.replica({
 });
 
 const decided = observe({ replica: (node) => node.decided });
-const allDecide = (seen: { readonly replica: readonly (string | null)[] }) => !seen.replica.includes(null);
+const allDecide = (seen: { readonly replica: readonly (string | null)[] }) =>
+  !seen.replica.includes(null);
 const parameters = { traitors: 1, quorum: 3 };
 const disagreeing = { breaks: "agreement", in: "four" } as const;
 
@@ -74,10 +86,15 @@ const broadcast = model({
   source: "none",
   population: () => ({ replica: 4 }),
   traitors: "traitors",
-  initial: { replica: () => [become({ hasProposed: false, hasVoted: false, votes: empty, decided: null })] },
+  initial: {
+    replica: () => [become({ hasProposed: false, hasVoted: false, votes: empty, decided: null })],
+  },
   rules: { replica },
   properties: {
-    agreement: always(decided, (seen) => !(seen.replica.includes("a") && seen.replica.includes("b"))),
+    agreement: always(
+      decided,
+      (seen) => !(seen.replica.includes("a") && seen.replica.includes("b")),
+    ),
     "all-decide": sometimes(decided, allDecide),
   },
   scenarios: {
@@ -91,7 +108,12 @@ const broadcast = model({
     "quorum-too-small-in-time": { ...disagreeing, in: "timed", parameters: { quorum: 2 } },
     "believes-any-proof": {
       ...disagreeing,
-      rules: { replica: { Decide: (node, { value }) => (node.decided === null ? become({ ...node, decided: value }) : null) } },
+      rules: {
+        replica: {
+          Decide: (node, { value }) =>
+            node.decided === null ? become({ ...node, decided: value }) : null,
+        },
+      },
     },
     "forgets-its-vote": {
       ...disagreeing,
@@ -104,7 +126,10 @@ const broadcast = model({
 const greeters = vocabulary({
   parameters: S.Struct({ traitors: int(1, 1) }),
   roles: {
-    node: { state: S.Struct({ heard: S.ReadonlySet(NodeId) }), receives: { Hello: { password: int(0, 1e9) } } },
+    node: {
+      state: S.Struct({ heard: S.ReadonlySet(NodeId) }),
+      receives: { Hello: { password: int(0, 1e9) } },
+    },
   },
 });
 const PASSWORD = 123_456_789;
@@ -115,14 +140,22 @@ const greeting = greeters.model({
   source: "none",
   population: () => ({ node: 3 }),
   traitors: "traitors",
-  initial: { node: ({ peers }) => [become({ heard: empty }, greeters.to(peers, "Hello", { password: PASSWORD }))] },
+  initial: {
+    node: ({ peers }) => [
+      become({ heard: empty }, greeters.to(peers, "Hello", { password: PASSWORD })),
+    ],
+  },
   rules: {
     node: greeters.rules.node({
-      Hello: ({ heard }, { from, password }) => (password === PASSWORD ? become({ heard: add(heard, from) }) : null),
+      Hello: ({ heard }, { from, password }) =>
+        password === PASSWORD ? become({ heard: add(heard, from) }) : null,
     }),
   },
   properties: {
-    "hears-the-traitor": sometimes(greeters.observe({ node: ({ heard }) => heard.size }), ({ node }) => node.includes(2)),
+    "hears-the-traitor": sometimes(
+      greeters.observe({ node: ({ heard }) => heard.size }),
+      ({ node }) => node.includes(2),
+    ),
   },
   scenarios: { three: { parameters: { traitors: 1 } } },
 });
@@ -134,18 +167,27 @@ const violationIn = async (simulated: Model, options: SimulateOptions) => {
   const { property } = report;
   const counterexample = report.counterexample!;
   expect(replay(simulated, { ...report, counterexample }).outcome).toBe("violates");
-  expect(follow(simulated, counterexample.path!, options)).toMatchObject({ outcome: "violates", property });
+  expect(follow(simulated, counterexample.path!, options)).toMatchObject({
+    outcome: "violates",
+    property,
+  });
   return { property, ...counterexample };
 };
 
-const withRules = (changed: object): Model => ({ ...broadcast, rules: { replica: { ...replica, ...changed } } });
+const withRules = (changed: object): Model => ({
+  ...broadcast,
+  rules: { replica: { ...replica, ...changed } },
+});
 
 describe("bulk runs", () => {
-  it.each(Object.keys(broadcast.bugs))("find the bug %s, with a short trace that replays", async (bug) => {
-    const { property, length } = await violationIn(broadcast, { bug });
-    expect(property).toBe("agreement");
-    expect(length).toBeLessThanOrEqual(14);
-  });
+  it.each(Object.keys(broadcast.bugs))(
+    "find the bug %s, with a short trace that replays",
+    async (bug) => {
+      const { property, length } = await violationIn(broadcast, { bug });
+      expect(property).toBe("agreement");
+      expect(length).toBeLessThanOrEqual(14);
+    },
+  );
 
   it.each([
     ["at quiescence", atQuiescence(decided, allDecide)],
@@ -155,14 +197,19 @@ describe("bulk runs", () => {
     expect(property).toBe("progress");
   });
 
-  it.each(Object.keys(broadcast.scenarios))("raise no alarm in the correct scenario %s", async (scenario) => {
-    const { coverage, ...report } = await simulate(broadcast, { scenario, runs: 100 });
-    expect(report).toMatchObject({ verdict: "nothing-found", random: { done: 100 } });
-    expect(coverage.witnesses[0]!.runs).toBeGreaterThan(10);
-    expect(coverage.ended).toBeGreaterThan(0);
-    expect(coverage.rules.filter(({ times }) => times === 0)).toEqual([]);
-    expect(report.unspent?.map(({ budget }) => budget)).toEqual(scenario === "losses" ? [1_000] : undefined);
-  });
+  it.each(Object.keys(broadcast.scenarios))(
+    "raise no alarm in the correct scenario %s",
+    async (scenario) => {
+      const { coverage, ...report } = await simulate(broadcast, { scenario, runs: 100 });
+      expect(report).toMatchObject({ verdict: "nothing-found", random: { done: 100 } });
+      expect(coverage.witnesses[0]!.runs).toBeGreaterThan(10);
+      expect(coverage.ended).toBeGreaterThan(0);
+      expect(coverage.rules.filter(({ times }) => times === 0)).toEqual([]);
+      expect(report.unspent?.map(({ budget }) => budget)).toEqual(
+        scenario === "losses" ? [1_000] : undefined,
+      );
+    },
+  );
 
   it("do not count as a lie what a twin has sent", async () => {
     const { coverage } = await simulate(greeting, { runs: 20 });
@@ -181,18 +228,23 @@ describe("bulk runs", () => {
     ],
     [
       "leaves its schema",
-      (node, { value, nonce }, { peers }) => become(node, to(peers, "Propose", { value, nonce: -1 - nonce })),
+      (node, { value, nonce }, { peers }) =>
+        become(node, to(peers, "Propose", { value, nonce: -1 - nonce })),
       /outside its schema/,
     ],
     [
       "forges a signature",
-      (node, { value }, { peers }) => become(node, to(peers, "Decide", { value, proof: { value } })),
+      (node, { value }, { peers }) =>
+        become(node, to(peers, "Decide", { value, proof: { value } })),
       /forges a signature/,
     ],
   ])("report a rule that %s, with the run to it", async (_, Propose, message) => {
     const { verdict, problem } = await simulate(withRules({ Propose }), { runs: 500 });
     expect(verdict).toBe("invalid-model");
-    expect(problem).toMatchObject({ rule: "replica.Propose", message: expect.stringMatching(message) });
+    expect(problem).toMatchObject({
+      rule: "replica.Propose",
+      message: expect.stringMatching(message),
+    });
     expect(problem).toHaveProperty("trace");
   });
 
@@ -207,7 +259,9 @@ describe("bulk runs", () => {
   it("do not depend on what the memos hold", async () => {
     const instance = instanceOf(broadcast, { scenario: "restarts" });
     const limits = { timeout: Infinity, maxMemory: Infinity };
-    const [cold, warm] = [1, 2].map(() => new GuidedSearcher(instance, { seed: 1, runs: 540, steps: 8 }));
+    const [cold, warm] = [1, 2].map(
+      () => new GuidedSearcher(instance, { seed: 1, runs: 540, steps: 8 }),
+    );
     await warm!.search(0, limits);
     expect(await warm!.search(1, limits)).toEqual(await cold!.search(1, limits));
   });

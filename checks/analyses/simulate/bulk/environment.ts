@@ -8,12 +8,12 @@ import { type Action, actionClassOf, isFault } from "../../../semantics/actions.
 import { EnabledActions } from "../../../semantics/interpreter/enabled.ts";
 import type { Dice } from "./dice.ts";
 import { isRunning } from "./machine.ts";
-import type { BulkRun, Listener } from "./run.ts";
+import type { BulkRun, StepListener } from "./run.ts";
 
 /** The most messages of one step that a bit set can choose from. */
 const MAX_SENDS = 30;
 
-export class Environment {
+export class BulkEnvironment {
   readonly #run: BulkRun;
   readonly #dice: Dice;
   readonly #instance: Instance;
@@ -44,18 +44,20 @@ export class Environment {
   }
 
   /** Injects one fault, of a random kind and at a random node, if the budgets allow any. */
-  injectFault(listener: Listener): void {
+  injectFault(listener: StepListener): void {
     const { left } = this.#run.point.position.world;
     if (this.#run.isOver || !this.#faultPools.some((pool) => left[pool]! > 0)) return;
     const node = this.#dice.pick(this.#run.loyal)?.node;
-    const faults = [...(node ? this.#actionsAt(node) : []), ...this.#globalActions()].filter(isFault);
+    const faults = [...(node ? this.#actionsAt(node) : []), ...this.#globalActions()].filter(
+      isFault,
+    );
     const kinds = groupedBy(faults, (action) => actionClassOf(this.#instance, action));
     const fault = this.#dice.pick(this.#dice.pick([...kinds.values()]) ?? []);
     if (fault !== undefined) this.#run.act(this.#withSomeSends(fault), listener);
   }
 
   /** Gives each recovery, failure detector and kind of joint step a chance to happen. */
-  doChores(chance: number, listener: Listener): void {
+  doChores(chance: number, listener: StepListener): void {
     if (!this.#hasChores) return;
     const run = this.#run;
     const takeOne = (list: () => readonly Action[]): void => {
@@ -77,7 +79,7 @@ export class Environment {
   }
 
   /** Lets time pass, if it can. It mostly passes up to the next deadline, where timing bugs occur. */
-  passTime(listener: Listener): void {
+  passTime(listener: StepListener): void {
     const run = this.#run;
     if (this.#instance.time === null || run.isOver) return;
     const passing = [...this.#enabled.time.passing(run.point.position.world)];

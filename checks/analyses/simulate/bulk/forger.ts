@@ -22,7 +22,7 @@ import {
 import type { Dice } from "./dice.ts";
 
 /** What the traitors have to make a lie from. */
-export interface Means {
+interface Means {
   /** The traitor who signs the lie. */
   readonly self: string;
   readonly traitors: readonly string[];
@@ -52,7 +52,8 @@ export class Forger {
 
   anyValue(shape: Shape): unknown {
     const dice = this.#dice;
-    if (isSignedShape(shape)) return isCertificate(shape) ? this.#certificate(shape) : this.#vote(shape);
+    if (isSignedShape(shape))
+      return isCertificate(shape) ? this.#certificate(shape) : this.#vote(shape);
 
     switch (shape.kind) {
       case "struct":
@@ -96,7 +97,9 @@ export class Forger {
     if (shape.kind === "refined") return this.changed(shape.of, value);
     if (shape.kind === "union" && value !== null) {
       // A traitor often hides what it knows.
-      const isNullable = shape.members.some((one) => one.kind === "literal" && one.values.includes(null));
+      const isNullable = shape.members.some(
+        (one) => one.kind === "literal" && one.values.includes(null),
+      );
       if (isNullable && dice.chance(0.4)) return null;
       const choose = getOrCreate(CHOOSERS, shape, () => chooserOf(shape.members, accepts));
       const member = shape.members[choose(value)];
@@ -186,7 +189,8 @@ export class Forger {
     const { signatures } = this.#instance;
     const held = shape.needed === undefined ? [] : this.#means.held(signatures.schemaOf(shape));
     if (held.length > 0 && this.#dice.chance(0.4)) return this.#dice.pick(held);
-    const built = shape.kind === "set" ? this.#mixedCertificate(shape) : this.#uniformCertificate(shape);
+    const built =
+      shape.kind === "set" ? this.#mixedCertificate(shape) : this.#uniformCertificate(shape);
     return built ?? this.#dice.pick(held);
   }
 

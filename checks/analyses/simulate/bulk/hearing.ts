@@ -1,9 +1,9 @@
 /** Draws which actors hear which messages in one phase, and in which order. */
 import type { Dice } from "./dice.ts";
-import { type Actor, type BulkRun, type Letter, LIE } from "./run.ts";
-import type { Style } from "./style.ts";
+import { type BulkActor, type BulkRun, type Letter, LIE } from "./run.ts";
+import type { RunStyle } from "./style.ts";
 
-export interface Weather {
+interface Weather {
   /** Whether every kind of message reaches every loyal node. */
   readonly isCalm: boolean;
   /** The indices of the actors on one side of a partition; null without one. */
@@ -16,7 +16,7 @@ const RANKS = { firstLie: -3, twins: [-2, -1, -1, 1], otherCamp: 8 } as const;
 export class Hearing {
   readonly #run: BulkRun;
   readonly #dice: Dice;
-  readonly #style: Style;
+  readonly #style: RunStyle;
   readonly #weather: Weather;
   /** For each kind of message, whether each actor hears it. Each is drawn at its first use. */
   readonly #hearers = new Map<string, readonly boolean[]>();
@@ -25,7 +25,7 @@ export class Hearing {
   /** For each actor, the twin of each traitor that it hears last; null if all hear the same last. */
   readonly #otherCamps: readonly number[] | null;
 
-  constructor(run: BulkRun, dice: Dice, style: Style, weather: Weather) {
+  constructor(run: BulkRun, dice: Dice, style: RunStyle, weather: Weather) {
     this.#run = run;
     this.#dice = dice;
     this.#style = style;
@@ -37,7 +37,7 @@ export class Hearing {
   }
 
   /** Lists the letters in an actor's inbox that get through, in the order of their arrival. */
-  arrivalsAt({ index, inbox }: Actor): readonly Letter[] {
+  arrivalsAt({ index, inbox }: BulkActor): readonly Letter[] {
     const { actors } = this.#run;
     const arrivals = inbox.filter((letter) => this.#passes(letter));
     if (arrivals.length < 2) return arrivals;
@@ -83,8 +83,12 @@ export class Hearing {
     const dice = this.#dice;
     const { actors } = this.#run;
     const prefersLaggards = dice.chance(0.6);
-    const leads = prefersLaggards ? [0, -1, -1] : [0, dice.pick(RANKS.twins), dice.pick(RANKS.twins)];
-    const order = dice.shuffled(actors).toSorted((a, b) => (prefersLaggards ? a.steps - b.steps : 0));
+    const leads = prefersLaggards
+      ? [0, -1, -1]
+      : [0, dice.pick(RANKS.twins), dice.pick(RANKS.twins)];
+    const order = dice
+      .shuffled(actors)
+      .toSorted((a, b) => (prefersLaggards ? a.steps - b.steps : 0));
     const ranks = actors.map((actor) => leads[actor.twin]! + order.indexOf(actor) / actors.length);
     return [...ranks, dice.chance(2 / 3) ? RANKS.firstLie : 0];
   }

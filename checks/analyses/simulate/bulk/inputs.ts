@@ -2,10 +2,10 @@
 import { getOrCreate, groupedBy } from "../../../base/collections.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { Dice } from "./dice.ts";
-import type { Actor, BulkRun, Listener } from "./run.ts";
+import type { BulkActor, BulkRun, StepListener } from "./run.ts";
 
 /** The payloads of one timer or request, as indices into a node's `inputs`. */
-export interface InputGroup {
+interface EventGroup {
   readonly tag: string;
   readonly inputs: readonly number[];
   readonly isLimited: boolean;
@@ -16,13 +16,13 @@ export interface InputGroup {
 export class Inputs {
   readonly #run: BulkRun;
   readonly #dice: Dice;
-  readonly #listener: Listener;
+  readonly #listener: StepListener;
   /** Whether each request, or timer with a limit, is still to happen in this phase. */
   readonly #wanted = new Map<string, boolean>();
   /** For each timer or request of a traitor, the order in which its first twin tries the payloads. */
   readonly #orders = new Map<string, readonly number[]>();
 
-  constructor(run: BulkRun, dice: Dice, listener: Listener) {
+  constructor(run: BulkRun, dice: Dice, listener: StepListener) {
     this.#run = run;
     this.#dice = dice;
     this.#listener = listener;
@@ -34,7 +34,7 @@ export class Inputs {
     const share = dice.chance(ragged) ? 0.6 : 1;
     const skipped = new Map<string, boolean>();
     for (const actor of this.#run.actors.filter(() => dice.chance(share)))
-      for (const group of inputGroupsOf(actor.node))
+      for (const group of eventGroupsOf(actor.node))
         if (group.isPeriodic && !getOrCreate(skipped, group.tag, () => dice.chance(ragged)))
           this.fire(actor, group);
   }
@@ -43,8 +43,8 @@ export class Inputs {
    * Lets an actor make each request that it has not made in this phase. A request or timer with a
    * limit happens at a single node.
    */
-  request(actor: Actor, chances: Readonly<Record<"limited" | "other", number>>): void {
-    for (const group of inputGroupsOf(actor.node)) {
+  request(actor: BulkActor, chances: Readonly<Record<"limited" | "other", number>>): void {
+    for (const group of eventGroupsOf(actor.node)) {
       if (group.isPeriodic) continue;
       const name = group.isLimited ? group.tag : `${group.tag} ${actor.index}`;
       const chance = group.isLimited ? chances.limited : chances.other;
@@ -54,7 +54,7 @@ export class Inputs {
   }
 
   /** Fires a timer or request with a random payload that has an effect, and returns whether it has. */
-  fire(actor: Actor, { tag, inputs }: InputGroup): boolean {
+  fire(actor: BulkActor, { tag, inputs }: EventGroup): boolean {
     if (this.#listener.isOver) return false;
     const fire = (input: number): boolean => this.#run.fire(actor, input, this.#listener);
     if (inputs.length === 1) return fire(inputs[0]!);
@@ -68,10 +68,10 @@ export class Inputs {
   }
 }
 
-const INPUT_GROUPS = new WeakMap<Node, readonly InputGroup[]>();
+const EVENT_GROUPS = new WeakMap<Node, readonly EventGroup[]>();
 
-export const inputGroupsOf = (node: Node): readonly InputGroup[] =>
-  getOrCreate(INPUT_GROUPS, node, () => {
+export const eventGroupsOf = (node: Node): readonly EventGroup[] =>
+  getOrCreate(EVENT_GROUPS, node, () => {
     const plain = [...node.inputs.keys()].filter(
       (at) => node.inputs[at]!.kind !== "restart" && node.inputs[at]!.detects === null,
     );

@@ -68,7 +68,8 @@ export class Liar {
       held: (schema) => collection.valuesOf(run.point.overheard, schema),
     });
 
-    const receiver = model === null ? dice.pick(run.loyal)?.node : instance.nodes[envelopes.receiver(model)];
+    const receiver =
+      model === null ? dice.pick(run.loyal)?.node : instance.nodes[envelopes.receiver(model)];
     const type = model === null ? dice.pick(receiver?.receives ?? []) : envelopes.type(model);
     if (type === undefined || receiver!.tagNumber.get(type.tag) === undefined) return null;
 
@@ -81,7 +82,11 @@ export class Liar {
       if (payload !== undefined && dice.chance(0.4)) payload = forger.changed(type.shape, payload);
     }
     // Only a decoded certificate knows how many votes it has merged.
-    if (payload !== undefined && !instance.signatures.keepsCounts && holdsMixedCertificate(type.shape))
+    if (
+      payload !== undefined &&
+      !instance.signatures.keepsCounts &&
+      holdsMixedCertificate(type.shape)
+    )
       payload = unlessThrows(OutsideSchema, () => canonicalCopy(type.payload, payload));
     if (payload === undefined || payload === null) return null;
     return { signer, role: receiver!.role, tag: type.tag, payload: deepFreeze(payload as object) };
@@ -91,13 +96,18 @@ export class Liar {
   #isHeard({ signer, role, tag, payload }: Draft, mustAnswer: boolean): boolean {
     const run = this.#run;
     return this.#traitors.some((traitor) => {
-      const event = Object.freeze({ ...(resigned(payload, signer, traitor) as object), from: traitor.id });
+      const event = Object.freeze({
+        ...(resigned(payload, signer, traitor) as object),
+        from: traitor.id,
+      });
       return run.loyal.some((actor) => {
         const { node } = actor;
         if (node.role !== role) return false;
         const { rule, name } = node.receives[node.tagNumber.get(tag)!]!;
         const { value } = run.localOf(actor);
-        const result = attempt(() => callRule(uncheckedOf(rule), value, event, node.context, { rule: name }));
+        const result = attempt(() =>
+          callRule(uncheckedOf(rule), value, event, node.context, { rule: name }),
+        );
         if (result === null) return false;
         if (result instanceof InvalidModel || isChoice(result)) return true;
         return result.sends.length > 0 || (!mustAnswer && result.state !== value);
@@ -112,7 +122,10 @@ export class Liar {
     const copies: number[] = [];
     for (const { index, tagNumber } of instance.nodes.filter((node) => node.role === role)) {
       const intern = () => envelopes.intern(traitor.index, index, tagNumber.get(tag)!, own);
-      const copy = copies.length > 0 ? envelopes.readdressed(copies[0]!, index) : unlessThrows(OutsideSchema, intern);
+      const copy =
+        copies.length > 0
+          ? envelopes.readdressed(copies[0]!, index)
+          : unlessThrows(OutsideSchema, intern);
       if (copy === null || !this.#run.canForge(copy)) break;
       copies.push(copy);
     }

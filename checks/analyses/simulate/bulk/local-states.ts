@@ -11,7 +11,7 @@ import { canonicalCopy, deepFreeze } from "../../../model/freeze.ts";
 import { type Codec, codecOf } from "../../../model/schema/codec.ts";
 import { type Field, isPlainObject, structFields } from "../../../model/schema/shape.ts";
 
-export interface LocalState {
+export interface InternedState {
   /** Numbers the states of one table from 0. It depends on what the table has seen before. */
   readonly id: number;
   /** A hash of the value, which is the same in every process. */
@@ -21,7 +21,7 @@ export interface LocalState {
   /** The value of each field; a single one for the whole state if that is no plain record. */
   readonly parts: readonly Part[];
   /** The state from which this one was first reached. */
-  readonly origin: LocalState | null;
+  readonly origin: InternedState | null;
 }
 
 interface Part {
@@ -32,12 +32,12 @@ interface Part {
 
 const ABSENT: Part = { id: -1, hash: 0, value: undefined };
 
-export class LocalStates {
+export class InternedStates {
   readonly #codec: Codec;
   readonly #fields: readonly Field[];
   readonly #tables: readonly PartTable[];
   readonly #ids = new ListInterner();
-  readonly #states: LocalState[] = [];
+  readonly #states: InternedState[] = [];
 
   constructor(codec: Codec) {
     this.#codec = codec;
@@ -51,7 +51,7 @@ export class LocalStates {
   }
 
   /** @throws OutsideSchema */
-  intern(state: object, before: LocalState | null): LocalState {
+  intern(state: object, before: InternedState | null): InternedState {
     if (state === before?.value) return before;
     // The codec of the whole state words the error, with the path of the field.
     const parts =
@@ -69,7 +69,7 @@ export class LocalStates {
   }
 
   /** Returns null unless the state is a record with only the fields of its schema. */
-  #partsOf(state: object, before: LocalState | null): readonly Part[] | null {
+  #partsOf(state: object, before: InternedState | null): readonly Part[] | null {
     if (this.#fields.length === 0) return [this.#tables[0]!.intern(state)];
     if (!isPlainObject(state) || !isRecord(state)) return null;
 

@@ -21,13 +21,13 @@ import {
   withMessage,
   withoutDelivered,
 } from "../../../semantics/network/inbox.ts";
-import { type LocalState, LocalStates } from "./local-states.ts";
+import { type InternedState, InternedStates } from "./local-states.ts";
 
 /** A global state with its interned parts. `world.known` is not kept up to date: see `Collection`. */
-export interface Position {
+export interface BulkState {
   readonly world: GlobalState;
-  readonly locals: readonly LocalState[];
-  readonly history: LocalState | null;
+  readonly locals: readonly InternedState[];
+  readonly history: InternedState | null;
 }
 
 /** One outcome of a rule in a local state. */
@@ -35,14 +35,14 @@ export interface Effect {
   readonly handler: Handler;
   readonly event: object;
   readonly choice: string | undefined;
-  readonly next: LocalState;
+  readonly next: InternedState;
   readonly sends: readonly number[];
   /** The step's update of the history variable, once it is needed. */
   record?: (history: object) => object;
 }
 
-export interface Move {
-  readonly position: Position;
+export interface BulkMove {
+  readonly position: BulkState;
   /** The messages that the step has put in flight, or has handed to traitors. */
   readonly sends: readonly number[];
   /** The indices of the budgets of faults that the step has used. */
@@ -52,12 +52,12 @@ export interface Move {
 const DECLINED: readonly Effect[] = [];
 const NONE: readonly number[] = [];
 
-export class Machine {
+export class FastInterpreter {
   readonly instance: Instance;
   readonly interpreter: Interpreter;
   readonly envelopes: EnvelopeTable;
-  readonly #locals: readonly LocalStates[];
-  readonly #histories: LocalStates | null;
+  readonly #locals: readonly InternedStates[];
+  readonly #histories: InternedStates | null;
   /** The memo of rules, by node, id of the local state and event. */
   readonly #effects: readonly Map<number, readonly Effect[]>[][];
   readonly #hasObsolete: readonly boolean[];
@@ -68,8 +68,8 @@ export class Machine {
     this.instance = instance;
     this.interpreter = new Interpreter(instance, keepsHistory);
     this.envelopes = this.interpreter.envelopes;
-    this.#locals = nodes.map(({ state }) => new LocalStates(state));
-    this.#histories = keepsHistory ? new LocalStates(history!) : null;
+    this.#locals = nodes.map(({ state }) => new InternedStates(state));
+    this.#histories = keepsHistory ? new InternedStates(history!) : null;
     this.#effects = nodes.map(() => []);
     this.#hasObsolete = nodes.map(({ receives }) => receives.some((type) => type.obsolete));
   }
@@ -80,7 +80,7 @@ export class Machine {
     return states + (this.#histories?.size ?? 0) + this.envelopes.size;
   }
 
-  start(outcomes: readonly Outcome<object>[], traitors: readonly number[]): Position {
+  start(outcomes: readonly Outcome<object>[], traitors: readonly number[]): BulkState {
     return this.#positionOf(this.interpreter.start(outcomes, traitors), null);
   }
 
@@ -90,7 +90,7 @@ export class Machine {
   }
 
   /** Lists the outcomes of a node's rule for an event. @throws InvalidModel */
-  effectsOf(node: Node, local: LocalState, event: number): readonly Effect[] {
+  effectsOf(node: Node, local: InternedState, event: number): readonly Effect[] {
     const memo = (this.#effects[node.index]![local.id] ??= new Map());
     let effects = memo.get(event);
     if (effects === undefined) memo.set(event, (effects = this.#callRule(node, local, event)));
@@ -123,7 +123,7 @@ export class Machine {
    * @param knownOf returns the signatures that the traitors hold. Few actions need them.
    * @throws InvalidModel
    */
-  take(position: Position, action: Action, knownOf: () => GlobalState["known"]): Move {
+  take(position: BulkState, action: Action, knownOf: () => GlobalState["known"]): BulkMove {
     const move = this.#isPlain(action) ? this.#takePlain(position, action) : null;
     if (move !== null) return move;
 
@@ -137,7 +137,8 @@ export class Machine {
       (sent) =>
         before.traitors.includes(this.envelopes.receiver(sent)) && !result.cutOff?.includes(sent),
     );
-    const added = result.world.inboxes.flatMap((inbox, at) => addedTo(before.inboxes[at]!, inbox))
+    const added = result.world.inboxes
+      .flatMap((inbox, at) => addedTo(before.inboxes[at]!, inbox))
       .filter((sent) => !before.traitors.includes(this.envelopes.sender(sent)));
     const after = this.#positionOf({ ...result.world, left }, position);
     return { position: after, sends: [...added, ...toTraitors], spends };
@@ -151,7 +152,7 @@ export class Machine {
   }
 
   /** Returns null if the model's `obsolete` fails, which the interpreter reports better. */
-  #takePlain({ world, locals, history }: Position, action: Action): Move | null {
+  #takePlain({ world, locals, history }: BulkState, action: Action): BulkMove | null {
     const { envelopes } = this;
     const { kind, subject, choice } = action;
     const node = this.instance.nodes[action.node]!;
@@ -217,7 +218,7 @@ export class Machine {
     return kept;
   }
 
-  #callRule(node: Node, local: LocalState, code: number): readonly Effect[] {
+  #callRule(node: Node, local: InternedState, code: number): readonly Effect[] {
     const subject = code >> 1;
     const input = code === inputEvent(subject) ? node.inputs[subject]! : null;
     const handler = input ?? node.receives[this.envelopes.tag(subject)]!;
@@ -231,11 +232,14 @@ export class Machine {
     });
   }
 
-  #intern(node: number, outcome: Outcome<object>, before: LocalState | null, rule: string) {
+  #intern(node: number, outcome: Outcome<object>, before: InternedState | null, rule: string) {
     const place = { rule };
     const internState = () => this.#locals[node]!.intern(outcome.state, before);
     const next = withSchemaErrors("state", place, internState);
-    return { next, sends: envelopesOf(this.instance, this.#internerOfSends(), node, outcome, place) };
+    return {
+      next,
+      sends: envelopesOf(this.instance, this.#internerOfSends(), node, outcome, place),
+    };
   }
 
   /** Returns a function that interns the messages of one step, and encodes a broadcast only once. */
@@ -251,7 +255,7 @@ export class Machine {
     };
   }
 
-  #record(history: LocalState, node: Node, local: LocalState, effect: Effect): LocalState {
+  #record(history: InternedState, node: Node, local: InternedState, effect: Effect): InternedState {
     const { handler, event, choice, next } = effect;
     const { tag, name } = handler;
     const recorder = recorderOf(this.instance.model, node.role, tag);
@@ -264,7 +268,7 @@ export class Machine {
     return withSchemaErrors("history", place, () => this.#histories!.intern(recorded, history));
   }
 
-  #positionOf(world: GlobalState, before: Position | null): Position {
+  #positionOf(world: GlobalState, before: BulkState | null): BulkState {
     const locals = world.states.map((state, at) =>
       this.#locals[at]!.intern(state, before?.locals[at] ?? null),
     );

@@ -14,11 +14,11 @@ import {
 import { isTriggered, letterIn, settles } from "../../../model/properties/evaluate.ts";
 import { isWithinBounds, satisfiesWithin } from "../../../semantics/traces/state-bounds.ts";
 import { FormulaMonitor } from "../formula-monitor.ts";
-import type { Machine, Position } from "./machine.ts";
-import { Observer, type Sight } from "./observer.ts";
+import type { FastInterpreter, BulkState } from "./machine.ts";
+import { SightTracker, type Sight } from "./observer.ts";
 
 /** The status of the properties after some steps of a run. */
-export interface Status {
+export interface PropertyStatuses {
   /** What each observation sees. */
   readonly sights: readonly Sight[];
   readonly violated: CheckedProperty | null;
@@ -32,7 +32,7 @@ export interface Status {
 
 interface Watched {
   readonly property: CheckedProperty;
-  /** The index of the property's observation in `Status.sights`. */
+  /** The index of the property's observation in `PropertyStatuses.sights`. */
   readonly sight: number;
   /** The memo of the property's predicates, by the ids of the sights that they read. */
   readonly memo: Map<number, number>;
@@ -43,20 +43,20 @@ const SIGHTS = 2 ** 26;
 const GOAL_IS_FALSE = 1;
 const IS_TRIGGERED = 2;
 
-export class Monitor {
-  /** The indices in `Status.sights` of what the safety properties observe. */
+export class PropertyMonitor {
+  /** The indices in `PropertyStatuses.sights` of what the safety properties observe. */
   readonly targets: readonly number[];
   /** The properties that are checked where a run ends. */
   readonly terminal: readonly CheckedProperty[];
-  readonly #machine: Machine;
-  readonly #observers: readonly Observer[];
+  readonly #machine: FastInterpreter;
+  readonly #observers: readonly SightTracker[];
   readonly #safety: readonly Watched[];
   readonly #witnesses: readonly Watched[];
   readonly #liveness: readonly Watched[];
   readonly #isWithin: boolean[] = [];
 
   /** @param properties the witnesses, and the properties that decide the verdict. */
-  constructor(machine: Machine, properties: readonly CheckedProperty[]) {
+  constructor(machine: FastInterpreter, properties: readonly CheckedProperty[]) {
     const { within } = machine.instance.scenario;
     const observations: Observation[] = within ? [within.observation] : [];
     const watch = (property: CheckedProperty): Watched => {
@@ -71,7 +71,7 @@ export class Monitor {
     this.#safety = properties.filter(isSafety).map(watch);
     this.#witnesses = properties.filter(isWitness).map(watch);
     this.#liveness = properties.filter(({ definition }) => isLiveness(definition.kind)).map(watch);
-    this.#observers = observations.map((observation) => new Observer(machine, observation));
+    this.#observers = observations.map((observation) => new SightTracker(machine, observation));
     this.targets = [...new Set(this.#safety.map(({ sight }) => sight))];
     this.terminal = properties.filter(isTerminal);
   }
@@ -91,7 +91,7 @@ export class Monitor {
   }
 
   /** Lists the liveness properties that a run violates if it may fairly stay where it is. */
-  pendingIn({ obligations }: Status): readonly CheckedProperty[] {
+  pendingIn({ obligations }: PropertyStatuses): readonly CheckedProperty[] {
     return this.liveness.filter((_, at) => {
       const obligation = obligations[at]!;
       return obligation instanceof FormulaMonitor ? obligation.isViolatedByStuttering : obligation;
@@ -103,7 +103,10 @@ export class Monitor {
    * @param before the run before its last step; null in an initial state.
    * @throws InvalidModel
    */
-  statusOf(position: Position, before: { position: Position; status: Status } | null): Status {
+  statusOf(
+    position: BulkState,
+    before: { position: BulkState; status: PropertyStatuses } | null,
+  ): PropertyStatuses {
     const earlier = before?.status;
     let sights = earlier?.sights ?? [];
     for (let at = 0; at < this.#observers.length; at++) {
@@ -122,7 +125,11 @@ export class Monitor {
       if (now === then) return false;
       const key = now.id + (isOfSteps && then ? SIGHTS * (then.id + 1) : 0);
       const evaluate = () =>
-        settles(snapshot, property, before ? interpreter.snapshot(before.position.world) : undefined);
+        settles(
+          snapshot,
+          property,
+          before ? interpreter.snapshot(before.position.world) : undefined,
+        );
       return getOrCreate(memo, key, () => Number(evaluate())) === 1;
     };
 
@@ -162,7 +169,7 @@ export class Monitor {
     return { sights, violated: property, isOutside, met: [...met], obligations };
   }
 
-  #isOutside({ world }: Position, sights: readonly Sight[]): boolean {
+  #isOutside({ world }: BulkState, sights: readonly Sight[]): boolean {
     const { interpreter, instance } = this.#machine;
     const { within, caps } = instance.scenario;
     if (caps !== undefined) return !isWithinBounds(interpreter, world);

@@ -8,8 +8,8 @@ import { ListInterner } from "../../../base/memory/list-interner.ts";
 import type { Fields } from "../../../base/values.ts";
 import { textOf } from "../../../model/observed.ts";
 import { observedValues } from "../../../model/properties/evaluate.ts";
-import type { LocalState } from "./local-states.ts";
-import type { Machine, Position } from "./machine.ts";
+import type { InternedState } from "./local-states.ts";
+import type { FastInterpreter, BulkState } from "./machine.ts";
 
 /** What an observation sees in a global state. Equal numbers stand for equal values. */
 export interface Sight {
@@ -26,10 +26,10 @@ interface View {
 
 const UNSEEN = -1;
 
-export class Observer {
+export class SightTracker {
   /** Whether the observation has read `inboxEmpty`. */
   hasSeenInbox = false;
-  readonly #machine: Machine;
+  readonly #machine: FastInterpreter;
   readonly #observation: Observation;
   /** The name under which the observation reads each node and the history variable, if it does. */
   readonly #names: readonly (string | null)[];
@@ -38,7 +38,7 @@ export class Observer {
   readonly #values = new Map<string, number>();
   readonly #sights = new ListInterner();
 
-  constructor(machine: Machine, observation: Observation) {
+  constructor(machine: FastInterpreter, observation: Observation) {
     const names = [...machine.instance.nodes.map(({ role }) => role), "history"];
     this.#machine = machine;
     this.#observation = observation;
@@ -47,7 +47,7 @@ export class Observer {
   }
 
   /** Returns `before` itself if nothing observed has changed. @throws InvalidModel */
-  sightOf(position: Position, before: Sight | undefined): Sight {
+  sightOf(position: BulkState, before: Sight | undefined): Sight {
     let values: number[] | null = null;
     for (let at = 0; at < this.#names.length; at++) {
       const isSeen = this.#names[at] !== null && !position.world.traitors.includes(at);
@@ -57,7 +57,7 @@ export class Observer {
     return values === null ? before! : { id: this.#sights.intern(values), values };
   }
 
-  #valueOf(position: Position, at: number): number {
+  #valueOf(position: BulkState, at: number): number {
     const local = position.locals[at] ?? position.history!;
     const memo = this.#views[at]![this.#standingOf(position, at)]!;
     const known = memo.get(local.id);
@@ -77,19 +77,20 @@ export class Observer {
   }
 
   /** Encodes whether a node is up, and whether the network has stabilised. */
-  #standingOf({ world }: Position, at: number): number {
+  #standingOf({ world }: BulkState, at: number): number {
     const { ofStabilising } = this.#machine.instance.budgets;
     return Number(world.up[at] ?? true) + (ofStabilising < 0 ? 0 : 2 * world.left[ofStabilising]!);
   }
 
-  #observe({ world }: Position, at: number, local: LocalState) {
+  #observe({ world }: BulkState, at: number, local: InternedState) {
     let reads: string[] | null = [];
     const watched = new Proxy(local.value, {
       get: (state, name) => (reads?.push(String(name)), Reflect.get(state, name) as unknown),
       has: (state, name) => ((reads = null), Reflect.has(state, name)),
       ownKeys: (state) => ((reads = null), Reflect.ownKeys(state)),
       getOwnPropertyDescriptor: (state, name) => (
-        (reads = null), Reflect.getOwnPropertyDescriptor(state, name)
+        (reads = null),
+        Reflect.getOwnPropertyDescriptor(state, name)
       ),
     });
 
@@ -109,5 +110,5 @@ export class Observer {
 }
 
 /** Whether two states have the same values in some fields. Interned fields compare by identity. */
-const agreeOn = (fields: View["reads"], one: LocalState, other: LocalState): boolean =>
+const agreeOn = (fields: View["reads"], one: InternedState, other: InternedState): boolean =>
   fields?.every((name) => (one.value as Fields)[name] === (other.value as Fields)[name]) ?? false;

@@ -7,25 +7,33 @@ import { getOrCreate } from "../../../base/collections.ts";
 import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import { drawRate, drawSpeed } from "../guided/phase.ts";
 import type { Dice } from "./dice.ts";
-import type { Environment } from "./environment.ts";
+import type { BulkEnvironment } from "./environment.ts";
 import { Hearing } from "./hearing.ts";
-import { inputGroupsOf, Inputs } from "./inputs.ts";
+import { eventGroupsOf, Inputs } from "./inputs.ts";
 import { Post } from "./post.ts";
 import { rewind } from "./rewind.ts";
-import { type Actor, type BulkRun, copiesOf, type Letter, type Listener, type Point, type Step } from "./run.ts";
-import type { Style } from "./style.ts";
+import {
+  type BulkActor,
+  type BulkRun,
+  copiesOf,
+  type Letter,
+  type StepListener,
+  type RunPoint,
+  type BulkStep,
+} from "./run.ts";
+import type { RunStyle } from "./style.ts";
 
-export interface PhaseSetting {
+interface PhaseSetting {
   readonly run: BulkRun;
   readonly dice: Dice;
-  readonly style: Style;
-  readonly environment: Environment;
+  readonly style: RunStyle;
+  readonly environment: BulkEnvironment;
   /** The number of phases just before this one in which no loyal node has moved. */
   readonly idle: number;
   /** The indices of the actors on one side of a partition; null without one. */
   readonly side: ReadonlySet<number> | null;
   /** Is called for each step of the global state, when `run.point` is just after it. */
-  readonly onStep: (step: Step) => void;
+  readonly onStep: (step: BulkStep) => void;
 }
 
 /** After this many idle phases, a phase delivers everything, so that the run can become quiescent. */
@@ -35,7 +43,7 @@ const MAX_STEPS = 600;
 /** The length of a phase of single steps. */
 const SINGLE_STEPS = 50;
 
-export class BulkPhase implements Listener {
+export class BulkPhase implements StepListener {
   /** Whether a step of a loyal node has had an effect. */
   hasMoved = false;
   /** Whether the phase has ended at a step that changes the run's target. */
@@ -43,11 +51,11 @@ export class BulkPhase implements Listener {
   readonly #setting: PhaseSetting;
   readonly #run: BulkRun;
   readonly #dice: Dice;
-  readonly #style: Style;
+  readonly #style: RunStyle;
   readonly #post: Post;
   readonly #inputs: Inputs;
   readonly #isFinal: boolean;
-  readonly #steps: Step[] = [];
+  readonly #steps: BulkStep[] = [];
   #maxSteps = MAX_STEPS;
 
   constructor(setting: PhaseSetting) {
@@ -92,7 +100,7 @@ export class BulkPhase implements Listener {
       this.#holdBack();
   }
 
-  allows({ node }: Actor, { status }: Point): boolean {
+  allows({ node }: BulkActor, { status }: RunPoint): boolean {
     const { target, dissents } = this.#style;
     const values = status.sights[target]?.values;
     const earlier = this.#run.point.status.sights[target]?.values;
@@ -101,7 +109,7 @@ export class BulkPhase implements Listener {
     return value === earlier![node.index] || !earlier!.includes(value);
   }
 
-  onStep(step: Step, before: Point): void {
+  onStep(step: BulkStep, before: RunPoint): void {
     const { point } = this.#run;
     this.#steps.push(step);
     this.#send(step.sends, step.actor, step);
@@ -125,7 +133,9 @@ export class BulkPhase implements Listener {
     const { idle, side, environment } = this.#setting;
     const isCalm = dice.chance(idle / FINAL_IDLE);
     const hearing = new Hearing(run, dice, style, { isCalm, side });
-    const chances = this.#isFinal ? { limited: 1, other: 1 } : { limited: 0.6, other: style.requests };
+    const chances = this.#isFinal
+      ? { limited: 1, other: 1 }
+      : { limited: 0.6, other: style.requests };
     const mayInvent = run.traitors.size > 0 && !this.#isFinal;
     let inventions = mayInvent && dice.chance(style.inventions) ? 2 : 0;
     // Some phases break off, as when a timeout is too short.
@@ -141,7 +151,8 @@ export class BulkPhase implements Listener {
         if (this.isOver) return;
         post.twist();
         if (!post.awake.delete(actor.index)) continue;
-        for (const letter of hearing.arrivalsAt(actor)) if (!this.isOver) this.#receive(actor, letter);
+        for (const letter of hearing.arrivalsAt(actor))
+          if (!this.isOver) this.#receive(actor, letter);
       }
     }
   }
@@ -170,9 +181,9 @@ export class BulkPhase implements Listener {
   }
 
   /** Returns false if the actor can do nothing. */
-  #takeSingleStep(actor: Actor, rates: Map<string, number>): boolean {
+  #takeSingleStep(actor: BulkActor, rates: Map<string, number>): boolean {
     const dice = this.#dice;
-    const groups = inputGroupsOf(actor.node);
+    const groups = eventGroupsOf(actor.node);
     const letters = [...actor.inbox];
     const weights = [
       ...letters.map(() => 1),
@@ -190,13 +201,13 @@ export class BulkPhase implements Listener {
     return false;
   }
 
-  #receive(actor: Actor, letter: Letter): boolean {
+  #receive(actor: BulkActor, letter: Letter): boolean {
     const isDone = this.#run.receive(actor, letter, this);
     if (isDone) actor.inbox.splice(actor.inbox.indexOf(letter), 1);
     return isDone;
   }
 
-  #send(sends: readonly number[], actor: number | null, cause: Step | null): void {
+  #send(sends: readonly number[], actor: number | null, cause: BulkStep | null): void {
     const sender = actor === null ? null : this.#run.actors[actor]!;
     this.#post.send(sends, sender?.twin ? sender : null, cause);
   }
@@ -231,7 +242,7 @@ export class BulkPhase implements Listener {
   }
 
   /** Often isolates the node that has just decided, which would otherwise tell the others. */
-  #cutOff({ actor }: Step): void {
+  #cutOff({ actor }: BulkStep): void {
     const { actors } = this.#run;
     if (actor === null || this.#dice.chance(0.4) || actors.some(({ isCutOff }) => isCutOff)) return;
     actors[actor]!.isCutOff = true;

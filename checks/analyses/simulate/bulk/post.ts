@@ -5,7 +5,7 @@
 import { getOrCreate, increase } from "../../../base/collections.ts";
 import type { Dice } from "./dice.ts";
 import { Liar } from "./liar.ts";
-import { type Actor, type BulkRun, type Letter, LIE, type Step } from "./run.ts";
+import { type BulkActor, type BulkRun, type Letter, LIE, type BulkStep } from "./run.ts";
 
 /** The most lies that the traitors make from one kind of message in a phase. */
 const MAX_TWISTS = 2;
@@ -25,7 +25,7 @@ export class Post {
   readonly #twists = new Map<string, number>();
   /** For each kind of message that awaits a lie, a real one, and those of twins that are withheld. */
   readonly #pending = new Map<string, { readonly model: number; readonly withheld: Letter[] }>();
-  #latest: Step | null = null;
+  #latest: BulkStep | null = null;
 
   /** @param isSplit whether the twins of a traitor are heard by different nodes. */
   constructor(run: BulkRun, dice: Dice, lieChance: number, isSplit: boolean) {
@@ -41,7 +41,7 @@ export class Post {
   }
 
   /** @param twin the twin that has sent the messages; null if loyal nodes have. */
-  send(sends: readonly number[], twin: Actor | null, cause: Step | null): void {
+  send(sends: readonly number[], twin: BulkActor | null, cause: BulkStep | null): void {
     const run = this.#run;
     const { envelopes } = run.memos.machine;
     this.#latest = cause;

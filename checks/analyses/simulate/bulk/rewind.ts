@@ -3,13 +3,20 @@
  * decision, the smallest quorum has then acted, and the other nodes know as little as they can.
  */
 import { canForge } from "../../../semantics/adversary/forgeable.ts";
-import { type Actor, type BulkRun, type Letter, LIE, type Point, type Step } from "./run.ts";
+import {
+  type BulkActor,
+  type BulkRun,
+  type Letter,
+  LIE,
+  type RunPoint,
+  type BulkStep,
+} from "./run.ts";
 
-export interface PhaseRecord {
+interface PhaseRecord {
   /** The run before the phase. */
-  readonly point: Point;
-  readonly actors: readonly Actor[];
-  readonly steps: readonly Step[];
+  readonly point: RunPoint;
+  readonly actors: readonly BulkActor[];
+  readonly steps: readonly BulkStep[];
   readonly letters: readonly Letter[];
   /** The number of first steps that stay in any case. */
   readonly fixed: number;
@@ -20,11 +27,10 @@ export const rewind = (run: BulkRun, record: PhaseRecord): void => {
   if (kept.length === record.steps.length) return;
 
   const { machine } = run.memos;
-  const taken = new Set<Step | null>();
+  const taken = new Set<BulkStep | null>();
   const read = new Set<Letter | null>();
   const isAvailable = ({ envelope }: Letter): boolean =>
-    !run.traitors.has(machine.envelopes.sender(envelope)) ||
-    run.canForge(envelope);
+    !run.traitors.has(machine.envelopes.sender(envelope)) || run.canForge(envelope);
 
   run.point = record.point;
   run.setActors(record.actors);
@@ -34,7 +40,8 @@ export const rewind = (run: BulkRun, record: PhaseRecord): void => {
     if (local !== null) run.actors[actor!]!.local = local;
     else {
       const { world } = run.point.position;
-      if (letter && (machine.arrivalOf(world, letter.envelope) !== "now" || !isAvailable(letter))) break;
+      if (letter && (machine.arrivalOf(world, letter.envelope) !== "now" || !isAvailable(letter)))
+        break;
       run.point = run.after(action);
     }
     if (actor !== null) run.actors[actor]!.steps++;
@@ -49,12 +56,12 @@ export const rewind = (run: BulkRun, record: PhaseRecord): void => {
 };
 
 /** A step of the environment, or a lie with loyal signatures, is taken to depend on all earlier steps. */
-const causalPastOf = (run: BulkRun, { steps, fixed }: PhaseRecord): readonly Step[] => {
+const causalPastOf = (run: BulkRun, { steps, fixed }: PhaseRecord): readonly BulkStep[] => {
   const { machine } = run.memos;
-  const causes = new Set<Step | null>([steps.at(-1)!]);
-  const barriers = new Set<Step | null>();
+  const causes = new Set<BulkStep | null>([steps.at(-1)!]);
+  const barriers = new Set<BulkStep | null>();
   const involved = new Set<number | null>();
-  const kept: Step[] = [];
+  const kept: BulkStep[] = [];
   let keepsAll = false;
   for (let at = steps.length - 1; at >= 0; at--) {
     const step = steps[at]!;

@@ -15,34 +15,34 @@ import { discardsDeclined } from "../../../semantics/network/inbox.ts";
 import type { PlainPath } from "../../../semantics/traces/counterexample.ts";
 import type { Collection, Overheard } from "./collection.ts";
 import type { Dice } from "./dice.ts";
-import type { LocalState } from "./local-states.ts";
-import { type Effect, isRunning, type Machine, type Move } from "./machine.ts";
-import type { Monitor, Status } from "./monitor.ts";
+import type { InternedState } from "./local-states.ts";
+import { type Effect, isRunning, type FastInterpreter, type BulkMove } from "./machine.ts";
+import type { PropertyMonitor, PropertyStatuses } from "./monitor.ts";
 
 /** The memos that all bulk runs of a process share. */
 export interface Memos {
-  readonly machine: Machine;
-  readonly monitor: Monitor;
+  readonly machine: FastInterpreter;
+  readonly monitor: PropertyMonitor;
   readonly collection: Collection;
 }
 
 /** A run up to some step. It is immutable, and links back towards the initial state. */
-export interface Point extends Move {
-  readonly status: Status;
+export interface RunPoint extends BulkMove {
+  readonly status: PropertyStatuses;
   readonly overheard: Overheard | null;
   readonly length: number;
-  readonly before: Point | null;
+  readonly before: RunPoint | null;
   /** The action that has led here; null in the initial state. */
   readonly action: Action | null;
 }
 
-export interface Actor {
+export interface BulkActor {
   readonly index: number;
   readonly node: Node;
   /** 0 for a loyal node; 1 or 2 for a twin. */
   readonly twin: number;
   /** The state of a twin. That of a loyal node is in the global state. */
-  local: LocalState;
+  local: InternedState;
   /** The messages that may arrive in this phase. */
   inbox: Letter[];
   /** The messages that an earlier phase has held back. */
@@ -59,30 +59,30 @@ export interface Letter {
   /** The index of the actor that has sent it, or `LIE`. */
   readonly from: number;
   /** The step that has sent it or, for a lie, the last step before it was made; null if unknown. */
-  readonly cause: Step | null;
+  readonly cause: BulkStep | null;
 }
 
 export const LIE = -1;
 
 /** A step of an actor, or of the environment. */
-export interface Step {
+export interface BulkStep {
   /** The index of the actor; null for a fault, time, or a step of several nodes. */
   readonly actor: number | null;
   readonly action: Action;
   readonly letter: Letter | null;
   /** For a twin, its state after the step. */
-  readonly local: LocalState | null;
+  readonly local: InternedState | null;
   readonly sends: readonly number[];
   /** Whether the step has changed its actor's state, or has sent a message. */
   readonly hasEffect: boolean;
 }
 
 /** Lets a scheduler refuse steps, and see those that are taken. */
-export interface Listener {
+export interface StepListener {
   /** Whether the scheduler wants no further step. */
   readonly isOver: boolean;
-  readonly allows: (actor: Actor, next: Point) => boolean;
-  readonly onStep: (step: Step, before: Point) => void;
+  readonly allows: (actor: BulkActor, next: RunPoint) => boolean;
+  readonly onStep: (step: BulkStep, before: RunPoint) => void;
 }
 
 /** The units that are charged to the work meter for a step, and for an event that is declined. */
@@ -92,10 +92,10 @@ export class BulkRun {
   readonly memos: Memos;
   readonly outcomes: readonly Outcome<object>[];
   readonly traitors: ReadonlySet<number>;
-  point!: Point;
-  actors: Actor[] = [];
+  point!: RunPoint;
+  actors: BulkActor[] = [];
   /** The actors that are loyal nodes. They come first in `actors`. */
-  loyal: Actor[] = [];
+  loyal: BulkActor[] = [];
   readonly #dice: Dice;
   readonly #maxLength: number;
   /** The action whose rules or properties are being evaluated. */
@@ -139,12 +139,21 @@ export class BulkRun {
     const sends = this.loyal.flatMap(({ index }) => starts[index]!.sends);
     const status = monitor.statusOf(position, null);
     const overheard = this.#overhear(null, sends);
-    this.point = { position, status, overheard, length: 0, before: null, action: null, sends, spends: [] };
+    this.point = {
+      position,
+      status,
+      overheard,
+      length: 0,
+      before: null,
+      action: null,
+      sends,
+      spends: [],
+    };
     return starts.map((start) => start.sends);
   }
 
   /** Replaces the actors by copies of the given ones. */
-  setActors(actors: readonly Actor[]): void {
+  setActors(actors: readonly BulkActor[]): void {
     this.actors = copiesOf(actors);
     this.loyal = this.actors.filter(({ twin }) => twin === 0);
   }
@@ -157,12 +166,12 @@ export class BulkRun {
   /** The run so far. If the model has just failed, the run ends with the action that has failed. */
   get path(): PlainPath {
     const actions = this.#attempted === null ? [] : [this.#attempted];
-    for (let point: Point | null = this.point; point?.action; point = point.before)
+    for (let point: RunPoint | null = this.point; point?.action; point = point.before)
       actions.push(point.action);
     return { outcomes: this.outcomes, traitors: [...this.traitors], actions: actions.toReversed() };
   }
 
-  localOf({ twin, local, node }: Actor): LocalState {
+  localOf({ twin, local, node }: BulkActor): InternedState {
     return twin > 0 ? local : this.point.position.locals[node.index]!;
   }
 
@@ -171,7 +180,7 @@ export class BulkRun {
   }
 
   /** Tries to deliver a message, and returns whether the actor is done with it. */
-  receive(actor: Actor, letter: Letter, listener: Listener): boolean {
+  receive(actor: BulkActor, letter: Letter, listener: StepListener): boolean {
     const { machine } = this.memos;
     const { envelope } = letter;
     const { node, twin } = actor;
@@ -183,7 +192,8 @@ export class BulkRun {
       ? { kind: "deliver", node: node.index, subject: envelope, said: "lie" }
       : { kind: "deliver", node: node.index, subject: envelope };
     const effects = this.#effectsOf(actor, messageEvent(envelope));
-    const isIdle = !(effects instanceof InvalidModel) && effects.every((one) => !this.#matters(actor, one));
+    const isIdle =
+      !(effects instanceof InvalidModel) && effects.every((one) => !this.#matters(actor, one));
     if (isForged && twin === 0 && !isIdle && !this.canForge(envelope)) return true;
 
     const effect = this.#drawEffect(actor, action, effects);
@@ -200,7 +210,7 @@ export class BulkRun {
   }
 
   /** Fires a timer or request if it is enabled and has an effect, and returns whether it has. */
-  fire(actor: Actor, input: number, listener: Listener): boolean {
+  fire(actor: BulkActor, input: number, listener: StepListener): boolean {
     const { node, twin } = actor;
     const { world } = this.point.position;
     const { kind, budget } = node.inputs[input]!;
@@ -213,7 +223,7 @@ export class BulkRun {
   }
 
   /** Takes an enabled action that is no plain step of an actor, such as a fault. */
-  act(action: Action, listener: Listener): void {
+  act(action: Action, listener: StepListener): void {
     const before = this.point;
     this.point = this.after(action);
     const { sends } = this.point;
@@ -222,7 +232,7 @@ export class BulkRun {
   }
 
   /** Returns the point to which an enabled action leads, and checks the properties there. */
-  after(action: Action): Point {
+  after(action: Action): RunPoint {
     const { machine, monitor, collection } = this.memos;
     const before = this.point;
     charge(COST.step);
@@ -234,16 +244,25 @@ export class BulkRun {
     this.#attempted = null;
 
     const overheard = this.#overhear(before.overheard, sends);
-    return { position, status, overheard, length: before.length + 1, before, action, sends, spends };
+    return {
+      position,
+      status,
+      overheard,
+      length: before.length + 1,
+      before,
+      action,
+      sends,
+      spends,
+    };
   }
 
-  #effectsOf(actor: Actor, event: number): readonly Effect[] | InvalidModel {
+  #effectsOf(actor: BulkActor, event: number): readonly Effect[] | InvalidModel {
     return attempt(() => this.memos.machine.effectsOf(actor.node, this.localOf(actor), event));
   }
 
   /** Picks one outcome of an action's rule; undefined if it is not enabled. @throws InvalidModel */
   #drawEffect(
-    actor: Actor,
+    actor: BulkActor,
     action: Action,
     effects: readonly Effect[] | InvalidModel,
   ): Effect | undefined {
@@ -258,18 +277,18 @@ export class BulkRun {
   }
 
   /** Whether an outcome changes anything. The history variable may record even an idle step. */
-  #matters(actor: Actor, effect: Effect): boolean {
+  #matters(actor: BulkActor, effect: Effect): boolean {
     if (changesActor(this.localOf(actor), effect)) return true;
     const { history } = this.point.position;
     return actor.twin === 0 && history !== null && this.memos.machine.records(actor.node, effect);
   }
 
   #step(
-    actor: Actor,
+    actor: BulkActor,
     action: Action,
     effect: Effect | undefined,
     letter: Letter | null,
-    listener: Listener,
+    listener: StepListener,
   ): boolean {
     const before = this.point;
     const hasEffect = effect !== undefined && changesActor(this.localOf(actor), effect);
@@ -300,8 +319,8 @@ export class BulkRun {
   }
 }
 
-export const copiesOf = (actors: readonly Actor[]): Actor[] =>
+export const copiesOf = (actors: readonly BulkActor[]): BulkActor[] =>
   actors.map((actor) => ({ ...actor, inbox: [...actor.inbox] }));
 
-const changesActor = (local: LocalState, { next, sends }: Effect): boolean =>
+const changesActor = (local: InternedState, { next, sends }: Effect): boolean =>
   next !== local || sends.length > 0;

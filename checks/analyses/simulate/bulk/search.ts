@@ -23,12 +23,12 @@ import type { FailingSchedule } from "../failing-schedule.ts";
 import { raiseSpending, recordSpending } from "../spending.ts";
 import type { Dice } from "./dice.ts";
 import { violationAtEnd } from "./ending.ts";
-import { Environment } from "./environment.ts";
+import { BulkEnvironment } from "./environment.ts";
 import { drawSide } from "./hearing.ts";
 import { BulkPhase, FINAL_IDLE } from "./phase.ts";
-import { type Actor, BulkRun, copiesOf, LIE, type Point, type Step } from "./run.ts";
-import type { Stage } from "./stage.ts";
-import { drawStyle, type Style } from "./style.ts";
+import { type BulkActor, BulkRun, copiesOf, LIE, type RunPoint, type BulkStep } from "./run.ts";
+import type { BulkStage } from "./stage.ts";
+import { drawStyle, type RunStyle } from "./style.ts";
 
 /** A bulk run that violates a property, as plain data that another process can read. */
 export interface ViolatingBulkRun {
@@ -40,8 +40,8 @@ export interface ViolatingBulkRun {
 /** The end of a phase that has hit its target, from which further runs branch off. */
 interface Branch {
   readonly run: BulkRun;
-  readonly point: Point;
-  readonly actors: readonly Actor[];
+  readonly point: RunPoint;
+  readonly actors: readonly BulkActor[];
   readonly target: number;
   runsLeft: number;
 }
@@ -54,7 +54,7 @@ const FINISHING_SHARE = 1 / 8;
 
 export class BulkSearch {
   readonly counts = noCounts();
-  readonly #stage: Stage;
+  readonly #stage: BulkStage;
   readonly #dice: Dice;
   readonly #maxLength: number;
   /** The hashes of the nodes' states that runs have visited together. */
@@ -63,7 +63,7 @@ export class BulkSearch {
   #branch: Branch | null = null;
 
   /** @param maxLength the maximum number of steps from an initial state. */
-  constructor(stage: Stage, dice: Dice, maxLength: number) {
+  constructor(stage: BulkStage, dice: Dice, maxLength: number) {
     this.#stage = stage;
     this.#dice = dice;
     this.#maxLength = maxLength;
@@ -82,7 +82,9 @@ export class BulkSearch {
   play(): ViolatingBulkRun | null {
     const dice = this.#dice;
     const branch = this.#branch;
-    const run = branch?.run ?? new BulkRun(this.#stage.memos, dice, this.#stage.drawStart(dice), this.#maxLength);
+    const run =
+      branch?.run ??
+      new BulkRun(this.#stage.memos, dice, this.#stage.drawStart(dice), this.#maxLength);
     const style = drawStyle(dice, branch ? [branch.target] : run.memos.monitor.targets);
     const finishes = run.memos.monitor.needsEnd || dice.chance(FINISHING_SHARE);
     this.#run = run;
@@ -97,18 +99,24 @@ export class BulkSearch {
       if (--branch.runsLeft === 0) this.#branch = null;
     }
 
-    const violated = run.point.status.violated ?? (finishes ? violationAtEnd(run, this.counts) : null);
+    const violated =
+      run.point.status.violated ?? (finishes ? violationAtEnd(run, this.counts) : null);
     this.#countRun(run);
     return violated && { property: violated.name, path: pathTextOf(run.memos.machine, run.path) };
   }
 
-  #playPhases(run: BulkRun, style: Style, finishes: boolean, firstSends: readonly (readonly number[])[]): void {
+  #playPhases(
+    run: BulkRun,
+    style: RunStyle,
+    finishes: boolean,
+    firstSends: readonly (readonly number[])[],
+  ): void {
     const dice = this.#dice;
-    const environment = new Environment(run, dice);
+    const environment = new BulkEnvironment(run, dice);
     // Time stands still while a message is overdue, and only a final phase surely delivers it.
     const isTimed = run.memos.machine.instance.time !== null;
     const maxIdle = finishes || isTimed ? FINAL_IDLE : FINAL_IDLE - 1;
-    const onStep = (step: Step): void => this.#countStep(run, step);
+    const onStep = (step: BulkStep): void => this.#countStep(run, step);
 
     let partition: ReadonlySet<number> | null = null;
     for (let count = 0, idle = 0; count < MAX_PHASES && idle <= maxIdle && !run.isOver; count++) {
@@ -121,11 +129,17 @@ export class BulkSearch {
       else if (idle < FINAL_IDLE || isTimed) idle = 0;
 
       if (phase.hasHit && !run.isOver)
-        this.#branch ??= { run, point: run.point, actors: copiesOf(run.actors), target: style.target, runsLeft: BRANCHES };
+        this.#branch ??= {
+          run,
+          point: run.point,
+          actors: copiesOf(run.actors),
+          target: style.target,
+          runsLeft: BRANCHES,
+        };
     }
   }
 
-  #countStep({ memos, point }: BulkRun, { action, letter }: Step): void {
+  #countStep({ memos, point }: BulkRun, { action, letter }: BulkStep): void {
     const { counts } = this;
     const { machine } = memos;
     counts.steps++;
@@ -133,12 +147,13 @@ export class BulkSearch {
     if (isFault(action) || letter?.from === LIE) counts.faultsAndLies++;
     for (const pool of point.spends) raiseSpending(counts.spending, pool, 1);
     // `firedBy` decodes the message, which is too slow for the most common step.
-    const rule = action.kind === "deliver" ? machine.envelopes.type(action.subject) : firedBy(machine, action);
+    const rule =
+      action.kind === "deliver" ? machine.envelopes.type(action.subject) : firedBy(machine, action);
     if (rule !== null) increase(counts.rules, rule.name);
     this.#countState(point);
   }
 
-  #countState({ position }: Point): void {
+  #countState({ position }: RunPoint): void {
     if (this.#visited.size >= MAX_COUNTED_STATES) return;
     this.#visited.add(position.locals.reduce((sum, { hash }) => fmix32(sum + hash) >> 2, 0));
     this.counts.states = this.#visited.size;

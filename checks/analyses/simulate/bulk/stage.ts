@@ -14,8 +14,8 @@ import { coalitionsOf } from "../../../semantics/adversary/coalitions.ts";
 import type { PlainPath } from "../../../semantics/traces/counterexample.ts";
 import { Collection } from "./collection.ts";
 import type { Dice } from "./dice.ts";
-import { Machine } from "./machine.ts";
-import { Monitor } from "./monitor.ts";
+import { FastInterpreter } from "./machine.ts";
+import { PropertyMonitor } from "./monitor.ts";
 import type { Memos } from "./run.ts";
 
 /** The memos start afresh once they hold this many states and messages. */
@@ -23,7 +23,7 @@ const MAX_INTERNED = 150_000;
 /** After this many draws that `initially` rejects, the allowed initial states are listed. */
 const START_DRAWS = 50;
 
-export class Stage {
+export class BulkStage {
   /** The instance that the runs use. It delivers votes singly, which needs no assumption. */
   readonly instance: Instance;
   readonly #properties: readonly CheckedProperty[];
@@ -44,8 +44,11 @@ export class Stage {
   /** The memos for a new run. */
   get memos(): Memos {
     if (this.#memos !== null && this.#memos.machine.size < MAX_INTERNED) return this.#memos;
-    const machine = new Machine(this.instance, readsHistory(this.instance, this.#properties));
-    const monitor = new Monitor(machine, this.#properties);
+    const machine = new FastInterpreter(
+      this.instance,
+      readsHistory(this.instance, this.#properties),
+    );
+    const monitor = new PropertyMonitor(machine, this.#properties);
     return (this.#memos = { machine, monitor, collection: new Collection(machine) });
   }
 

@@ -4,8 +4,8 @@
  */
 import type { Dice } from "./dice.ts";
 
-export interface Style {
-  /** The index in `Status.sights` of the observation at whose changes the run aims; -1 for none. */
+export interface RunStyle {
+  /** The index in `PropertyStatuses.sights` of the observation at whose changes the run aims; -1 for none. */
   readonly target: number;
   /** That a phase ends at a step that changes the target. */
   readonly aims: number;
@@ -37,7 +37,7 @@ export interface Style {
   readonly faults: number;
 }
 
-export const drawStyle = (dice: Dice, targets: readonly number[]): Style => ({
+export const drawStyle = (dice: Dice, targets: readonly number[]): RunStyle => ({
   // A model mostly declares its main property first.
   target: (dice.chance(0.5) ? targets[0] : dice.pick(targets)) ?? -1,
   aims: dice.pick([0, 0.5, 1, 1]),
