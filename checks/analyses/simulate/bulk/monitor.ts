@@ -43,7 +43,7 @@ const SIGHTS = 2 ** 26;
 const GOAL_IS_FALSE = 1;
 const IS_TRIGGERED = 2;
 
-export class PropertyMonitor {
+export class BulkMonitor {
   /** The indices in `PropertyStatuses.sights` of what the safety properties observe. */
   readonly targets: readonly number[];
   /** The properties that are checked where a run ends. */

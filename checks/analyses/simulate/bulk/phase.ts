@@ -18,7 +18,7 @@ import {
   copiesOf,
   type Letter,
   type StepListener,
-  type RunPoint,
+  type BulkPoint,
   type BulkStep,
 } from "./run.ts";
 import type { RunStyle } from "./style.ts";
@@ -100,7 +100,7 @@ export class BulkPhase implements StepListener {
       this.#holdBack();
   }
 
-  allows({ node }: BulkActor, { status }: RunPoint): boolean {
+  allows({ node }: BulkActor, { status }: BulkPoint): boolean {
     const { target, dissents } = this.#style;
     const values = status.sights[target]?.values;
     const earlier = this.#run.point.status.sights[target]?.values;
@@ -109,7 +109,7 @@ export class BulkPhase implements StepListener {
     return value === earlier![node.index] || !earlier!.includes(value);
   }
 
-  onStep(step: BulkStep, before: RunPoint): void {
+  onStep(step: BulkStep, before: BulkPoint): void {
     const { point } = this.#run;
     this.#steps.push(step);
     this.#send(step.sends, step.actor, step);

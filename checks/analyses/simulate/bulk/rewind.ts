@@ -8,13 +8,13 @@ import {
   type BulkRun,
   type Letter,
   LIE,
-  type RunPoint,
+  type BulkPoint,
   type BulkStep,
 } from "./run.ts";
 
 interface PhaseRecord {
   /** The run before the phase. */
-  readonly point: RunPoint;
+  readonly point: BulkPoint;
   readonly actors: readonly BulkActor[];
   readonly steps: readonly BulkStep[];
   readonly letters: readonly Letter[];

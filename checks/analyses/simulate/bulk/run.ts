@@ -17,21 +17,21 @@ import type { Collection, Overheard } from "./collection.ts";
 import type { Dice } from "./dice.ts";
 import type { InternedState } from "./local-states.ts";
 import { type Effect, isRunning, type FastInterpreter, type BulkMove } from "./machine.ts";
-import type { PropertyMonitor, PropertyStatuses } from "./monitor.ts";
+import type { BulkMonitor, PropertyStatuses } from "./monitor.ts";
 
 /** The memos that all bulk runs of a process share. */
 export interface Memos {
   readonly machine: FastInterpreter;
-  readonly monitor: PropertyMonitor;
+  readonly monitor: BulkMonitor;
   readonly collection: Collection;
 }
 
 /** A run up to some step. It is immutable, and links back towards the initial state. */
-export interface RunPoint extends BulkMove {
+export interface BulkPoint extends BulkMove {
   readonly status: PropertyStatuses;
   readonly overheard: Overheard | null;
   readonly length: number;
-  readonly before: RunPoint | null;
+  readonly before: BulkPoint | null;
   /** The action that has led here; null in the initial state. */
   readonly action: Action | null;
 }
@@ -81,8 +81,8 @@ export interface BulkStep {
 export interface StepListener {
   /** Whether the scheduler wants no further step. */
   readonly isOver: boolean;
-  readonly allows: (actor: BulkActor, next: RunPoint) => boolean;
-  readonly onStep: (step: BulkStep, before: RunPoint) => void;
+  readonly allows: (actor: BulkActor, next: BulkPoint) => boolean;
+  readonly onStep: (step: BulkStep, before: BulkPoint) => void;
 }
 
 /** The units that are charged to the work meter for a step, and for an event that is declined. */
@@ -92,7 +92,7 @@ export class BulkRun {
   readonly memos: Memos;
   readonly outcomes: readonly Outcome<object>[];
   readonly traitors: ReadonlySet<number>;
-  point!: RunPoint;
+  point!: BulkPoint;
   actors: BulkActor[] = [];
   /** The actors that are loyal nodes. They come first in `actors`. */
   loyal: BulkActor[] = [];
@@ -166,7 +166,7 @@ export class BulkRun {
   /** The run so far. If the model has just failed, the run ends with the action that has failed. */
   get path(): PlainPath {
     const actions = this.#attempted === null ? [] : [this.#attempted];
-    for (let point: RunPoint | null = this.point; point?.action; point = point.before)
+    for (let point: BulkPoint | null = this.point; point?.action; point = point.before)
       actions.push(point.action);
     return { outcomes: this.outcomes, traitors: [...this.traitors], actions: actions.toReversed() };
   }
@@ -232,7 +232,7 @@ export class BulkRun {
   }
 
   /** Returns the point to which an enabled action leads, and checks the properties there. */
-  after(action: Action): RunPoint {
+  after(action: Action): BulkPoint {
     const { machine, monitor, collection } = this.memos;
     const before = this.point;
     charge(COST.step);

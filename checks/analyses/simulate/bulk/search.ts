@@ -26,7 +26,7 @@ import { violationAtEnd } from "./ending.ts";
 import { BulkEnvironment } from "./environment.ts";
 import { drawSide } from "./hearing.ts";
 import { BulkPhase, FINAL_IDLE } from "./phase.ts";
-import { type BulkActor, BulkRun, copiesOf, LIE, type RunPoint, type BulkStep } from "./run.ts";
+import { type BulkActor, BulkRun, copiesOf, LIE, type BulkPoint, type BulkStep } from "./run.ts";
 import type { BulkStage } from "./stage.ts";
 import { drawStyle, type RunStyle } from "./style.ts";
 
@@ -40,7 +40,7 @@ export interface ViolatingBulkRun {
 /** The end of a phase that has hit its target, from which further runs branch off. */
 interface Branch {
   readonly run: BulkRun;
-  readonly point: RunPoint;
+  readonly point: BulkPoint;
   readonly actors: readonly BulkActor[];
   readonly target: number;
   runsLeft: number;
@@ -153,7 +153,7 @@ export class BulkSearch {
     this.#countState(point);
   }
 
-  #countState({ position }: RunPoint): void {
+  #countState({ position }: BulkPoint): void {
     if (this.#visited.size >= MAX_COUNTED_STATES) return;
     this.#visited.add(position.locals.reduce((sum, { hash }) => fmix32(sum + hash) >> 2, 0));
     this.counts.states = this.#visited.size;

@@ -15,7 +15,7 @@ import type { PlainPath } from "../../../semantics/traces/counterexample.ts";
 import { Collection } from "./collection.ts";
 import type { Dice } from "./dice.ts";
 import { FastInterpreter } from "./machine.ts";
-import { PropertyMonitor } from "./monitor.ts";
+import { BulkMonitor } from "./monitor.ts";
 import type { Memos } from "./run.ts";
 
 /** The memos start afresh once they hold this many states and messages. */
@@ -48,7 +48,7 @@ export class BulkStage {
       this.instance,
       readsHistory(this.instance, this.#properties),
     );
-    const monitor = new PropertyMonitor(machine, this.#properties);
+    const monitor = new BulkMonitor(machine, this.#properties);
     return (this.#memos = { machine, monitor, collection: new Collection(machine) });
   }
 
