@@ -50,5 +50,6 @@ export const planOf = (instance: Instance): SimulationPlan => {
     return { ...LONG_RUNS, bulkShare: 32, headStart: 5_000 };
 
   const ofListing = traitors > 0 ? forgeries / FORGERIES_PER_STEP : 0;
-  return { ...SHORT_RUNS, bulkShare: (isLarge ? 2 : 1 / 4) + ofListing, headStart: 5_000 };
+  const ofSize = isLarge ? 2 * (1 + traitors) : 1 / 4;
+  return { ...SHORT_RUNS, bulkShare: ofSize + ofListing, headStart: 5_000 };
 };
