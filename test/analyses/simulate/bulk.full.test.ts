@@ -176,7 +176,7 @@ const violationIn = async (simulated: Model, options: SimulateOptions) => {
 
 const withRules = (changed: object): Model => ({
   ...broadcast,
-  rules: { replica: { ...replica, ...changed } },
+  rules: { replica: { ...broadcast.rules["replica"], ...changed } },
 });
 
 describe("bulk runs", () => {
