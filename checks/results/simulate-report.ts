@@ -51,7 +51,10 @@ export interface SimulateOptions extends Pick<
   readonly guided?: boolean;
   /** The PRNG seed, which determines all schedules. Default: 1. */
   readonly seed?: number;
-  /** The number of random schedules to run. Default: 100,000; if unguided, 1,000. */
+  /**
+   * The number of random schedules to run. Default: 100,000; 10,000 for a large Byzantine design; if
+   * unguided, 1,000.
+   */
   readonly runs?: number;
   /** The maximum number of steps per schedule. Default: 1,000; if unguided, 200. */
   readonly steps?: number;

@@ -1,8 +1,9 @@
 /** Simulation of a Byzantine model whose forgeries are too many to list, so that it has only bulk runs. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
+import type { InternalCheckOptions } from "../../../checks/analyses/check/options.ts";
 import { GuidedSearcher } from "../../../checks/analyses/simulate/guided/searcher.ts";
-import { follow, replay, simulate, type SimulateOptions } from "../../../checks/index.ts";
+import { check, follow, replay, simulate, type SimulateOptions } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import {
   add,
@@ -246,6 +247,16 @@ describe("bulk runs", () => {
       message: expect.stringMatching(message),
     });
     expect(problem).toHaveProperty("trace");
+  });
+
+  it("refute a property as a method of check", async () => {
+    const request = { method: "simulation", maxWork: 100 } as const;
+    const options: InternalCheckOptions = { bug: "quorum-too-small", request };
+    expect(await check(broadcast, options)).toMatchObject({
+      verdict: "violated",
+      property: "agreement",
+      method: "simulation",
+    });
   });
 
   it("have a smaller default budget, and stop at a timeout", async () => {

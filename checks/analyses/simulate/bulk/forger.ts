@@ -217,7 +217,7 @@ export class Forger {
     const votes = this.#similarVotes(shape);
     const { signatures } = this.#instance;
     if (votes.length < shape.needed! && !signatures.isUnchecked(shape)) return undefined;
-    const contents = votes.slice(0, shape.needed).map(({ by: _, ...content }) => content);
+    const contents = votes.slice(0, shape.needed).map(contentOf);
     return signatures.keepsCounts ? multisetOf(contents) : setOf(contents);
   }
 
@@ -225,7 +225,7 @@ export class Forger {
   #similarVotes(shape: SignedShape): readonly Fields[] {
     const dice = this.#dice;
     const held = this.#votesFor(shape);
-    const { by: _, ...pivot } = this.#recent(held) ?? this.#ownContent(shape) ?? {};
+    const pivot = contentOf(this.#recent(held) ?? this.#ownContent(shape) ?? {});
     const names = Object.keys(pivot);
     const name = (dice.chance(0.5) ? names[0] : dice.pick(names)) ?? "";
 
@@ -252,6 +252,11 @@ export class Forger {
     return votes[Math.max(this.#dice.below(votes.length), this.#dice.below(votes.length))];
   }
 }
+
+const contentOf = (vote: Fields): Fields => {
+  const { by: _, ...content } = vote;
+  return content;
+};
 
 /** Outside a model's code, a `Set` keeps equal records apart. */
 const setOf = (items: readonly unknown[]): ReadonlySet<unknown> =>

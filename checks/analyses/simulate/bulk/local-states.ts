@@ -6,7 +6,7 @@ import { OutsideSchema, unlessThrows } from "../../../base/errors.ts";
 import { ByteTable } from "../../../base/memory/byte-table.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { fmix32 } from "../../../base/random.ts";
-import { type Fields, isRecord } from "../../../base/values.ts";
+import type { Fields } from "../../../base/values.ts";
 import { canonicalCopy, deepFreeze } from "../../../model/freeze.ts";
 import { type Codec, codecOf } from "../../../model/schema/codec.ts";
 import { type Field, isPlainObject, structFields } from "../../../model/schema/shape.ts";
@@ -71,7 +71,7 @@ export class InternedStates {
   /** Returns null unless the state is a record with only the fields of its schema. */
   #partsOf(state: object, before: InternedState | null): readonly Part[] | null {
     if (this.#fields.length === 0) return [this.#tables[0]!.intern(state)];
-    if (!isPlainObject(state) || !isRecord(state)) return null;
+    if (!isPlainObject(state)) return null;
 
     let present = 0;
     const parts = this.#fields.map(({ name, optional }, at) => {

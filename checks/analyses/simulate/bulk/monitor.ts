@@ -164,7 +164,10 @@ export class BulkMonitor {
       const isDue = obligation === true || (isEventually && before === null);
       return flags !== 0 && (isDue || (flags & IS_TRIGGERED) !== 0);
     });
-    const broken = this.#liveness.find((_, at) => Object(obligations[at]).isViolated === true);
+    const broken =
+      this.#liveness[
+        obligations.findIndex((one) => one instanceof FormulaMonitor && one.isViolated)
+      ];
     const { property = null } = violated ?? broken ?? {};
     return { sights, violated: property, isOutside, met: [...met], obligations };
   }

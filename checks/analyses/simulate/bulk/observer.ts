@@ -83,17 +83,7 @@ export class SightTracker {
   }
 
   #observe({ world }: BulkState, at: number, local: InternedState) {
-    let reads: string[] | null = [];
-    const watched = new Proxy(local.value, {
-      get: (state, name) => (reads?.push(String(name)), Reflect.get(state, name) as unknown),
-      has: (state, name) => ((reads = null), Reflect.has(state, name)),
-      ownKeys: (state) => ((reads = null), Reflect.ownKeys(state)),
-      getOwnPropertyDescriptor: (state, name) => (
-        (reads = null),
-        Reflect.getOwnPropertyDescriptor(state, name)
-      ),
-    });
-
+    const { watched, reads } = watchFields(local.value);
     const name = this.#names[at]!;
     const snapshot = this.#machine.interpreter.snapshot(
       at < world.states.length
@@ -105,10 +95,35 @@ export class SightTracker {
       { [name]: this.#observation[name]! },
     )[0]!;
     const number = getOrCreate(this.#values, textOf(value), () => this.#values.size);
-    return { view: { value: number, reads }, looksAtInbox };
+    return { view: { value: number, reads: reads() }, looksAtInbox };
   }
 }
 
 /** Whether two states have the same values in some fields. Interned fields compare by identity. */
 const agreeOn = (fields: View["reads"], one: InternedState, other: InternedState): boolean =>
   fields?.every((name) => (one.value as Fields)[name] === (other.value as Fields)[name]) ?? false;
+
+/** Wraps a state, to learn which of its fields are read. */
+const watchFields = (value: object) => {
+  const names: string[] = [];
+  let readsAll = false;
+  const watched = new Proxy(value, {
+    get(state, name) {
+      names.push(String(name));
+      return Reflect.get(state, name) as unknown;
+    },
+    has(state, name) {
+      readsAll = true;
+      return Reflect.has(state, name);
+    },
+    ownKeys(state) {
+      readsAll = true;
+      return Reflect.ownKeys(state);
+    },
+    getOwnPropertyDescriptor(state, name) {
+      readsAll = true;
+      return Reflect.getOwnPropertyDescriptor(state, name);
+    },
+  });
+  return { watched, reads: (): View["reads"] => (readsAll ? null : names) };
+};
