@@ -9,11 +9,11 @@ const BULK_STEPS: readonly string[] = ["test/analyses/simulate/bulk-steps.full.t
 
 export const SAMPLING: readonly Mutant[] = [
   {
-    name: "bulk-runs-forge-any-signature",
-    class: "unsound verdict",
-    file: "checks/analyses/simulate/bulk/collection.ts",
-    find: "(key) => known.has(key)",
-    replace: "() => true",
+    name: "bulk-runs-tell-no-lie",
+    class: "outcome dropped",
+    file: "checks/analyses/simulate/bulk/liar.ts",
+    find: "if (copies.length > 0) return copies;",
+    replace: "",
     tests: BULK,
   },
   {
