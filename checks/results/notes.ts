@@ -4,7 +4,7 @@
  */
 import { groupedBy } from "../base/collections.ts";
 import { counted, listed } from "../base/text.ts";
-import { bound, type Caveat, type CaveatKind, vacuous } from "./caveats.ts";
+import { bound, type Caveat, type CaveatKind, open, vacuous } from "./caveats.ts";
 import type { Unexercised } from "./report.ts";
 
 /** The number of names to which a long list in a note is shortened. The JSON report has all. */
@@ -52,10 +52,17 @@ const NOTES: Readonly<
   constant: bound(({ all, entries }) => ({
     text: `${all} never ${entries.length > 1 ? "change" : "changes"}`,
   })),
-  "always-true": vacuous(({ name, all }) => ({
-    text: `${all} may be unable to fail: true even in the unreachable states that were tried`,
-    remedy: `correct ${name}, or check it with enough nodes to violate it`,
-  })),
+  "always-true": vacuous(({ name, of, all }) =>
+    of === undefined
+      ? {
+          text: `${all} may be unable to fail: true even in the unreachable states that were tried`,
+          remedy: `correct ${name}, or check it with enough nodes to violate it`,
+        }
+      : {
+          text: `${name} tests too little: no run records ${of}`,
+          remedy: "record it in the model's history, and return the result from the recorder",
+        },
+  ),
   "true-here": bound(({ name, of }) => ({
     text: `${name} seems unable to fail here, but can in the scenario ${of}`,
   })),
@@ -77,6 +84,14 @@ const NOTES: Readonly<
   "waiting-message": bound(({ name, of, all }) => ({
     text: `the code of ${all} buffers an early ${name}, since the rule declines it with null and accepts it later`,
     remedy: `if your code has no such buffer, let ${of}.${name} do what the code does; become(node) discards a message`,
+  })),
+  "blocked-detector": open(({ name, any }) => ({
+    text: `${name} cannot detect a crash while the peer's ${any} is declined, since that message stays in flight`,
+    remedy: `to ignore a message, let its rule return become(node) instead of null`,
+  })),
+  "set-order": open(({ all }) => ({
+    text: `the result of ${all} depends on the order of a set or map, and only the sorted order was tried`,
+    remedy: "use an array for the order of arrival, oneOf for any order, or sort the members in the rule",
   })),
 };
 

@@ -1,4 +1,5 @@
 /** Lets traces show the client events that `linearizable` and `session` check but do not store. */
+import type { Property } from "./protocol-rules.ts";
 import type { NodeId } from "./protocol-values.ts";
 
 /**
@@ -26,3 +27,16 @@ export const withEvent = <H extends object>(history: H, event: RecordedEvent): H
   ClientEventsId in history
     ? { ...history, [ClientEventsId]: [...(history[ClientEventsId] as RecordedEvent[]), event] }
     : history;
+
+/** The key under which the property of `linearizable` or `session` says which events can violate it. */
+export const TestedById: unique symbol = Symbol.for("strategos/tested-by");
+
+export type TestedBy =
+  /** Responses to calls. Those of a lock return no value. */
+  | { readonly returnsValues: boolean }
+  /** A client's operation `of`, if it follows its own operation `after`. */
+  | { readonly of: "read" | "write"; readonly after: "read" | "write" };
+
+/** JSON and digests skip a symbol, and copies of the property keep it. */
+export const testedBy = (events: TestedBy, property: Property): Property =>
+  Object.assign({ [TestedById]: events }, property);

@@ -7,7 +7,7 @@
  */
 import { Schema as S } from "@effect/schema";
 import { expectClient, expectSchema, refuse } from "./arguments.ts";
-import { type RecordedEvent, withEvent } from "./client-events.ts";
+import { type RecordedEvent, testedBy, withEvent } from "./client-events.ts";
 import { equal, put } from "./collections.ts";
 import type { SharedObject } from "./objects.ts";
 import type { Property } from "./protocol-rules.ts";
@@ -330,11 +330,11 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
       const possible = closure(object, [...ended(history, client, () => true)]);
       return withEvent({ ...history, possible }, { client, event: "give-up" });
     },
-    property: {
+    property: testedBy({ returnsValues: answer.ast._tag !== "Literal" }, {
       kind: "always",
       observation: { history: ({ unexplained }: Calls<State, Call, Answer>) => unexplained },
       holds: ({ history }: { readonly history: unknown }) => history === null,
-    },
+    }),
   };
 };
 

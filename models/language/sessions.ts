@@ -4,7 +4,7 @@
  */
 import { Schema as S } from "@effect/schema";
 import { expectClient, expectSchema, refuse } from "./arguments.ts";
-import { withEvent } from "./client-events.ts";
+import { testedBy, withEvent } from "./client-events.ts";
 import { put } from "./collections.ts";
 import type { Property } from "./protocol-rules.ts";
 import { NodeId } from "./protocol-values.ts";
@@ -125,10 +125,10 @@ export const session = <I>(
     initial: { latest: new Map(), outdated: null },
     read: recorder("read", "read(history, client, version)"),
     wrote: recorder("write", "wrote(history, client, version)"),
-    property: {
+    property: testedBy({ of, after }, {
       kind: "always",
       observation: { history: ({ outdated }: Versions) => outdated },
       holds: ({ history }: { readonly history: unknown }) => history === null,
-    },
+    }),
   };
 };

@@ -17,7 +17,7 @@ import { print } from "../../model/schema/print.ts";
 import { LAST_AWAITED_ROUND, REDUCTIONS } from "../../results/constants.ts";
 import type { Fallback } from "../../results/report.ts";
 import { confinementText } from "./adversary-text.ts";
-import { allowsFaults, faultBudgetsText } from "./fault-budgets-text.ts";
+import { allowsFaults, budgetLimits, faultBudgetsText, type ReportedBudget } from "./fault-budgets-text.ts";
 import { storePhrases } from "./store-bounds-text.ts";
 
 /** The network semantics of a scenario; always `rounds` for a synchronous model. */
@@ -52,6 +52,8 @@ export interface ScenarioScope {
   readonly boundsOfPass?: readonly string[];
   /** The guarantees of the model's stores, and the like. */
   readonly assumed?: readonly string[];
+  /** What a liveness property relies on, besides messages and timers; absent if nothing. */
+  readonly fairness?: string;
   /** The reductions that the scenario asks for, and the like. */
   readonly notes?: readonly string[];
 }
@@ -106,7 +108,27 @@ export const scopeOf = (model: Model, checked: CheckedScenario): ScenarioScope =
         : []),
     ],
     notes: [...storePhrases(model, forStores, "notes"), ...reductionsText(setting)],
+    ...fairnessOf(model, scenario),
   };
+};
+
+/** The steps that a fair run must take, although the bounds say only how often they may happen. */
+const fairnessOf = (
+  { vocabulary }: Model,
+  { faults = {}, limits = {}, unfair = [] }: Scenario,
+): Pick<ScenarioScope, "fairness"> => {
+  const relies = (step: string, ...budgets: readonly ReportedBudget[]): boolean =>
+    !unfair.includes(step) && budgets.some((budget) => budgetLimits(budget).length > 0);
+  const requests = Object.values(vocabulary.roles)
+    .flatMap((role) => Object.keys(role.requests ?? {}))
+    .filter((tag) => limits[tag] !== 0 && !unfair.includes(tag));
+  const clauses = nonEmptyTexts([
+    relies("restart", faults.restart) && "a crashed node restarts if it can",
+    relies("heal", faults.partition, faults.oneWay) && "partitions heal",
+    relies("resume", faults.pause) && "pauses end",
+    requests.length > 0 && `users request ${listed([...new Set(requests)])} whenever they can`,
+  ]);
+  return clauses.length === 0 ? {} : { fairness: `for liveness, ${listed(clauses)} (see unfair)` };
 };
 
 const certificateText = (model: Model, parameters: object = {}): readonly string[] => {

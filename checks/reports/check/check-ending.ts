@@ -1,6 +1,6 @@
 /** Words the ending of the report of `check`: the verdict, its scope, and the next step. */
 import { listed, nonEmptyTexts } from "../../base/text.ts";
-import { isWitnessKind } from "../../model/kinds.ts";
+import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import { isSampledComposition } from "../../results/assumptions.ts";
 import type { CheckReport, PropertyReport } from "../../results/report.ts";
 import { type Ending, extendEnding, type NextStep } from "../render/ending.ts";
@@ -41,7 +41,7 @@ export const checkEnding = (
     // The assumptions of these parts must follow those of `caveatPhrases`, because the next step of
     // `beyondPass` refers to "the first assumption".
     report.verdict === "holds-within-bounds" ? scopeParts(report, options) : {},
-    { assumed },
+    { assumed: [...fairnessPhrases(report, options), ...assumed] },
     warningParts(rest.warnings),
     // The next step is that of a warning, if there is one.
     ...(unexercised.warnings.length > 0 && !further.warnings?.length
@@ -139,6 +139,12 @@ const passGaps = (report: CheckReport): readonly string[] => {
     outOfReach.length > 0 && `${listed(outOfReach)} (in outOfReach)`,
   ]);
 };
+
+const fairnessPhrases = ({ verdict, properties }: CheckReport, { fairness }: CheckTextOptions) =>
+  verdict === "holds-within-bounds" &&
+  properties.some(({ kind, status }) => isLiveness(kind) && status === "holds")
+    ? nonEmptyTexts([fairness])
+    : [];
 
 const unfiredPhrases = ({ rules, method, reduced }: CheckReport): readonly string[] => {
   const unfired = rules.filter(({ fired }) => !fired).map(({ rule }) => rule);

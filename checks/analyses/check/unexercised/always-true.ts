@@ -1,5 +1,5 @@
 /**
- * Tests whether a safety property can fail at all. An invariant is meant to be false in some states
+ * Tests whether a property can fail at all. An invariant is meant to be false in some states
  * that the protocol avoids, so an invariant that is true even in made-up states checks nothing.
  * Typical mistakes are `a !== b` on records, which compares identities, or `phase !== "Granted"`
  * where the phase is spelt `"granted"`.
@@ -7,7 +7,7 @@
  * Each node gets a pool of local states. They are states that the search has reached, with some
  * fields replaced by random values of their schemas. A made-up global state takes one local state
  * from each pool. The history variable has a pool of its own. Properties over facts are tested in
- * `made-up-facts.ts`.
+ * `made-up-facts.ts`. A liveness property can fail if some run through the made-up states violates it.
  */
 import { range } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
@@ -20,6 +20,8 @@ import { declaredName } from "../../../model/instance/for-each.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
 import { type ObserveFunction, runObservation } from "../../../model/observed.ts";
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
+import { letterOf, propertyPredicatesOf } from "../../../model/temporal/property.ts";
+import { canViolate } from "./letters.ts";
 import { canBreakClaim } from "./made-up-facts.ts";
 import { madeUpHistories, madeUpState } from "./made-up.ts";
 import { mergingDrawer } from "./merged-values.ts";
@@ -39,13 +41,13 @@ const ROUNDS = [
 const ROUND_OF_HISTORY = { locals: 1_024, states: 4_096 };
 
 /**
- * Whether a safety property is never false on randomly generated states. It may throw on some of
+ * Whether a property is never false on randomly generated states. It may throw on some of
  * them, but must return true on more than half.
  */
 export const seemsAlwaysTrue = (tables: Tables, property: CheckedProperty): boolean =>
   probe(tables, property) === "always-true";
 
-/** Whether a safety property is false on some randomly generated state. */
+/** Whether a property is false on some randomly generated state. */
 export const isFalsified = (tables: Tables, property: CheckedProperty): boolean =>
   probe(tables, property) === "falsified";
 
@@ -55,7 +57,12 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
   const { claim } = model.properties[declaredName(model, name)] ?? {};
   const functions = claim
     ? [claim.conflict, claim.unique, claim.never, ...Object.values(claim.facts.observation)]
-    : [Reflect.get(definition, "holds"), ...Object.values(definition.observation)];
+    : [
+        Reflect.get(definition, "holds"),
+        Reflect.get(definition, "due"),
+        ...Object.values(definition.kind === "temporal" ? definition.predicates : {}),
+        ...Object.values(definition.observation),
+      ];
   // Made-up states would mislead whoever reads what such a function logs or collects.
   if (functions.some((part) => typeof part === "function" && seemsToHaveSideEffects(part)))
     return null;
@@ -72,6 +79,7 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
   const nodes = tables.instance.nodes.filter(
     ({ role, index }) => roles.includes(role) && tables.steps.localCount(index) > 0,
   );
+  const predicates = propertyPredicatesOf(property);
   const arity = propertyScope(property) === "step" ? 2 : 1;
 
   const sources = nodes.map((node): Source => ({
@@ -102,10 +110,12 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
         roles.map((role) => [role, role === "history" ? drawHistory!() : drawValues(role)]),
       );
     const inputs = range(states).map(() => range(arity).map(drawState));
-    const results = callAllInTime(`property ${name}`, inputs, (seen) => definition.holds(...seen));
+    const results = callAllInTime(`property ${name}`, inputs, (seen) =>
+      letterOf(predicates.map(({ holds }) => holds(...seen))),
+    );
 
     const returned = results?.filter((result) => result !== null) ?? [];
-    if (!returned.every(Boolean)) return "falsified";
+    if (canViolate(definition, returned)) return "falsified";
     if (returned.length <= states / 2) return null;
   }
   return "always-true";

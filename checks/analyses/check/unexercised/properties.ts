@@ -4,6 +4,7 @@ import { unlistedOf } from "../../../../models/language/unlisted.ts";
 import { locateRules } from "../../../base/host/host.ts";
 import { orNull } from "../../../base/values.ts";
 import { nodeProjection, STANDINGS } from "../../../engine/evaluation/projections.ts";
+import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
 import { KINDS } from "../../../model/kinds.ts";
@@ -15,6 +16,7 @@ import {
 } from "../../../model/properties/checked-property.ts";
 import type { Unexercised } from "../../../results/report.ts";
 import { seemsAlwaysTrue } from "./always-true.ts";
+import { canFailAmongFound } from "./letters.ts";
 import { scenarioThatCanViolate } from "./other-scenarios.ts";
 
 /**
@@ -28,29 +30,38 @@ export const isUnfailing = ({ kind }: Unexercised): boolean =>
   kind === "always-true" || kind === "true-here";
 
 /**
- * Lists the safety properties that may hold trivially: they seem unable to fail, or the value that
- * they read from a role's nodes is the same in every local state.
+ * Lists the properties that may hold trivially: they seem unable to fail, or the value that a safety
+ * property reads from a role's nodes is the same in every local state.
  * @param mayProbe whether the next property may be called on states that no run reaches.
+ * @param search a complete search, whose states may show that a liveness property can fail.
  */
 export const weakProperties = (
   tables: Tables,
   properties: readonly CheckedProperty[],
   mayProbe: () => boolean,
+  search: CheckingSearch | null = null,
 ): readonly Unexercised[] => {
   const { model } = tables.instance;
-  const safety = properties.filter(
-    (property) =>
-      !KINDS[property.definition.kind].isWitness &&
-      propertyScope(property) !== "run" &&
-      property.refinement === undefined,
+  // `warnOfTrivialGoals` has a stricter test for `eventually` and `leadsTo`.
+  const probed = properties.filter(
+    ({ definition: { kind }, refinement }) =>
+      !KINDS[kind].isWitness &&
+      kind !== "eventually" &&
+      kind !== "leadsTo" &&
+      refinement === undefined,
   );
+  const isOfRuns = (property: CheckedProperty): boolean => propertyScope(property) === "run";
+  const cannotFail = (property: CheckedProperty): boolean =>
+    mayProbe() &&
+    seemsAlwaysTrue(tables, property) &&
+    !(search !== null && isOfRuns(property) && canFailAmongFound(search, property));
 
   // `forEach` expands to one property for each node. They are reported together, by declared name.
-  const names = new Set(safety.map(({ name }) => declaredName(model, name)));
+  const names = new Set(probed.map(({ name }) => declaredName(model, name)));
   const notes = [...names].flatMap((name): readonly Unexercised[] => {
-    const instances = safety.filter((property) => declaredName(model, property.name) === name);
-    if (instances.every((property) => mayProbe() && seemsAlwaysTrue(tables, property)))
-      return [{ kind: "always-true", name }];
+    const instances = probed.filter((property) => declaredName(model, property.name) === name);
+    if (instances.every(cannotFail)) return [{ kind: "always-true", name }];
+    if (instances.some(isOfRuns)) return [];
 
     const { observation } = model.properties[name]!;
     return Object.entries(observation)

@@ -20,9 +20,13 @@ import { NONE } from "../../../semantics/network/events.ts";
 export interface RuleCall {
   /** The rule's name, such as `server.Vote`, `initial.server` or `joint.Transfer`. */
   readonly rule: string;
-  /** Calls the rule again with the same input. Returns an empty list if the rule is not enabled. */
-  readonly run: () => readonly Outcome<object>[];
+  /** Decodes the rule's state and event; absent for `initial` and for joint steps. */
+  readonly inputOf?: () => RuleInput;
+  /** Calls the rule again, by default with the same input. Returns no outcome if it is not enabled. */
+  readonly run: (input?: RuleInput) => readonly Outcome<object>[];
 }
+
+export type RuleInput = readonly [state: object, event: object];
 
 /**
  * After a search, some calls of each rule are run again and inspected. The calls are grouped by
@@ -39,12 +43,12 @@ const MAX_INPUTS = 20_000;
 const callOf = ({ instance, steps }: Tables, index: number, local: number, event: number) => {
   const node = instance.nodes[index]!;
   const { name, rule } = steps.handler(node, event);
-  const run = (): readonly Outcome<object>[] => {
-    const state = steps.state(index, local);
-    const result = uncheckedOf(rule)(state, steps.value(node, event), node.context);
+  const inputOf = (): RuleInput => [steps.state(index, local), steps.value(node, event)];
+  const run = (input = inputOf()): readonly Outcome<object>[] => {
+    const result = uncheckedOf(rule)(...input, node.context);
     return alternativesOf(result).map(({ outcome }) => outcome);
   };
-  return { rule: name, run };
+  return { rule: name, inputOf, run };
 };
 
 const callOfStep = (tables: Tables, step: number): RuleCall => {

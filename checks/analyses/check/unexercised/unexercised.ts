@@ -16,11 +16,14 @@ import type { CheckQuestion } from "../options.ts";
 import { type InstanceResult, isCompleteWithoutViolation } from "../result.ts";
 import type { CheckTask } from "../task.ts";
 import { inactiveParts } from "./activity.ts";
+import { blockedDetectors } from "./blocked-detectors.ts";
+import { unrecordedEvents } from "./client-calls.ts";
 import { discardedValuesOf } from "./discarded.ts";
 import { restartWarningsOf, sparedByFaults } from "./faults.ts";
 import { unreachedLimits } from "./limits.ts";
 import { missingProperties, weakProperties } from "./properties.ts";
 import { jointCalls, sampledCalls } from "./rule-calls.ts";
+import { orderDependentRules } from "./set-order.ts";
 import { waitingMessages } from "./waiting.ts";
 
 /**
@@ -67,11 +70,15 @@ export const withUnexercised = (
   const unfired = new Set(counts?.rules.filter(({ fired }) => !fired).map(({ rule }) => rule));
   const calls = [...sampledCalls(tables), ...(search ? jointCalls(tables, search.found) : [])];
   const discarded = discardedValuesOf(tables, calls);
+  const isProbing = (): boolean => mayProbe(task);
   const unexercised: readonly Unexercised[] = [
     ...sparedByFaults(instance, counts?.coverage?.actions ?? null),
     ...inactiveParts(tables, (rule) => !unfired.has(rule)),
     ...discarded.unexercised,
-    ...weakProperties(tables, properties, () => mayProbe(task)),
+    ...weakProperties(tables, properties, isProbing, search),
+    ...(search === null ? [] : unrecordedEvents(tables, properties, isProbing)),
+    ...(search === null ? [] : orderDependentRules(instance, calls, isProbing)),
+    ...(search !== null && isProbing() ? blockedDetectors(search) : []),
     ...unlistedPropertiesOf(task),
     ...(search === null || addsSteps ? [] : notesOnRuns(search, result)),
   ];
