@@ -59,8 +59,8 @@ const NOTES: Readonly<
           remedy: `correct ${name}, or check it with enough nodes to violate it`,
         }
       : {
-          text: `${name} tests too little: no run records ${of}`,
-          remedy: "record it in the model's history, and return the result from the recorder",
+          text: `${name} tests too little: ${of}`,
+          remedy: `correct the recorder or rule concerned, or list ${name} in the scenario's skip`,
         },
   ),
   "true-here": bound(({ name, of }) => ({
@@ -91,7 +91,8 @@ const NOTES: Readonly<
   })),
   "set-order": open(({ all }) => ({
     text: `the result of ${all} depends on the order of a set or map, and only the sorted order was tried`,
-    remedy: "use an array for the order of arrival, oneOf for any order, or sort the members in the rule",
+    remedy:
+      "use an array for the order of arrival, oneOf for any order, or sort the members yourself",
   })),
 };
 

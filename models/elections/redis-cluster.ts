@@ -280,6 +280,7 @@ export default model({
       limits: { MasterTimeout: 2, Write: 0 },
       unused: ["Replicate"],
       outOfReach: withoutData,
+      accepts: ["blocked-detector"],
       expect: holds(8_826),
     },
     /** Both replicas are cut off with one of the three masters, whose vote is not enough. */

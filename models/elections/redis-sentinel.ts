@@ -316,6 +316,7 @@ export default model({
       limits: { ObjectivelyDown: 2, Write: 0 },
       unused: ["Replicate"],
       outOfReach: ["loses-a-write"],
+      accepts: ["blocked-detector"],
       expect: holds(17_508),
     },
     /** Two of five Sentinels are cut off. They are a quorum but no majority, and promote nobody. */

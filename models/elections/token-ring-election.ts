@@ -199,6 +199,7 @@ export default model({
       parameters: { nodes: 4 },
       perfect: ["Silence"],
       faults: { crash: 2 },
+      accepts: ["blocked-detector"],
       expect: { verdict: "holds-within-bounds", states: 714_173, generated: 2_286_669, depth: 36 },
     },
   },

@@ -330,11 +330,14 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
       const possible = closure(object, [...ended(history, client, () => true)]);
       return withEvent({ ...history, possible }, { client, event: "give-up" });
     },
-    property: testedBy({ returnsValues: answer.ast._tag !== "Literal" }, {
-      kind: "always",
-      observation: { history: ({ unexplained }: Calls<State, Call, Answer>) => unexplained },
-      holds: ({ history }: { readonly history: unknown }) => history === null,
-    }),
+    property: testedBy(
+      { returnsValues: answer.ast._tag !== "Literal" },
+      {
+        kind: "always",
+        observation: { history: ({ unexplained }: Calls<State, Call, Answer>) => unexplained },
+        holds: ({ history }: { readonly history: unknown }) => history === null,
+      },
+    ),
   };
 };
 

@@ -125,10 +125,13 @@ export const session = <I>(
     initial: { latest: new Map(), outdated: null },
     read: recorder("read", "read(history, client, version)"),
     wrote: recorder("write", "wrote(history, client, version)"),
-    property: testedBy({ of, after }, {
-      kind: "always",
-      observation: { history: ({ outdated }: Versions) => outdated },
-      holds: ({ history }: { readonly history: unknown }) => history === null,
-    }),
+    property: testedBy(
+      { of, after },
+      {
+        kind: "always",
+        observation: { history: ({ outdated }: Versions) => outdated },
+        holds: ({ history }: { readonly history: unknown }) => history === null,
+      },
+    ),
   };
 };

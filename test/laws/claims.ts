@@ -138,6 +138,8 @@ export const NOTES_ON_STEPS: ReadonlySet<Unexercised["kind"]> = new Set([
 const OF_PLAIN_SEARCH: ReadonlySet<Unexercised["kind"]> = new Set([
   "unreached-limit",
   "waiting-message",
+  "blocked-detector",
+  "set-order",
 ]);
 
 /** Whether a result says that it has not looked for a note, or that the note's subject is in doubt. */
@@ -177,6 +179,8 @@ const lostNotes = (result: Claims, plain: CheckReport): readonly string[] => {
   // No step at all uses the parts of the bystander, so unreachable steps are no excuse there.
   // A proof covers many sizes, so it need not repeat the other notes of one size.
   const required = (plain.unexercised ?? [])
+    // The reasons for which a property tests too little come from the steps of a plain search too.
+    .filter(({ kind, of }) => kind !== "always-true" || of === undefined)
     .filter((note) => !OF_PLAIN_SEARCH.has(note.kind) && !isSuperseded(note, result))
     .filter(
       (note) =>

@@ -17,7 +17,12 @@ import { print } from "../../model/schema/print.ts";
 import { LAST_AWAITED_ROUND, REDUCTIONS } from "../../results/constants.ts";
 import type { Fallback } from "../../results/report.ts";
 import { confinementText } from "./adversary-text.ts";
-import { allowsFaults, budgetLimits, faultBudgetsText, type ReportedBudget } from "./fault-budgets-text.ts";
+import {
+  allowsFaults,
+  budgetLimits,
+  faultBudgetsText,
+  type ReportedBudget,
+} from "./fault-budgets-text.ts";
 import { storePhrases } from "./store-bounds-text.ts";
 
 /** The network semantics of a scenario; always `rounds` for a synchronous model. */

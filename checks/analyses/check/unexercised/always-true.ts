@@ -9,7 +9,7 @@
  * from each pool. The history variable has a pool of its own. Properties over facts are tested in
  * `made-up-facts.ts`. A liveness property can fail if some run through the made-up states violates it.
  */
-import { range } from "../../../base/collections.ts";
+import { getOrCreate, range } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
 import { orNull } from "../../../base/values.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
@@ -39,6 +39,9 @@ const ROUNDS = [
 
 /** A further attempt for a property over the history, whose violations may need many matching records. */
 const ROUND_OF_HISTORY = { locals: 1_024, states: 4_096 };
+
+/** A last attempt, in which all nodes of a role have one state, as in "every philosopher holds a fork". */
+const ROUND_OF_EQUALS = { locals: 256, states: 64 };
 
 /**
  * Whether a property is never false on randomly generated states. It may throw on some of
@@ -95,15 +98,19 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
     sources.push({ role: "history", draw: () => [drawHistory(), tables.instance.setting] });
   }
 
-  for (const { locals, states } of readsHistory ? [...ROUNDS, ROUND_OF_HISTORY] : ROUNDS) {
+  for (const round of [...ROUNDS, ...(readsHistory ? [ROUND_OF_HISTORY] : []), ROUND_OF_EQUALS]) {
+    const { locals, states } = round;
+    const areEqual = round === ROUND_OF_EQUALS;
     const size = Math.max(2, Math.ceil(locals / sources.length));
-    const pools = observedPools(property, sources, size);
+    const pools = observedPools(property, sources, size, areEqual);
     if (pools === null) return null;
 
-    const drawValues = (role: string) =>
-      pools
+    const drawValues = (role: string) => {
+      const common = areEqual ? random.below(size) : null;
+      return pools
         .filter((_, at) => sources[at]!.role === role)
-        .map((pool) => pool[random.below(pool.length)]);
+        .map((pool) => pool[common === null ? random.below(pool.length) : common % pool.length]);
+    };
     const drawHistory = readsHistory ? mergingDrawer(pools.at(-1)!, random) : null;
     const drawState = (): object =>
       Object.fromEntries(
@@ -116,7 +123,7 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
 
     const returned = results?.filter((result) => result !== null) ?? [];
     if (canViolate(definition, returned)) return "falsified";
-    if (returned.length <= states / 2) return null;
+    if (returned.length <= states / 2 && !areEqual) return null;
   }
   return "always-true";
 };
@@ -131,17 +138,21 @@ interface Source {
  * Generates `size` random states for each source, and returns the values that a property reads
  * from these states, canonicalised as in the search. Returns null if reading takes too long, or
  * throws on all states of some source.
+ * @param areEqual whether the sources of a role get the same states, in the same order.
  */
 const observedPools = (
   { definition, name }: CheckedProperty,
   sources: readonly Source[],
   size: number,
+  areEqual: boolean,
 ): readonly (readonly unknown[])[] | null => {
+  const common = new Map<string, object>();
   const inputs = sources.flatMap(({ role, draw }) =>
-    range(size).map(() => ({
-      look: definition.observation[role] as ObserveFunction,
-      given: draw(),
-    })),
+    range(size).map((at) => {
+      const given = draw();
+      if (areEqual) given[0] = getOrCreate(common, `${role} ${at}`, () => given[0]);
+      return { look: definition.observation[role] as ObserveFunction, given };
+    }),
   );
   // Each observed value is wrapped in a list, since a bare null stands for a call that has thrown.
   const results = callAllInTime(`property ${name}`, inputs, ({ look, given }) => [look(...given)]);

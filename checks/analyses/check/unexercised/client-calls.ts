@@ -59,8 +59,10 @@ export const unrecordedEvents = (
       | undefined;
     if (needs === undefined) return [];
     const tally = "of" in needs ? sessionTally(needs) : callTally(needs.returnsValues);
-    const of = missingIn(tables, tally, mayProbe);
-    return of === undefined ? [] : [{ kind: "always-true", name, of }];
+    const event = missingIn(tables, tally, mayProbe);
+    return event === undefined
+      ? []
+      : [{ kind: "always-true", name, of: `no run records ${event}` }];
   });
 };
 

@@ -6,6 +6,7 @@ import { orNull } from "../../../base/values.ts";
 import { nodeProjection, STANDINGS } from "../../../engine/evaluation/projections.ts";
 import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
+import type { Instance } from "../../../model/instance.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
 import { KINDS } from "../../../model/kinds.ts";
 import { type ObserveFunction, textOf } from "../../../model/observed.ts";
@@ -14,7 +15,7 @@ import {
   isViolation,
   propertyScope,
 } from "../../../model/properties/checked-property.ts";
-import type { Unexercised } from "../../../results/report.ts";
+import type { RuleReport, Unexercised } from "../../../results/report.ts";
 import { seemsAlwaysTrue } from "./always-true.ts";
 import { canFailAmongFound } from "./letters.ts";
 import { scenarioThatCanViolate } from "./other-scenarios.ts";
@@ -83,6 +84,32 @@ export const weakProperties = (
     // If a limit has kept the other scenarios from being tried, the note would be a guess.
     return Object.keys(model.scenarios).length === 1 || mayProbe() ? [note] : [];
   });
+};
+
+/**
+ * Notes each `noDeadlock` if a timer or request without a limit is always enabled, and does nothing.
+ * While its node is up, no state is a deadlock, however stuck the protocol is.
+ */
+export const maskedDeadlocks = (
+  { nodes }: Instance,
+  properties: readonly CheckedProperty[],
+  rules: readonly RuleReport[],
+  inactive: readonly Unexercised[],
+): readonly Unexercised[] => {
+  const idle = nodes
+    .flatMap(({ inputs }) => inputs)
+    .find(
+      ({ name, budget, detects }) =>
+        budget < 0 &&
+        detects === null &&
+        inactive.some((note) => note.kind === "no-effect" && note.name === name) &&
+        rules.some(({ rule, declined }) => rule === name && declined === 0),
+    );
+  if (idle === undefined) return [];
+  const of = `${idle.name} has no effect, but is always enabled, which hides any deadlock`;
+  return properties
+    .filter((property) => propertyScope(property) === "deadlock")
+    .map(({ name }) => ({ kind: "always-true", name, of }));
 };
 
 /**

@@ -21,9 +21,9 @@ import { unrecordedEvents } from "./client-calls.ts";
 import { discardedValuesOf } from "./discarded.ts";
 import { restartWarningsOf, sparedByFaults } from "./faults.ts";
 import { unreachedLimits } from "./limits.ts";
-import { missingProperties, weakProperties } from "./properties.ts";
+import { maskedDeadlocks, missingProperties, weakProperties } from "./properties.ts";
 import { jointCalls, sampledCalls } from "./rule-calls.ts";
-import { orderDependentRules } from "./set-order.ts";
+import { orderDependentObservations, orderDependentRules } from "./set-order.ts";
 import { waitingMessages } from "./waiting.ts";
 
 /**
@@ -70,15 +70,22 @@ export const withUnexercised = (
   const unfired = new Set(counts?.rules.filter(({ fired }) => !fired).map(({ rule }) => rule));
   const calls = [...sampledCalls(tables), ...(search ? jointCalls(tables, search.found) : [])];
   const discarded = discardedValuesOf(tables, calls);
+  const inactive = inactiveParts(tables, (rule) => !unfired.has(rule));
   const isProbing = (): boolean => mayProbe(task);
   const unexercised: readonly Unexercised[] = [
     ...sparedByFaults(instance, counts?.coverage?.actions ?? null),
-    ...inactiveParts(tables, (rule) => !unfired.has(rule)),
+    ...inactive,
     ...discarded.unexercised,
     ...weakProperties(tables, properties, isProbing, search),
-    ...(search === null ? [] : unrecordedEvents(tables, properties, isProbing)),
-    ...(search === null ? [] : orderDependentRules(instance, calls, isProbing)),
-    ...(search !== null && isProbing() ? blockedDetectors(search) : []),
+    ...(search !== null && isProbing()
+      ? [
+          ...unrecordedEvents(tables, properties, isProbing),
+          ...maskedDeadlocks(instance, properties, result.rules, inactive),
+          ...orderDependentRules(instance, calls, isProbing),
+          ...orderDependentObservations(tables, properties, isProbing),
+          ...blockedDetectors(search),
+        ]
+      : []),
     ...unlistedPropertiesOf(task),
     ...(search === null || addsSteps ? [] : notesOnRuns(search, result)),
   ];
