@@ -41,7 +41,7 @@ const ROUNDS = [
 const ROUND_OF_HISTORY = { locals: 1_024, states: 4_096 };
 
 /** A last attempt, in which all nodes of a role have one state, as in "every philosopher holds a fork". */
-const ROUND_OF_EQUALS = { locals: 256, states: 64 };
+const ROUND_OF_EQUALS = { locals: 2_048, states: 512 };
 
 /**
  * Whether a property is never false on randomly generated states. It may throw on some of
