@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { check } from "../../../../checks/index.ts";
 import { scopeOf } from "../../../../checks/reports/check/bounds-text.ts";
 import { checkEnding } from "../../../../checks/reports/check/check-ending.ts";
+import type { CheckTextOptions } from "../../../../checks/reports/check/check-text.ts";
 import {
   add,
   always,
@@ -126,6 +127,7 @@ it("a declined message that holds a failure detector back leaves a pass open", a
         backup: () => [become({ leads: false })],
       },
       rules: {
+        primary: {},
         backup: {
           Beat: (node) => (declines ? null : become(node)),
           Dead: ({ leads }, { peer }, { self }) =>
@@ -225,12 +227,7 @@ describe("with idle workers", () => {
   it("the ending of a liveness pass states the fairness that the scenario leaves in force", async () => {
     const assumedBy = async (subject: Model) => {
       const report = await check(subject);
-      const options = {
-        ...scopeOf(subject, report),
-        nodes: 0,
-        continuesTrace: false,
-        inRounds: false,
-      };
+      const options = { ...scopeOf(subject, report), inRounds: false } as CheckTextOptions;
       return checkEnding(report, options).assumed;
     };
     const starts = eventually(jobs, ({ worker }) => worker[0] === 1);
