@@ -16,6 +16,11 @@ const OF_ANY_HISTORY = {
     "it has no successful read that could show a violation",
     "record calls that read",
   ]),
+  "no-writes": vacuous(() => [
+    "writes would have been kept (the history shows none)",
+    "it shows no write that has taken effect",
+    "record writes that succeed, and then read them",
+  ]),
   "file-guess": open((warning: string) => [
     `the warning hides no violation (line ${warning})`,
     `that rests on a guess in reading the file (line ${warning})`,
@@ -38,9 +43,11 @@ const OF_CALLS = {
   ]),
 
   "last-read-as-final": bound(() => ["all replicas agree with the last read"]),
-  "no-final-read": open((writes: string) => [
-    `the ${writes} that no final read followed are not lost`,
-    `no final read shows whether some ${writes} were lost`,
+  "no-final-read": open((writes: string, nodes: string = "") => [
+    nodes === ""
+      ? `the ${writes} that no final read followed are not lost`
+      : `no ${writes} were lost on ${nodes}`,
+    `no final read shows whether some ${writes} were lost${nodes && ` on ${nodes}`}`,
     FINAL_READS,
   ]),
   "replicas-differ": open((reads: string) => [
@@ -81,6 +88,7 @@ const OF_CALLS = {
 } satisfies Table;
 
 const OF_TRANSACTIONS = {
+  "skipped-calls": bound((calls: string) => [`skipping ${calls} hides no anomaly`]),
   "unread-appends": open(() => [
     "the appends that nobody read can be ordered",
     "no valid order was found for the appends that nobody read",

@@ -52,6 +52,12 @@ const CAVEATS = {
     `an event of the model is named in ${lines} that could not be read, first at ${first}`,
     "log each step as a JSON object, or translate such lines with a mapping",
   ]),
+  "unassigned-lines": open((lines: string, first: string) => [
+    "notCovered",
+    `the mapping finds no node for ${lines} with the fields of the nodes' lines, first at ${first}`,
+    `the mapping finds no node for ${lines} with the fields of the nodes' lines, first at ${first}`,
+    "let the mapping's node return the node of such a line, or null to skip it",
+  ]),
   "unread-file": open((file: string) => [
     "notCovered",
     `${file} is not read, though it may be a log`,
@@ -169,6 +175,7 @@ const IN_WORLDS: Partial<Record<Kind, (about: string) => string>> = {
   "given-start": () => "the initial states in the logs are true",
   "unset-field": (field) => `${field}, which no line defines, follows the model`,
   "skipped-events": () => "the unreadable lines that name an event of the model are no steps",
+  "unassigned-lines": () => "the lines for which the mapping finds no node are no steps",
   "violated-in-order": (property) => `${property} holds in the true order of the steps`,
   liveness: (properties) => `the model's liveness holds (${properties}), which logs cannot show`,
   undecidable: (properties) => `what logs cannot decide holds (${properties})`,

@@ -3,7 +3,7 @@
  * run's history and logs have tables of their own.
  */
 import { acceptableKindsOf } from "./accepts-option.ts";
-import { bound, type Caveat, type CaveatKind, vacuous } from "./caveats.ts";
+import { bound, type Caveat, type CaveatKind, open, vacuous } from "./caveats.ts";
 import { HISTORY_ACCEPTS, TRANSACTIONS_ACCEPTS } from "./history-caveats.ts";
 
 type Table = Record<string, CaveatKind<(...about: string[]) => readonly [string, remedy?: string]>>;
@@ -31,7 +31,11 @@ const CAVEATS = {
   "declined-fault": bound((fault: string, error: string) => [
     `a fault of the kind ${fault} was not carried out: ${error}`,
   ]),
-  "silent-node": bound((node: string) => [`no call to ${node} succeeded`]),
+  "silent-node": open((node: string) => [
+    `no call to ${node} succeeded, even without a fault`,
+    "let every node serve calls, or forward them to one that does",
+  ]),
+  "unreached-node": bound((node: string) => [`no call to ${node} succeeded`]),
 } satisfies Table;
 
 /** The names that `accepts` takes for a run: its own, and those of its history. */

@@ -98,7 +98,7 @@ const runSearch = async (
   const invariants = new LogInvariants(setup, options.properties);
   const usage = new RuleUsage(setup);
   const feed = new Feed(setup, sources, options.follow !== undefined);
-  const orders = new LoggedOrders(setup, feed.logs, () => sources.length === 1, options.properties);
+  const orders = new LoggedOrders(setup, feed, options.properties);
   const onSettled = (point: RunPoint): void => {
     usage.add(point);
     orders.add(point);
@@ -171,7 +171,7 @@ const runSearch = async (
         node: node.id,
         name: logNameOf(setup, node) ?? node.id,
         lines: length - shared + (usage.shared[node.index] ?? 0),
-        compared: [...stateFields.keys()].filter((field) => stateFields.get(field)),
+        compared: stateFields.given,
       }))
       .filter(({ lines }) => lines > 0),
     rules,

@@ -12,7 +12,7 @@ import {
 } from "../../checks/histories/transactions/check-transactions.ts";
 import type { RefusedCaveat } from "../../checks/results/caveats.ts";
 import { strategos, temporaryFolder, write } from "../cli/strategos.ts";
-import { edn, type Op } from "./formats/read.ts";
+import { edn, jsonLines, type Op } from "./formats/read.ts";
 import { checkAll, final, inTurn, pending, read, type Step } from "./invariants/histories.ts";
 import {
   committed,
@@ -103,6 +103,101 @@ it.each<Op>([
   expect(await check(edn(op))).toEqual(["yes", "no-reads"]);
 });
 
+describe("a history in the native format", () => {
+  const call = (fields: object, answer?: unknown, client = "a") => [
+    { client, ...fields },
+    answer === undefined ? { client, outcome: "unknown" } : { client, answer },
+  ];
+  const READ = { do: "read" };
+  const WRITE = { do: "write", value: 1 };
+
+  it.each<[string, string[], ...object[][]]>([
+    ["unanswered reads", ["no-reads"], call({ do: "add", amount: 1 }, null), call(READ)],
+    ["only reads", ["no-writes"], call(READ, null)],
+    ["a timed-out write that nobody reads", ["no-writes"], call(WRITE), call(READ, null)],
+    ["a timed-out write that is read", [], call(WRITE), call(READ, 1)],
+    [
+      "a client whose final read is unanswered",
+      ["no-final-read"],
+      call({ do: "add", value: 1 }, null),
+      call({ ...READ, final: true }, [1]),
+      call({ ...READ, final: true }, undefined, "b"),
+    ],
+  ])("with %s leaves open %j", async (_, kinds, ...calls) => {
+    expect(await check(jsonLines(...calls.flat()))).toEqual(["yes", ...kinds]);
+  });
+
+  it("may number its nodes", async () => {
+    const text = jsonLines(
+      ...call({ do: "add", value: 1 }, null),
+      ...call({ ...READ, node: 1, final: true }, [1]),
+      ...call({ ...READ, node: 2, final: true }),
+    );
+    expect(await check(text)).toEqual(["unknown"]);
+  });
+
+  const staleReadAt = (time: (second: number) => string) =>
+    jsonLines(
+      ...[...call(READ, null, "b"), ...call(WRITE, null)].map((event, at) => ({
+        ...event,
+        time: time([5, 6, 1, 2][at]!),
+      })),
+    );
+
+  it.each(["2027-01-05 10:00:0#.123 +0000 UTC m=+0.5", "170000000#.123", "10:00:0#,123"])(
+    "is ordered by times such as %s",
+    async (form) => {
+      expect(await check(staleReadAt((second) => form.replace("#", `${second}`)))).toEqual(["no"]);
+    },
+  );
+
+  it("may not have a time that cannot be read", () => {
+    expect(() => readHistory(staleReadAt((second) => `${second}s ago`))).toThrow(
+      '1: expected a number or an ISO date as "time"',
+    );
+  });
+
+  it.each([
+    ["in different units", ["yes", "file-guess"], (at: number) => [at, 1000 * at + 500]],
+    ["too coarse", ["yes", "file-guess"], () => [7, 7]],
+    ["back to back", ["no"], (at: number) => [at, at + 1]],
+  ])("whose times of one client are %s gives %j", async (_, expected, timesAt) => {
+    const calls = [WRITE, { ...WRITE, value: 2 }, { ...READ, answer: 1 }].map((fields, at) => {
+      const [start, end] = timesAt(at + 1);
+      return { client: "a", answer: null, ...fields, start, end };
+    });
+    expect(await check(jsonLines(...calls))).toEqual(expected);
+  });
+
+  it("shows both adds of a counter that return the same value", async () => {
+    const [a, b] = ["a", "b"].map((client) => call({ do: "add", amount: 1 }, 2, client));
+    const history = readHistory(jsonLines(a![0]!, b![0]!, a![1]!, b![1]!));
+    expect((await checkHistory(history.operations, history)).conflict).toHaveLength(2);
+  });
+
+  describe("of the user's own object", () => {
+    const bookings = (field: string) => {
+      const object = {
+        initial: 0,
+        apply: (last: number, booking: Record<string, number>) => ({
+          state: booking[field] ?? 0,
+          answer: booking[field] !== last,
+        }),
+      };
+      const booking = call({ do: "book", [field]: 9 }, true);
+      return check(jsonLines(...booking, ...booking), { object });
+    };
+
+    it("may call an argument start", async () => {
+      expect(await bookings("start")).toEqual(["no"]);
+    });
+
+    it.each(["time", "node"])("may not call an argument %s", async (field) => {
+      await expect(bookings(field)).rejects.toThrow(`reserves the field "${field}"`);
+    });
+  });
+});
+
 describe("a guess in reading a file", () => {
   it("is open", async () => {
     expect(await check(edn(["write", "1", "2"], ["read", "nil", "2"]))).toEqual([
@@ -161,6 +256,17 @@ describe("a check without search", () => {
       final(read([1, 2]), "n1"),
     ],
     [SET, ["no-final-read"], add(1), final(read([1])), add(2)],
+    [SET, ["no-final-read"], at("n2", add(1)), final(read([1]))],
+    [SET, ["no-final-read"], add(1), at("n0", read([1])), at("n1", pending(read([])))],
+    [SET, ["replicas-differ"], add(1), final(read([1])), at("n2", read([]))],
+    [COUNTER, ["no-final-read"], plus, at("n2", read(0)), final(read(1))],
+    [
+      { object: "bank", initial: { a: 2, b: 0 } },
+      ["no-final-read"],
+      transfer,
+      final(read({ a: 1, b: 1 })),
+      transfer,
+    ],
     [COUNTER, ["replicas-differ"], plus, at("n0", read(0)), at("n1", read(1))],
     [COUNTER, ["no-final-read"], plus, final(read(1)), plus],
     [{ object: "bank", initial: 2 }, [], transfer, read({ a: 0, b: 2 })],
@@ -213,6 +319,7 @@ describe("transactions", () => {
   it.each<[TransactionsOptions, string[], readonly Operation[]]>([
     [{}, [], committed("x<1", "x>1")],
     [{}, ["no-reads"], committed("x<1")],
+    [{}, ["no-writes"], committed("x<1 x>1", "y>")],
     [{}, ["unwritten-value"], committed("x<1", "x>7")],
     [{ initial: 7 }, [], committed("x<1", "x>7")],
     [{}, ["unrecorded-writes"], committed("x>1")],
@@ -233,6 +340,33 @@ describe("transactions", () => {
     const report = transactions(history, options);
     expect([report.verdict, ...kindsOf(report)]).toEqual(["possible", ...kinds]);
     expect(transactions(history, { ...options, accepts: kinds }).refused).toBeUndefined();
+  });
+
+  const native = (...calls: (readonly [name: string, steps: unknown[]])[]) =>
+    calls.flatMap(([name, steps], client) => [
+      { client, do: name, value: steps },
+      { client, answer: steps },
+    ]);
+  const readThenAppend = (read: unknown, appended: unknown, element: number) => [
+    ["r", read, []],
+    ["append", appended, element],
+  ];
+
+  it("are all calls with steps, whatever their name", () => {
+    const history = native(
+      ["txn", readThenAppend("x", "x", 1)],
+      ["transaction", readThenAppend("x", "x", 2)],
+    );
+    expect(transactions(history).verdict).toBe("excluded");
+  });
+
+  it("take a number and its text for the same key", () => {
+    const history = native(["txn", readThenAppend("1", 2, 1)], ["txn", readThenAppend("2", 1, 1)]);
+    expect(transactions(history).verdict).toBe("excluded");
+  });
+
+  it("reject a committed read without a result", () => {
+    expect(() => transactions(native(["txn", [["r", "x"]]]))).toThrow("a read with its result");
   });
 
   it("reject an unknown name in accepts", () => {

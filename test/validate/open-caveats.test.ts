@@ -121,3 +121,95 @@ it.each([
   });
   expect((await simulate(locking, { deviations: 0 })).verdict).toBe(verdict);
 });
+
+const kindsOf = async (...args: Parameters<typeof validate>) => {
+  const { verdict, refused = [] } = await validate(...args);
+  return [verdict, ...refused.map(({ kind }) => kind)];
+};
+const IN_ORDER = ["explained", "violated-in-order"];
+
+it.each([
+  ["at", "2027-01-05 12:00:00,0#"],
+  ["at", "12:00:00.0000#"],
+  ["time", "17000000000#"],
+])("lines are ordered by a field %s such as %s", async (field, form) => {
+  const logs = Object.values(linesOf(15)).map((lines) =>
+    lines.map(({ at, ...line }) => ({
+      ...line,
+      [field]: form.replace("#", String(at).padStart(2, "0")),
+    })),
+  );
+  expect(await kindsOf(lock, logs)).toEqual(IN_ORDER);
+});
+
+it("a timestamp that cannot be read is an error", async () => {
+  await expect(validate(lock, '{"node":"client1","on":"Take","at":"noon"}')).rejects.toThrow(
+    "log:1: at: expected milliseconds or an ISO date",
+  );
+});
+
+it.each([4, 6])("lines are checked in their order if a second file begins after %i", async (at) => {
+  const merged = Object.values(linesOf(15))
+    .flat()
+    .toSorted((a, b) => a.at - b.at)
+    .map(({ node, on }) => ({ node, on }));
+  expect(await kindsOf(lock, [merged.slice(0, at), merged.slice(at)])).toEqual(IN_ORDER);
+});
+
+const OWN = [
+  { host: "tm", did: "Begin" },
+  { host: "db", did: "Prepare", peer: "coordinator" },
+];
+type Own = Partial<Record<string, string>>;
+const HOSTS: Own = { tm: "coordinator", db: "participant1" };
+const node = ({ host }: Own) => HOSTS[host!];
+
+it("a mapping that finds no event for a step is an error", async () => {
+  const mapping = { node, steps: ({ event }: Own) => [{ on: event }] };
+  await expect(validate(commit, OWN, { mapping })).rejects.toThrow(
+    "log:1: the mapping's steps: on",
+  );
+});
+
+it.each<[string[], (line: Own) => object]>([
+  [[], ({ peer }) => ({ from: peer })],
+  [["Prepare.from"], ({ per }) => ({ from: per })],
+  [["sends"], ({ sent }) => ({ sends: sent })],
+  [["vote.term"], ({ trem }) => ({ state: { vote: { term: trem } } })],
+])("a mapping may leave %j undefined in every line, which is open", async (fields, partsOf) => {
+  const steps = (line: Own) => [{ on: line["did"], ...partsOf(line) }];
+  const mapping = { node, steps, view: () => ({ vote: { term: 1 } }) };
+  const { refused = [] } = await validate(commit, OWN, { mapping });
+  expect(refused.map(({ text }) => text.split(" ")[0])).toEqual(fields);
+});
+
+it("a field of an event that is undefined in every line is open", async () => {
+  const { model: modelOf, rules: rulesOf } = vocabulary({
+    roles: { cell: { state: S.Struct({ on: S.Boolean }), requests: { Set: { to: S.Boolean } } } },
+  });
+  const cell = modelOf({
+    name: "cell",
+    source: "a test",
+    population: () => ({ cell: 1 }),
+    initial: { cell: () => [become({ on: false })] },
+    rules: { cell: rulesOf.cell({ Set: (_, { to }) => become({ on: to }) }) },
+    properties: {},
+    scenarios: { one: {} },
+  });
+  const { refused } = await validate(cell, [{ on: "Set", fields: { to: undefined } }]);
+  expect(refused).toMatchObject([{ text: expect.stringMatching(/^Set\.to was not compared/) }]);
+});
+
+it.each([
+  [{ host: "db-2", did: "committed" }, ["unassigned-lines"]],
+  [{ host: "proxy", path: "/" }, []],
+])("a line %j for which a mapping finds no node leaves open %j", async (line, kinds) => {
+  const steps = ({ did }: Own) => [{ on: did }];
+  const logs = [line, ...OWN];
+  expect(await kindsOf(commit, logs, { mapping: { node, steps } })).toEqual([
+    "explained",
+    ...kinds,
+  ]);
+  const skipping = { node: (own: Own) => node(own) ?? null, steps };
+  expect(await kindsOf(commit, logs, { mapping: skipping })).toEqual(["explained"]);
+});

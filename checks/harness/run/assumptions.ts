@@ -6,6 +6,7 @@ import { listed } from "../../base/text.ts";
 import { joinRefusals, refusalsUnlessAccepted } from "../../results/accepts-option.ts";
 import type { Caveat } from "../../results/caveats.ts";
 import { runCaveat } from "../../results/run-caveats.ts";
+import type { RecordedCall } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
 
 const ONE_SAMPLE = runCaveat("one-sample").text;
@@ -39,6 +40,30 @@ export const assumptionsOfRun = (run: RunReport, known: readonly string[]): read
 export const assumptionsOfSystem = (run: RunReport): readonly string[] => {
   const others = new Set([...assumptionsOfCheck(run), ONE_SAMPLE]);
   return (run.assumptions ?? []).filter((assumption) => !others.has(assumption));
+};
+
+/**
+ * The caveats of the nodes on which no call succeeded, so that a smaller cluster was tested. A node
+ * is excused if it was called only during faults, or before the first success on any node.
+ */
+export const caveatsOfNodes = (
+  nodes: readonly string[],
+  calls: readonly RecordedCall[],
+  faults: RunReport["faults"],
+): readonly Caveat[] => {
+  const successes = calls.filter(({ completion }) => completion?.outcome === "ok");
+  if (successes.length === 0) return [];
+
+  const served = new Set(successes.map(({ node }) => node));
+  const isUndisturbed = ({ start, invokedAt, completedAt }: RecordedCall): boolean =>
+    start > successes[0]!.start &&
+    faults.every(({ from, to }) => to < invokedAt || (completedAt ?? Infinity) < from);
+  return nodes
+    .filter((node) => !served.has(node))
+    .map((node) => {
+      const isSilent = calls.some((call) => call.node === node && isUndisturbed(call));
+      return runCaveat(isSilent ? "silent-node" : "unreached-node", node);
+    });
 };
 
 /**

@@ -16,7 +16,6 @@ import type { ValidateReport } from "../../results/validate-report.ts";
 import { dropAssumptionsUnlessPassed } from "./assumptions.ts";
 import { operationOf, type Recorder } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
-import { readsAnothersWrite } from "./responses.ts";
 import { statisticsOf } from "./statistics.ts";
 import type { Workload } from "./workload.ts";
 
@@ -157,9 +156,7 @@ const checkTransactions = async (
   const ends = new Set(involved.map(({ operation }) => operation));
   const calls = recorder.calls.filter(({ start, end }) => ends.has(end ?? start));
 
-  // A system that aborts or forgets every write shows no anomaly, so a pass is vacuous unless some
-  // transaction read another's write.
-  const isVacuous = worst.verdict === "possible" && !recorder.calls.some(readsAnothersWrite);
+  const isVacuous = worst.refused?.some(({ conclusion }) => conclusion === "vacuous") === true;
   const reason = isVacuous ? "no transaction read what another had written" : worst.reason;
   return {
     verdict: isVacuous ? "vacuous" : runVerdict(worst.verdict!),

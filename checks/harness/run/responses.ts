@@ -4,7 +4,7 @@ import { truncated } from "../../base/text.ts";
 import type { ObjectKind } from "../../histories/linearizability/history.ts";
 import { callErrorOf } from "../../histories/linearizability/validate.ts";
 import type { Json } from "../../results/trace.ts";
-import type { RecordedCall, Request } from "./recorder.ts";
+import type { Request } from "./recorder.ts";
 
 const ACKNOWLEDGED = new Set(
   "write put append delete enqueue acquire release add transfer commit-offsets".split(" "),
@@ -32,17 +32,6 @@ export const expectSameSteps = ({ do: kind, value }: Request, answer: Json): voi
   const [expected, actual] = [value, answer].map(jsonExcerpt);
   throw new UsageError(
     `invoke must return the steps ${expected} with the results of their reads; actual ${actual}`,
-  );
-};
-
-/** Whether a transaction committed, and read a value that it did not write itself. */
-export const readsAnothersWrite = ({ completion }: RecordedCall): boolean => {
-  if (completion?.outcome !== "ok") return false;
-  const steps = completion.answer as readonly (readonly Json[])[];
-  const isOwn = (key: Json, value: Json): boolean =>
-    steps.some((step) => step[0] !== "r" && step[1] === key && step[2] === value);
-  return steps.some(
-    ([kind, key, read]) => kind === "r" && [read ?? []].flat().some((value) => !isOwn(key!, value)),
   );
 };
 

@@ -5,10 +5,15 @@ import { runCaveat } from "../../results/run-caveats.ts";
 import type { CallCounts } from "../../results/test-report.ts";
 import { defaultInterval, runNemesis, type Fault } from "../nemesis/schedule.ts";
 import { abortableSleep } from "../processes/sleep.ts";
-import { assumptionsOfRun, dropAssumptionsUnlessPassed, withCaveats } from "./assumptions.ts";
+import {
+  assumptionsOfRun,
+  caveatsOfNodes,
+  dropAssumptionsUnlessPassed,
+  withCaveats,
+} from "./assumptions.ts";
 import { checkRun, WORKLOAD_INTERRUPTED, type CheckRunOptions } from "./check-run.ts";
 import { Clients, type Invoke } from "./clients.ts";
-import { Recorder, type RecordedCall, type Request } from "./recorder.ts";
+import { Recorder, type Request } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
 import { countsOf } from "./statistics.ts";
 import type { Workload } from "./workload.ts";
@@ -165,7 +170,7 @@ export const driveWorkload = async <R extends Request>(
     };
     const caveats = [
       ...uninjected.map((name) => runCaveat("uninjected-fault", name)),
-      ...unresponsiveNodes(nodes, recorder.calls).map((node) => runCaveat("silent-node", node)),
+      ...caveatsOfNodes(nodes, recorder.calls, periods),
     ];
     return dropAssumptionsUnlessPassed({
       ...withCaveats(run, caveats, options.accepts),
@@ -175,19 +180,6 @@ export const driveWorkload = async <R extends Request>(
     clearInterval(progressTimer);
     options.signal?.removeEventListener("abort", abort);
   }
-};
-
-/**
- * Lists the nodes on which no call succeeded, so that a wrong address does not go unnoticed. Empty
- * if no call succeeded on any node.
- */
-const unresponsiveNodes = (
-  nodes: readonly string[],
-  calls: readonly RecordedCall[],
-): readonly string[] => {
-  const used = new Set<string | null>();
-  for (const { node, completion } of calls) if (completion?.outcome === "ok") used.add(node);
-  return used.size === 0 ? [] : nodes.filter((node) => !used.has(node));
 };
 
 export const randomSeed = (): number => 1 + Math.floor(Math.random() * 999_999);

@@ -49,6 +49,10 @@ const textOf = (value: unknown): string =>
 export const normalName = (value: Json): string =>
   typeof value === "number" ? String(value) : textOf(value).normalize("NFKC").trim();
 
+/** The name or number of the node that a call went to; undefined if the record gives none. */
+export const nodeIn = ({ node = null }: EntryFields): string | undefined =>
+  node === null ? undefined : textOf(node);
+
 /** Normalizes a keyword such as an operation's type for comparison: `:OK` becomes `ok`. */
 export const wordOf = (value: Json): string => normalName(value).replace(/^:/, "").toLowerCase();
 

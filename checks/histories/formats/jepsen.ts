@@ -18,6 +18,7 @@ import {
   type HistoryEntry,
   isJsonList,
   isPair,
+  nodeIn,
   normalName,
   formatError,
   wordOf,
@@ -275,7 +276,7 @@ const invocation = (
   hasIndex: Number(fields["index"] ?? Number.NaN) === index,
   key,
   call,
-  node: typeof fields["node"] === "string" ? fields["node"] : undefined,
+  node: nodeIn(fields),
   isFinal: fields["final?"] === true,
 });
 

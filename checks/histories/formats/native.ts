@@ -11,15 +11,17 @@ import { cached } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
+import { hasSteps } from "./calls.ts";
 import {
   excerptForError,
+  nodeIn,
   normalName,
   formatError,
   type HistoryEntry,
   type EntryFields,
 } from "./entry.ts";
 import type { CompletionEvent, Event, InvocationEvent } from "./event.ts";
-import { rereadBy, type Timed, parseTime } from "./order.ts";
+import { rereadBy, type Span, parseTime } from "./order.ts";
 import type { Pass } from "./reading.ts";
 
 export const isNative = ({ fields }: HistoryEntry): boolean =>
@@ -48,8 +50,9 @@ export class NativeReader {
 
   /**
    * Converts a record with `start` and `end` times to its invocation and, if any, its completion.
+   * Returns null for operations that are not checked.
    */
-  spanOf(entry: HistoryEntry): readonly Timed[] {
+  spanOf(entry: HistoryEntry): Span | null {
     const { fields, written, line } = entry;
     const start = parseTime(fields["start"]);
     const end = parseTime(fields["end"]);
@@ -63,7 +66,7 @@ export class NativeReader {
       (field) => field === undefined || (field === null && ending[0] === null),
     );
     const completion = isPending ? null : this.#readCompletion(entry);
-    if (invocation === null) return [];
+    if (invocation === null) return null;
 
     const invoked = { event: invocation, time: start };
     if (completion === null) return [invoked];
@@ -74,9 +77,11 @@ export class NativeReader {
 
   #readInvocation(entry: HistoryEntry): InvocationEvent | null {
     const { fields, written, line, index } = entry;
-    const { purpose, keyOf, ignore } = this.#pass;
+    const { purpose, layout, keyOf, ignore } = this.#pass;
     const client = this.#clientIn(entry);
-    const name = this.#callNamed(fields["do"]!);
+    // As in Elle, any call with steps is a transaction, whatever its name.
+    const isTransaction = purpose === "transactions" && hasSteps(fields["value"] ?? null);
+    const name = isTransaction ? "txn" : this.#callNamed(fields["do"]!);
     if (purpose === "transactions" && name !== "txn") {
       this.#ignored.add(client);
       ignore(`${excerptForError(name)} call`);
@@ -84,7 +89,7 @@ export class NativeReader {
     }
     if (this.#ignored.size > 0) this.#ignored.delete(client);
 
-    const { key = null, node, final } = fields;
+    const { key = null, final } = fields;
     if (purpose === "transactions" && key !== null)
       throw formatError(line, 'a transaction whose keys are in its steps, without "key"', written);
     return {
@@ -93,8 +98,8 @@ export class NativeReader {
       line,
       index,
       key: key === null ? null : keyOf(key),
-      call: purpose === "own" ? ownCallIn(entry) : callIn(name, fields),
-      node: typeof node === "string" ? node : undefined,
+      call: purpose === "own" ? ownCallIn(entry, layout.order === "spans") : callIn(name, fields),
+      node: nodeIn(fields),
       isFinal: final === true,
       isNative: true,
     };
@@ -147,13 +152,33 @@ const callIn = (name: string, { value, from, to, amount, offsets, keys }: EntryF
   return call;
 };
 
-const RESERVED_FIELD = /^(?:client|do|key|node|final|time|start|end|answer|outcome|error)$/i;
+const FORMAT_FIELD = /^(?:do|key|answer|outcome|error)$/i;
+/** The fields of the format that a user's object could take for arguments. */
+const RESERVED_FIELD = /^(?:client|node|final|time)$/i;
+const SPAN_FIELD = /^(?:start|end)$/i;
 
 /**
  * Builds a call of a user-defined object. Names keep their case, and every field that the history
- * format does not reserve is an argument.
+ * format does not reserve is an argument. Reading a reserved field throws, because an object that
+ * got undefined for it might allow any response.
  */
-const ownCallIn = ({ fields, written }: HistoryEntry): Call => ({
-  do: normalName(fields["do"]!),
-  ...Object.fromEntries(Object.entries(written).filter(([name]) => !RESERVED_FIELD.test(name))),
-});
+const ownCallIn = ({ fields, written }: HistoryEntry, isSpan: boolean): Call => {
+  const isReserved = (name: string) =>
+    RESERVED_FIELD.test(name) || (isSpan && SPAN_FIELD.test(name));
+  const given = Object.entries(written).filter(([name]) => !FORMAT_FIELD.test(name));
+  const call = {
+    do: normalName(fields["do"]!),
+    ...Object.fromEntries(given.filter(([name]) => !isReserved(name))),
+  };
+  for (const [name] of given)
+    if (isReserved(name)) Object.defineProperty(call, name, refusingGetter(name));
+  return call;
+};
+
+const refusingGetter = cached((name: string): PropertyDescriptor => ({
+  get() {
+    throw new UsageError(
+      `the history's format reserves the field "${name}": give the argument another name`,
+    );
+  },
+}));

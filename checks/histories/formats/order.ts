@@ -2,9 +2,10 @@
  * Orders the events of a history. The order of the file's lines is used, unless the records'
  * `index` or `time` fields contradict it; the file is then read again and sorted.
  */
+import { nanosecondsOf } from "../../base/timestamps.ts";
 import type { Json } from "../../results/trace.ts";
-import { LINES_OVER_TIME, SORTED_BY_TIME } from "../time-warnings.ts";
-import type { HistoryEntry } from "./entry.ts";
+import { LINES_OVER_TIME, OVERLAPPING_CALLS, SORTED_BY_TIME } from "../time-warnings.ts";
+import { formatError, type HistoryEntry } from "./entry.ts";
 import { type Event, Reread } from "./event.ts";
 import type { HistoryLayout, Pass } from "./reading.ts";
 
@@ -58,36 +59,23 @@ export const createIndexTracker = (layout: HistoryLayout): ((entry: HistoryEntry
 type Time = number | bigint;
 
 /**
- * Parses a timestamp: a number, a string of digits, or an ISO 8601 date (converted to nanoseconds).
+ * Parses a timestamp: a number, which may be written as text, or a date (converted to nanoseconds).
  * Returns undefined for anything else.
  */
 export const parseTime = (value: Json | undefined): Time | undefined => {
   if (typeof value !== "string") return typeof value === "number" ? value : undefined;
   if (/^\d{1,40}$/.test(value)) return BigInt(value);
-  const match = DATE.exec(value);
-  if (match === null) return undefined;
-
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = match
-    .slice(1, 7)
-    .map(Number);
-  const [fraction = "", sign = "+", hours = "0", minutes = "0"] = match.slice(7);
-  const zone = Number(`${sign}1`) * (60 * Number(hours) + Number(minutes));
-  const seconds = ((dayNumber(year, month, day) * 24 + hour) * 60 + minute - zone) * 60 + second;
-  return BigInt(`${seconds}${fraction.padEnd(9, "0")}`);
+  return /^-?\d+(?:\.\d+)?$/.test(value) ? Number(value) : nanosecondsOf(value);
 };
 
-/** Matches an ISO 8601 date and time. `Date.parse` is not used because it drops nanoseconds. */
-const DATE =
-  /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d{1,9}))?(?:Z|([+-])(\d\d):?(\d\d)?)?$/;
-
 /**
- * Converts a Gregorian date to a count of days from an arbitrary origin. Years are taken to start
- * in March, which puts the leap day last and simplifies the formula.
+ * The field `time` of a record; undefined if it has none.
+ * @throws UsageError if it cannot be read, since it might contradict the order of the lines.
  */
-const dayNumber = (year: number, month: number, day: number): number => {
-  const years = month < 3 ? year - 1 : year;
-  const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);
-  return 365 * years + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day;
+export const timeIn = ({ fields: { time = null }, line }: HistoryEntry): Time | undefined => {
+  const parsed = parseTime(time);
+  if (parsed !== undefined || time === null) return parsed;
+  throw formatError(line, 'a number or an ISO date as "time"', time);
 };
 
 /**
@@ -138,6 +126,34 @@ export interface Timed {
   readonly time: Time;
 }
 
+/** The invocation of a call that is written on one line, and its completion if it has one. */
+export type Span = readonly [Timed, Timed?];
+
+const compareTimes = (a: Time, b: Time): number => Number(a > b) - Number(a < b);
+
+/**
+ * Sorts the events of calls that are written on one line each. If the times do not order the calls of
+ * one client, they are too coarse or in different units, and may hide any violation.
+ */
+export const sortSpans = (spans: readonly Span[], { warn }: Pass): readonly Event[] => {
+  const sorted = spans.toSorted(([a], [b]) => compareTimes(a.time, b.time));
+  const previous = new Map<string, readonly [start: Time, end: Time]>();
+  let isSequential = true;
+  for (const [{ event, time }, completion] of sorted) {
+    if (completion?.event.kind !== "answered") continue;
+    const [start, end] = previous.get(event.client) ?? [-Infinity, -Infinity];
+    if (time <= start || time < end) {
+      isSequential = false;
+      warn(event.line, OVERLAPPING_CALLS);
+    }
+    previous.set(event.client, [time, completion.time]);
+  }
+  return sortByTime(
+    sorted.flat().filter((timed) => timed !== undefined),
+    isSequential,
+  );
+};
+
 /**
  * Sorts events by time. If one operation ends at the instant at which another begins, the
  * invocation comes first, so that the two count as concurrent, as in Porcupine.
@@ -157,7 +173,7 @@ export const sortByTime = (timed: readonly Timed[], isSequential: boolean): read
       const rank = backToBack.get(time) === event.client ? 1 : event.kind === "call" ? 0 : 2;
       return { event, time, id, rank };
     })
-    .toSorted((a, b) => Number(a.time > b.time) - Number(a.time < b.time) || a.rank - b.rank)
+    .toSorted((a, b) => compareTimes(a.time, b.time) || a.rank - b.rank)
     .map(({ event, id }, index) => Object.assign(event, { id, index }));
 };
 

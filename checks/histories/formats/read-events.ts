@@ -26,7 +26,9 @@ import {
   sortByTime,
   createIndexTracker,
   type Timed,
-  parseTime,
+  type Span,
+  sortSpans,
+  timeIn,
   TimeWatch,
 } from "./order.ts";
 import type { HistoryLayout, Pass, Purpose } from "./reading.ts";
@@ -148,6 +150,7 @@ function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> 
   const trackIndex = createIndexTracker(layout);
   const times = new TimeWatch();
   const timed = [] as Timed[];
+  const spans: Span[] = [];
   let position = 0;
   const admitClientRecord = clientFilter(pass);
   const admit = (entry: HistoryEntry): boolean => {
@@ -161,14 +164,15 @@ function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> 
     if (sorted === null && !admit(entry)) continue;
     reader ??= isNative(entry) ? new NativeReader(pass) : new JepsenReader(pass);
     if (layout.order === "spans") {
-      timed.push(...(reader as NativeReader).spanOf(entry));
+      const span = (reader as NativeReader).spanOf(entry);
+      if (span !== null) spans.push(span);
       continue;
     }
 
     const isIndexed = reader instanceof JepsenReader && trackIndex(entry);
     const event = reader.eventOf(entry);
     if (event === null) continue;
-    const time = isIndexed ? undefined : parseTime(entry.fields["time"]);
+    const time = isIndexed ? undefined : timeIn(entry);
     times.see(event, time);
     if (layout.order !== "time") yield event;
     else if (time === undefined) throw formatError(entry.line, "a time", entry.written);
@@ -178,7 +182,7 @@ function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> 
   if (position === 0 && ifEmpty !== undefined) throw ifEmpty;
   if (position === 0 && pass.purpose !== "transactions") throw noHistoryError("nothing");
   times.end(pass);
-  yield* sortByTime(timed, layout.order === "time");
+  yield* layout.order === "spans" ? sortSpans(spans, pass) : sortByTime(timed, true);
 }
 
 /**

@@ -196,6 +196,10 @@ const checkTransfers = (
   if (finals.length === 0) return giveUp("no read is marked as final");
   if (!amounts.every(Number.isSafeInteger)) return giveUp("some amounts are not whole");
 
+  const lastFinal = finals.at(-1)!.start;
+  if (part.some((operation) => isTransfer(operation) && operation.end! >= lastFinal))
+    findings.assume(historyCaveat("no-final-read", "transfers"));
+
   const byAccount = groupedBy(changes, ({ account }) => account);
   const budget = { steps: SUMS_STEPS };
   // A transfer without a response may or may not have happened. Each account is checked alone, so

@@ -1,5 +1,5 @@
 /** Checks an eventually consistent counter: each read is a possible sum of the adds. */
-import { firstIndex } from "../../base/collections.ts";
+import { firstIndex, groupedBy } from "../../base/collections.ts";
 import { counted } from "../../base/text.ts";
 import { historyCaveat } from "../../results/history-caveats.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
@@ -8,6 +8,7 @@ import { successfulReads } from "./elements.ts";
 import {
   type InvariantChecker,
   type CheckerFindings,
+  checkEveryReplicaIsRead,
   checkFinalMarks,
   closingReads,
   takeLastAsFinal,
@@ -23,6 +24,7 @@ export const counterChecker: InvariantChecker<Name> = {
   check(operations, findings, options) {
     const isMarked = checkFinalMarks(operations, findings, options);
     const budget = { steps: SUMS_STEPS + 8 * operations.length };
+    const failed = groupedBy(options.failed ?? [], ({ key }) => key);
     for (const part of byKey(operations)) {
       const adds = part.filter(({ call }) => call.do !== "read");
       const reads = successfulReads(part);
@@ -44,7 +46,8 @@ export const counterChecker: InvariantChecker<Name> = {
         findings.note("the values that increments returned were not checked");
         findings.assume(historyCaveat("unchecked-increments"));
       }
-      const closing = isMarked ? finals : closingReads(part, reads);
+      const closing = closingReads(part, reads, isMarked);
+      checkEveryReplicaIsRead([...part, ...(failed.get(part[0]!.key) ?? [])], closing, findings);
       if (closing.some(({ answer }) => answer !== closing[0]!.answer))
         findings.assume(historyCaveat("replicas-differ", isMarked ? "final reads" : "last reads"));
     }

@@ -3,7 +3,7 @@
  * verdict, looking up failed writes, and identifying final reads.
  */
 import { getOrCreate } from "../../base/collections.ts";
-import { counted, truncated } from "../../base/text.ts";
+import { counted, listed, truncated } from "../../base/text.ts";
 import { type HistoryCaveat, historyCaveat } from "../../results/history-caveats.ts";
 import type { HistoryAnomaly } from "../../results/linearize-report.ts";
 import type { Json } from "../../results/trace.ts";
@@ -127,17 +127,40 @@ export const takeLastAsFinal = <Name extends string>(findings: CheckerFindings<N
 };
 
 /**
- * For a history that marks no final reads: the last read of each node, or else of each client, if
- * it began after every write had ended. Replicas that have converged agree in these reads.
+ * The reads in which replicas that have converged agree: the final reads, and the last read of each
+ * node, or else of each client, if it began after every write had ended and any final read had begun.
  */
 export const closingReads = (
   operations: readonly Operation[],
   reads: readonly Operation[],
+  isMarked: boolean,
 ): readonly Operation[] => {
-  const lastWrite = operations.reduce(
+  const finals = reads.filter(({ isFinal }) => isFinal);
+  const since = operations.reduce(
     (last, { call, start, end }) => (call.do === "read" ? last : Math.max(last, end ?? start)),
-    -Infinity,
+    isMarked ? (finals[0]?.start ?? Infinity) : -Infinity,
   );
-  const late = reads.filter(({ start }) => start > lastWrite);
-  return [...new Map(late.map((read) => [read.node ?? read.client, read])).values()];
+  const late = reads.filter(({ start }) => start > since);
+  const lastReads = new Map(late.map((read) => [replicaOf(read), read]));
+  return [...new Set([...finals, ...lastReads.values()])];
+};
+
+const replicaOf = ({ node, client }: Operation): string => node ?? `the node of client ${client}`;
+
+/**
+ * Leaves a pass open if the history knows a replica on which none of the closing reads was made. It
+ * knows the nodes that its calls name, and else has one for each client that tries a final read.
+ * @param operations the calls on one object, including those that failed.
+ */
+export const checkEveryReplicaIsRead = <Name extends string>(
+  operations: readonly Operation[],
+  closing: readonly Operation[],
+  findings: CheckerFindings<Name>,
+): void => {
+  const unread = new Set<string>();
+  for (const call of operations)
+    if (call.node !== undefined || call.isFinal) unread.add(replicaOf(call));
+  for (const read of closing) unread.delete(replicaOf(read));
+  if (closing.length > 0 && unread.size > 0)
+    findings.assume(historyCaveat("no-final-read", "writes", listed([...unread], "or")));
 };

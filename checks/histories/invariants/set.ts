@@ -1,4 +1,5 @@
 /** Checks a grow-only set, as Jepsen's `set-full` does: no element is lost or invented. */
+import { groupedBy } from "../../base/collections.ts";
 import { historyCaveat } from "../../results/history-caveats.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
@@ -9,6 +10,7 @@ import {
   failedWriteOf,
   type FailedWriteOf,
   type CheckerFindings,
+  checkEveryReplicaIsRead,
   checkFinalMarks,
   closingReads,
   valueExcerpt,
@@ -33,11 +35,14 @@ export const setChecker: InvariantChecker<Name> = {
     const isLinearizable = options.guarantee === "linearizable";
     const isMarked = !isLinearizable && checkFinalMarks(operations, findings, options);
     const failedAdd = failedWriteOf(options);
+    const failed = groupedBy(options.failed ?? [], ({ key }) => key);
     for (const part of byKey(operations)) {
       const reads = successfulReads(part);
       const finals = isMarked ? reads.filter(({ isFinal }) => isFinal) : reads.slice(-1);
       if (!isLinearizable && !isMarked && reads.length > 0) takeLastAsFinal(findings);
-      if (!isLinearizable && !haveSameElements(isMarked ? finals : closingReads(part, reads)))
+      const closing = isLinearizable ? [] : closingReads(part, reads, isMarked);
+      checkEveryReplicaIsRead([...part, ...(failed.get(part[0]!.key) ?? [])], closing, findings);
+      if (!haveSameElements(closing))
         findings.assume(historyCaveat("replicas-differ", isMarked ? "final reads" : "last reads"));
 
       const elements = elementsOf(part, reads);

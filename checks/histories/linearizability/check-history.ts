@@ -47,6 +47,7 @@ import type { RegisterStep } from "./multi-register.ts";
 import { normalFormOf } from "./normal-form.ts";
 import { validateOwnObject } from "./own-object.ts";
 import { unsupportedReason } from "./sessions.ts";
+import { caveatsOfVacuity } from "./vacuity.ts";
 import { validateOperations } from "./validate.ts";
 import { byKey, findGarbageRead, valueSeenBy } from "./values.ts";
 
@@ -111,7 +112,7 @@ export const checkValidHistory = async (
   }
 
   const all = [
-    ...(lacksReads(operations, options) ? [historyCaveat("no-reads")] : []),
+    ...caveatsOfVacuity(operations, options, result.initial),
     ...caveats,
     ...(await caveatsOfSkipping(operations, options)),
     ...(await unsettledGuesses(options)).map((warning) => historyCaveat("file-guess", warning)),
@@ -197,20 +198,6 @@ const doubtWith = async (
  */
 const hasSucceeded = ({ call, answer }: Operation): boolean =>
   call.do === "compare-and-set" ? answer === true : answer !== undefined;
-
-/** Whether the only calls with a response are writes that return nothing, which fit any order. */
-const lacksReads = (
-  operations: readonly Operation[],
-  { object, ambiguous = [] }: ValidOptions,
-): boolean =>
-  (takesInitial(object) || object === "queue") &&
-  ambiguous.length === 0 &&
-  operations.every((operation) => operation.answer === undefined || isBlindWrite(operation));
-
-const isBlindWrite = ({ call, answer }: Operation): boolean =>
-  call.do === "txn"
-    ? (answer as readonly RegisterStep[]).every(([kind]) => kind !== "r")
-    : ["write", "put", "append", "delete", "enqueue"].includes(call.do);
 
 /** The options of `checkHistory` after all defaults have been filled in. */
 type OrderOptions = CheckHistoryOptions & HistorySpec & { seconds: number; memory: number };

@@ -2,7 +2,7 @@
 import { getOrCreate } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import type { AnyObject, Call, Operation } from "./history.ts";
-import { sortedJson } from "./values.ts";
+import { keyText, sortedJson } from "./values.ts";
 
 export type RegisterStep = readonly [kind: "r" | "w", register: Json, value: Json];
 
@@ -56,7 +56,7 @@ const footprintOf = ({ key, call, answer }: Operation): Accesses => {
   const reads: Access[] = [];
   const written = new Map<string, string>();
   for (const [kind, name, value] of (answer ?? call["value"]) as readonly RegisterStep[]) {
-    const register = sortedJson(key === null ? name : [key, name]);
+    const register = sortedJson(key === null ? keyText(name) : [key, keyText(name)]);
     if (kind === "w") written.set(register, sortedJson(value));
     else if (answer === undefined) continue;
     else if (!written.has(register)) reads.push([register, sortedJson(value)]);

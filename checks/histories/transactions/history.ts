@@ -169,6 +169,26 @@ export class TxnHistory {
     });
   }
 
+  /**
+   * Whether some transaction has read a value that is neither initial nor its own. A database that
+   * aborts or forgets every write shows no anomaly, so nothing is tested otherwise.
+   */
+  readsAnothersWrite(): boolean {
+    for (let txn = 0; txn < this.size; txn++) {
+      const [first, end] = this.rangeOf(txn);
+      const own = new Set<string>();
+      for (let at = first; at < end; at++) {
+        const { isWrite, key, value, source, length } = this.#stepAt(at);
+        const isOthers = (seen: Name | null): boolean =>
+          seen !== null && seen !== this.initial && !own.has(`${key} ${seen}`);
+        if (isWrite) own.add(`${key} ${value}`);
+        else if (this.hasRegisters ? isOthers(value) : source.slice(0, length).some(isOthers))
+          return true;
+      }
+    }
+    return false;
+  }
+
   #stepAt(at: number): TxnStep {
     const stored = this.#values[at]!;
     const length = this.#lengths.get(at);
@@ -214,6 +234,8 @@ export class TxnHistory {
 
     this.hasFailedReads ||= !isCommitted;
     if (!isCommitted) return;
+    if ((step as readonly unknown[]).length < 3)
+      throw syntaxError(index, "a read with its result", step);
     this.hasReads = true;
     if (Array.isArray(value)) return this.#addListRead(this.#beginStep(key), value);
     // Null is a valid read of a list: databases return it for an empty list that has no row yet.
@@ -267,10 +289,12 @@ export class TxnHistory {
     this.poll();
     const name = toName(rawKey);
     const at = this.steps;
-    let number = this.#keyNumbers.get(name);
+    // The keys 1 and "1" are the same, since the fields of a JSON object turn one into the other.
+    const id = typeof name === "string" && String(Number(name)) === name ? Number(name) : name;
+    let number = this.#keyNumbers.get(id);
     if (number === undefined) {
       number = this.keys.length;
-      this.#keyNumbers.set(name, number);
+      this.#keyNumbers.set(id, number);
       this.keys.push({ name, first: at, last: at, longest: [], longestReader: MISSING });
     } else this.#nextOfKey.set(this.keys[number]!.last, at);
 

@@ -1,4 +1,5 @@
 /** Reports what the anomalies of a history mean for one isolation level. */
+import { counted, listed } from "../../base/text.ts";
 import {
   type HistoryCaveat,
   historyCaveat,
@@ -80,13 +81,18 @@ const vacuityOf = ({ counts, hasReads, hasFailedReads, altered }: TxnHistory): s
  * requires real-time (or per-process) order assumes that the transaction respects that order.
  */
 const caveatsOf = (analysis: Analysis, level: Level): readonly HistoryCaveat[] => {
-  const { history, findings, warnings } = analysis;
+  const { history, findings, ignored, warnings } = analysis;
+  const skipped = Object.entries(ignored).flatMap(([noun, count]) =>
+    noun.endsWith(" call") ? [counted(count, noun)] : [],
+  );
   const [, order] = strengthOf(level);
   const lacks = (column: TxnHistory["starts"]): boolean =>
     history.outcomes.some((outcome, txn) => outcome === "committed" && column.get(txn) === MISSING);
   return [
     ...findings.caveatsAt(level),
     !history.hasReads && historyCaveat("no-reads"),
+    history.hasReads && !history.readsAnothersWrite() && historyCaveat("no-writes"),
+    skipped.length > 0 && historyCaveat("skipped-calls", listed(skipped)),
     history.altered > 0 && historyCaveat("altered-steps"),
     order === "real-time" && lacks(history.starts) && historyCaveat("no-invocations"),
     order === "process" && lacks(history.processes) && historyCaveat("no-processes"),

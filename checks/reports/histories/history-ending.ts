@@ -23,6 +23,11 @@ const NEXT_STEPS = {
   vacuous: { text: "record a history in which writes and later reads succeed" },
 };
 
+/** The step after an unknown verdict of a checker that needs no search, and so has hit no limit. */
+const WITHOUT_SEARCH = {
+  text: "end the history with a final read that succeeds on every node, and keep unknown outcomes few",
+};
+
 export const historyEnding = (report: HistoryReport): Ending => {
   const { file, verdict, reason, assumptions = [], warnings = [] } = report;
   // A line break must not separate "linearizable" from the words that deny it.
@@ -42,7 +47,10 @@ export const historyEnding = (report: HistoryReport): Ending => {
     ]),
     assumed: assumptions.map(sentenceText),
     warnings: [...guesses.map((text) => sentenceText(`line ${text}`)), ...historyHints(report)],
-    next: NEXT_STEPS[verdict],
+    next:
+      verdict === "unknown" && report.anomalies !== undefined
+        ? WITHOUT_SEARCH
+        : NEXT_STEPS[verdict],
   };
   return withRefusals(ending, report.refused);
 };

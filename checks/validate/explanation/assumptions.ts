@@ -25,7 +25,7 @@ const networkFaultsText = ({ network, duplicate }: MessageType): string => {
 /** Lists the assumptions about the network and the logs that apply to every verdict. */
 export const assumptionsOf = (
   { setup: { instance, mapping }, network }: SearchParts,
-  { logs, doubtful }: Feed,
+  { logs, doubtful, unassigned }: Feed,
 ): readonly LogCaveat[] => {
   const withoutNotices = instance.nodes
     .filter(({ index }) => logs.some((_, peer) => network.endAt(index, peer)?.seesOpen === false))
@@ -33,7 +33,10 @@ export const assumptionsOf = (
   // Empty logs are not mentioned if the mapping sets the parameters, since it may give the model
   // more nodes than the real system has.
   const emptyLogs = mapping.parameters ? [] : logs.filter(({ length }) => length === 0);
-  const fields = logs.flatMap(({ stateFields }) => [...stateFields]);
+  const fields = logs.flatMap(({ stateFields, stepFields }) => [
+    ...stateFields.paths,
+    ...stepFields.paths,
+  ]);
   const unsetFields = [...new Set(fields.map(([name]) => name))].filter(
     (name) => !fields.some(([other, isGiven]) => other === name && isGiven),
   );
@@ -57,6 +60,8 @@ export const assumptionsOf = (
     ...(doubtful
       ? [logCaveat("skipped-events", counted(doubtful.count, "line"), doubtful.first)]
       : []),
+    unassigned !== null &&
+      logCaveat("unassigned-lines", counted(unassigned.count, "line"), unassigned.first),
   ].filter((caveat) => caveat !== false);
 };
 

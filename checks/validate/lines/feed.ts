@@ -11,8 +11,9 @@ import { host } from "../../base/host/host.ts";
 import type { Node } from "../../model/instance.ts";
 import type { LogSource, ParsedLine } from "../../results/log.ts";
 import { withLineLocation, LineDispatcher, type LineOrigin, type ReadLine } from "./dispatcher.ts";
-import { NodeLines } from "./line.ts";
+import { type Line, NodeLines } from "./line.ts";
 import type { LogSetup } from "./setup.ts";
+import { type LineTally, UnassignedLines } from "./unassigned-lines.ts";
 import { resemblesStep, attributeLine } from "./writers.ts";
 
 /**
@@ -51,11 +52,10 @@ export class Feed {
   readonly logs: readonly NodeLines[];
   /** The number of lines that were skipped as unrelated output, such as that of other loggers. */
   skipped = 0;
-  /**
-   * The skipped lines that mention an event of the model, and so may be malformed steps: their
-   * number, and the `file:line` of the first. Null if there are none.
-   */
-  doubtful: { readonly first: string; count: number } | null = null;
+  /** The skipped lines that mention an event of the model, and so may be malformed steps. */
+  doubtful: LineTally | null = null;
+  #hasMergedSource = false;
+  readonly #unassigned: UnassignedLines;
   readonly #setup: LogSetup;
   readonly #sources: readonly LogSource[];
   readonly #isFollowing: boolean;
@@ -76,9 +76,25 @@ export class Feed {
 
     this.#setup = setup;
     this.#sources = sources;
+    this.#unassigned = new UnassignedLines(setup);
     this.#isFollowing = isFollowing;
     this.logs = setup.instance.nodes.map((node) => new NodeLines(node));
     this.#dispatcher = new LineDispatcher(setup, this.logs, () => sources.length === 1);
+  }
+
+  /** The skipped lines that look like those to which the mapping has given a node. */
+  get unassigned(): LineTally | null {
+    return this.#unassigned.tally;
+  }
+
+  /** Whether the order of the lines says something about different nodes, since they share a source. */
+  get isMerged(): boolean {
+    return this.#sources.length === 1 || this.#hasMergedSource;
+  }
+
+  /** A number that grows from line to line, and from each source to the next. */
+  positionOf({ file, number }: Line): number {
+    return this.#sources.findIndex(({ name }) => name === file) * 2 ** 40 + number;
   }
 
   /** Whether all sources have ended. */
@@ -245,6 +261,7 @@ export class Feed {
       reader.count++;
       if (written === null) this.#skip(reader, line);
       else {
+        this.#unassigned.seeAssigned(written.line.value);
         const stamped = line.stamp ? { ...written.line, stamp: line.stamp } : written.line;
         this.#dispatcher.add(node, reader, stamped, now);
       }
@@ -254,6 +271,7 @@ export class Feed {
 
   #skip({ name }: Reader, line: ParsedLine): void {
     this.skipped++;
+    this.#unassigned.seeSkipped(name, line);
     if (resemblesStep(this.#setup, line))
       (this.doubtful ??= { first: `${name}:${line.number}`, count: 0 }).count++;
   }
@@ -277,6 +295,7 @@ export class Feed {
       const isAbandoned = this.#isFollowing && owner.isIdle && reader.held !== null;
       if (!owner.isDone && !isAbandoned) return false;
     }
+    if (this.#owners[at] !== reader) this.#hasMergedSource ||= this.#owners.includes(reader);
     this.#owners[at] = reader;
     return true;
   }

@@ -4,6 +4,7 @@
  */
 import type { Node } from "../../model/instance.ts";
 import type { LineStamp } from "../../results/log.ts";
+import { FieldUse } from "./field-use.ts";
 import type { LogHandler } from "./handlers.ts";
 import type { LogFields } from "./values.ts";
 
@@ -20,7 +21,7 @@ export interface Line {
    * the model has no time.
    */
   readonly time: number | null;
-  /** The line's `at` in ms, if the model has no time. It only suggests an order of the lines. */
+  /** The line's `at`, or else its logger's time, if the model has no time. It only suggests an order of the lines. */
   readonly timestamp: number | undefined;
   /** The line's position among the lines of all nodes; null if that order is unknown. */
   readonly order: number | null;
@@ -144,11 +145,10 @@ export class NodeLines {
    * unchecked.
    */
   unmapped = 0;
-  /**
-   * For each state field that the log mentions, whether any line gives it a defined value. The
-   * report warns of a field that is always undefined, since such a field is never compared.
-   */
-  readonly stateFields = new Map<string, boolean>();
+  /** The fields of the logged states. */
+  readonly stateFields = new FieldUse();
+  /** The other parts of the logged steps, such as `sends`, and the fields of events, such as `Ack.term`. */
+  readonly stepFields = new FieldUse();
   /** The index of the last line that restarts the node; -1 if there is none. */
   lastRestart = -1;
   readonly #lines: Line[] = [];

@@ -1,5 +1,7 @@
-/** Converts the timestamps of log lines from milliseconds to the units of a model's countdowns. */
+/** Reads the timestamps of log lines, and converts them to the units of a model's countdowns. */
 import { UsageError } from "../../base/errors.ts";
+import { parseDate } from "../../base/host/host.ts";
+import { nanosecondsOf } from "../../base/timestamps.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Time } from "../../model/instance/time.ts";
 import type { LogOptions } from "../../results/log.ts";
@@ -55,6 +57,23 @@ export const timeInUnits = ({ unit }: LogTime, at: unknown): number => {
   if (Math.abs(at / unit) > Number.MAX_SAFE_INTEGER)
     throw new UsageError(`at: ${at} is too large for a unit of ${unit} ms: expected milliseconds`);
   return inGrains(at / unit);
+};
+
+/** Reads a number, or a date as milliseconds. Returns undefined for anything else. */
+export const parseTimestamp = (value: unknown): number | undefined => {
+  if (value instanceof Date || typeof value === "bigint") return parseTimestamp(Number(value));
+  if (typeof value !== "string") return Number.isFinite(value) ? (value as number) : undefined;
+  const nanoseconds = nanosecondsOf(value);
+  if (nanoseconds !== undefined) return Number(nanoseconds) / 1e6;
+  return parseTimestamp(Number.isNaN(Number(value)) ? parseDate(value) : Number.parseFloat(value));
+};
+
+/** The time that a logging library has added to a line, if it has a usual name and form. */
+export const loggerTimeOf = (line: unknown): number | undefined => {
+  const fields: Record<string, unknown> = Object(line);
+  return parseTimestamp(
+    fields["time"] ?? fields["timestamp"] ?? fields["@timestamp"] ?? fields["ts"],
+  );
 };
 
 /** Formats a duration that is given in the model's units as milliseconds, such as `250 ms`. */

@@ -6,7 +6,6 @@
  */
 import { equal } from "../../../models/language/protocol.ts";
 import { unlessThrows, UsageError } from "../../base/errors.ts";
-import { parseDate } from "../../base/host/host.ts";
 import { unknownName } from "../../base/names.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { fieldNamesOf } from "../../model/faults/restarts.ts";
@@ -21,6 +20,7 @@ import {
   type LogStep,
   type ParsedLine,
 } from "../../results/log.ts";
+import type { FieldUse } from "./field-use.ts";
 import { type LogHandler, fieldlessHandler } from "./handlers.ts";
 import {
   type ExpectedSend,
@@ -33,7 +33,7 @@ import {
 } from "./line.ts";
 import { migrateLogStep } from "./released-store.ts";
 import { callMapping, linePartOf, logNameOf, type LogSetup } from "./setup.ts";
-import { millisecondsText, timeInUnits } from "./times.ts";
+import { loggerTimeOf, millisecondsText, parseTimestamp, timeInUnits } from "./times.ts";
 import {
   checkedValueOf,
   countFields,
@@ -138,6 +138,16 @@ const expectKeys = (path: string, value: unknown, known: readonly string[]): voi
 const withOn = (step: LogStep): LogStep =>
   (step.on ?? null) === null && step.tag !== undefined ? { ...step, on: step.tag } : step;
 
+/** Whether a mapping has found no event for a step, as in `{ on: EVENTS[name] }`, and it has no other use. */
+const hasLostItsEvent = (step: LogStep): boolean =>
+  ("on" in step || "tag" in step) &&
+  (step.on ?? step.tag ?? step.initial ?? undefined) === undefined &&
+  step.synced !== true &&
+  countFields(step.state ?? NO_FIELDS) + countFields(step.sends ?? NONE) === 0;
+
+/** The parts of a step that any event may have, and that are not compared if they are undefined. */
+const OPTIONAL_PARTS = ["state", "sends", "outcome"] as const;
+
 /** Translates the lines of one node, in order. */
 export class Translator {
   readonly #setup: LogSetup;
@@ -148,6 +158,8 @@ export class Translator {
    * mapping has a `view` function, which gives states another form.
    */
   readonly #stateFields: readonly string[] | null;
+  /** The state fields whose schema is a map, in which an undefined value means that there is no entry. */
+  readonly #mapFields: readonly string[];
   /** The state fields whose schema is a map that is represented as a plain object. */
   readonly #recordFields: readonly string[];
   /**
@@ -179,9 +191,11 @@ export class Translator {
 
     const shape = setup.mapping.view === undefined ? log.node.shape : null;
     this.#stateFields = shape && fieldNamesOf(shape);
-    this.#recordFields = (shape?.kind === "struct" ? shape.fields : [])
-      .filter((field) => field.shape.kind === "map" && field.shape.record)
-      .map(({ name }) => name);
+    const maps = (shape?.kind === "struct" ? shape.fields : []).flatMap(({ name, shape }) =>
+      shape.kind === "map" ? [{ name, isRecord: shape.record }] : [],
+    );
+    this.#mapFields = maps.map(({ name }) => name);
+    this.#recordFields = maps.filter(({ isRecord }) => isRecord).map(({ name }) => name);
   }
 
   /**
@@ -273,12 +287,16 @@ export class Translator {
     };
   }
 
-  /** A model without time needs no `at`, so one that is neither a number nor a date is ignored. */
+  /** In a model without time, a timestamp only orders the lines, so it may also be a date. */
   #timestampOf({ value, fault }: ParsedLine): number | undefined {
     if (this.#setup.time !== null || fault !== undefined) return undefined;
     const at = linePartOf(this.#setup, "at", value);
-    const ms = typeof at === "string" ? Number(at) || parseDate(at) : at;
-    return typeof ms === "number" && Number.isFinite(ms) ? ms : undefined;
+    if (this.#setup.mapping.at !== undefined) this.#log.stepFields.see("at", at);
+    if (at === undefined) return loggerTimeOf(value);
+
+    const timestamp = parseTimestamp(at);
+    if (timestamp === undefined) throw wrongValue("at", "milliseconds or an ISO date", at);
+    return timestamp;
   }
 
   /**
@@ -326,6 +344,11 @@ export class Translator {
       const steps = callMapping("steps", () => mapping.steps!(value, context));
       if (!Array.isArray(steps)) throw wrongValue("the mapping's steps", "a list", steps);
       for (const step of steps) expectKeys("a step", step, ALL_STEP_KEYS);
+      if (steps.some(hasLostItsEvent))
+        throw new UsageError(
+          "the mapping's steps: on is undefined, so the step checks nothing; " +
+            "name the line's event, or return no step",
+        );
       return steps;
     }
 
@@ -364,7 +387,10 @@ export class Translator {
     const given = expectObject("fields", step.fields ?? NO_FIELDS);
     if (handler === null && countFields(given) > 0)
       throw new UsageError("fields: the step has no on");
-    const fields = handler === null ? NO_FIELDS : this.#fieldsOf(handler, given);
+    const fields =
+      handler === null ? NO_FIELDS : this.#fieldsOf(handler, given, this.#log.stepFields);
+
+    if (mapping.steps !== undefined) this.#recordParts(step, handler);
 
     const state = step.state ?? undefined;
     if (state !== undefined) this.#recordStateFields(expectObject("state", state));
@@ -399,16 +425,29 @@ export class Translator {
     return nodes.map(({ index }) => index).toSorted((a, b) => a - b);
   }
 
+  /** Records the parts that a mapping has written into a step, even as undefined. */
+  #recordParts(step: LogStep, handler: LogHandler | null): void {
+    const { stepFields } = this.#log;
+    for (const part of OPTIONAL_PARTS) if (part in step) stepFields.see(part, step[part]);
+    if (handler === null) return;
+
+    const see = (part: "from" | "fields" | "partners"): void => {
+      if (part in step) stepFields.see(handler.tag, true).see(part, step[part]);
+    };
+    if (handler.kind === "message") see("from");
+    if (handler.kind === "joint") see("partners");
+    if ((handler.shape as StructShape).fields.length > 0) see("fields");
+  }
+
   #recordStateFields(state: LogFields): void {
-    const { stateFields } = this.#log;
     for (const name in state) {
-      if (stateFields.get(name) === true) continue;
-      const isGiven = state[name] !== undefined;
       // Reject a state field that this node's role does not have, unless its value is undefined.
       // The user's log mapping may return `{ term: line.term, votes: line.votes }` for every role
       // alike.
-      if (isGiven) expectKeys("state", { [name]: null }, this.#stateFields ?? [name]);
-      stateFields.set(name, isGiven);
+      if (state[name] !== undefined && this.#stateFields?.includes(name) === false)
+        expectKeys("state", { [name]: null }, this.#stateFields);
+      const field = this.#log.stateFields.see(name, state[name]);
+      if (!this.#mapFields.includes(name)) field.seeInside(state[name]);
     }
   }
 
@@ -477,9 +516,17 @@ export class Translator {
     return { ...handler, rules: [() => null] };
   }
 
-  #fieldsOf({ kind, tag, shape }: LogHandler, given: LogFields): LogFields {
+  #fieldsOf({ kind, tag, shape }: LogHandler, given: LogFields, use: FieldUse): LogFields {
     const { mapping, names } = this.#setup;
-    return kind === "message" && mapping.shown ? given : convertFields(shape, given, names, tag);
+    if (kind === "message" && mapping.shown) {
+      use.see(tag, true).seeInside(given);
+      return given;
+    }
+
+    // A mapping may give the same fields to all events, so only those of this event are recorded.
+    for (const { name, optional } of (shape as StructShape).fields)
+      if (!optional && name in given) use.see(tag, true).see(name, given[name]);
+    return convertFields(shape, given, names, tag);
   }
 
   /**
@@ -530,7 +577,8 @@ export class Translator {
         `sends: ${unknownTagError(this.#setup, receiver, "message", tag, tags).message}`,
       );
     }
-    const fields = this.#fieldsOf(handler, expectObject("fields", send.fields ?? NO_FIELDS));
+    const given = expectObject("fields", send.fields ?? NO_FIELDS);
+    const fields = this.#fieldsOf(handler, given, this.#log.stepFields.see("sends", true));
     return { to: index, tag, fields };
   }
 }

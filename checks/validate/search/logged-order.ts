@@ -6,6 +6,7 @@
  * move overtakes a move that it depends on, so the result also explains the logs.
  */
 import { getOrCreate } from "../../base/collections.ts";
+import type { Feed } from "../lines/feed.ts";
 import type { Line, NodeLines } from "../lines/line.ts";
 import type { LogSetup } from "../lines/setup.ts";
 import { LogInvariants } from "./invariants.ts";
@@ -21,7 +22,6 @@ interface LineOrder {
 
 const BY_STAMP: LineOrder = { name: "the simulation", keyOf: ({ stamp }) => stamp?.order };
 const BY_TIME: LineOrder = { name: "the timestamps", keyOf: ({ timestamp }) => timestamp };
-const BY_NUMBER: LineOrder = { name: "the lines", keyOf: ({ number }) => number };
 
 interface OrderedViolation {
   readonly order: string;
@@ -35,18 +35,14 @@ export class LoggedOrders {
   #replays: readonly Replay[] | undefined;
 
   /** @param properties the names of the invariants to check; by default all. */
-  constructor(
-    setup: LogSetup,
-    logs: readonly NodeLines[],
-    isOneLog: () => boolean,
-    properties: readonly string[] | undefined,
-  ) {
+  constructor(setup: LogSetup, feed: Feed, properties: readonly string[] | undefined) {
+    const byLines: LineOrder = { name: "the lines", keyOf: (line) => feed.positionOf(line) };
     const orders = (): readonly LineOrder[] => {
-      const areSeveral = (has: (log: NodeLines) => boolean) => logs.filter(has).length > 1;
+      const areSeveral = (has: (log: NodeLines) => boolean) => feed.logs.filter(has).length > 1;
       if (setup.isStamped) return areSeveral((log) => log.hasStamps) ? [BY_STAMP] : [];
       return [
         ...(areSeveral((log) => log.hasTimestamps) ? [BY_TIME] : []),
-        ...(isOneLog() ? [BY_NUMBER] : []),
+        ...(feed.isMerged ? [byLines] : []),
       ];
     };
     // With time, an invariant about several nodes is checked only if the search keeps the order.

@@ -67,9 +67,9 @@ describe("clients", () => {
     expect(await writesWith(2, 1)).not.toEqual(await writesWith(1, 1));
   });
 
-  it("warn of a node that answered nothing", async () => {
+  it("leave a pass open if a node answered nothing", async () => {
     const { report } = await run({ nodes, invoke: without("n1") });
-    expect(report.warnings).toEqual(["no call to n1 succeeded"]);
+    expect(report.refused).toMatchObject([{ kind: "silent-node", conclusion: "incomplete" }]);
   });
 });
 

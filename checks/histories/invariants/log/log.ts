@@ -5,6 +5,7 @@ import type { Operation } from "../../linearizability/history.ts";
 import {
   type InvariantChecker,
   failedWriteOf,
+  checkEveryReplicaIsRead,
   checkFinalMarks,
   valueExcerpt,
 } from "../findings.ts";
@@ -24,7 +25,10 @@ export const logChecker: InvariantChecker<LogAnomaly> = {
   vacuity: "no poll returned a message",
   check(operations, findings, options) {
     const isMarked = checkFinalMarks(operations, findings, options);
-    const finalStart = isMarked ? lastFinalStart([...operations, ...(options.failed ?? [])]) : null;
+    const calls = [...operations, ...(options.failed ?? [])];
+    const finalStart = isMarked ? lastFinalStart(calls) : null;
+    const finals = operations.filter(({ isFinal, end }) => isFinal && end !== null);
+    checkEveryReplicaIsRead(calls, finals, findings);
     const failedSend = failedWriteOf(options);
     for (const partition of logPartitions(operations)) {
       const entries = contentsOf({ partition, findings });
