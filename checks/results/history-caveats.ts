@@ -42,6 +42,12 @@ const OF_CALLS = {
     "if they fail only when the value differs, add --failed-cas observed",
   ]),
 
+  "no-sessions": vacuous((doing: string) => [
+    `sessions would have kept the guarantee (no client ${doing})`,
+    `no client ${doing}, so the guarantee was not tested`,
+    "give all calls of one session the same client",
+  ]),
+
   "last-read-as-final": bound(() => ["all replicas agree with the last read"]),
   "no-final-read": open((writes: string, nodes: string = "") => [
     nodes === ""

@@ -63,8 +63,11 @@ export default logMapping(twoPhaseCommit, {
         return before === undefined
           ? [{ on: "Prepare", from: "coordinator" }, { on: "VoteYes" }]
           : [{ state: { phase: "prepared" } }];
-      case "TMRcvPrepared":
-        return [{ on: "Yes", from: participant(line.tmPrepared?.[0]?.args[0]) }];
+      case "TMRcvPrepared": {
+        // A log without variables does not say whose vote it is.
+        const from = participant(line.tmPrepared?.[0]?.args[0]);
+        return [from === undefined ? { on: "Yes" } : { on: "Yes", from }];
+      }
       case "TMCommit":
         // The model's coordinator has committed with the last vote.
         return [{ state: { phase: "committed" } }];

@@ -59,7 +59,7 @@ describe("linearize", () => {
     );
     write(folder, "initial.jsonl", ...reads("ann", 5));
     expect((await run("initial.jsonl")).status).toBe(1);
-    expect((await run("initial.jsonl", "--initial", "5")).status).toBe(0);
+    expect((await run("initial.jsonl", "--initial", "5", "--accepts", "no-writes")).status).toBe(0);
     expect((await run("initial.jsonl", "--object", "counter")).out).toContain("(counter, 1 call");
   });
 

@@ -45,7 +45,12 @@ describe("a linearizable history", () => {
       ["get", "[1 nil]", '[1 ""]'],
       ["append", '[1 "a"]'],
     ],
-    ["a transaction", {}, ["initial value is 0"], ["txn", "[[:r 1 nil]]", "[[:r 1 0]]"]],
+    [
+      "a transaction",
+      {},
+      ["initial value is 0"],
+      ["txn", "[[:r 1 nil] [:w 1 1]]", "[[:r 1 0] [:w 1 1]]"],
+    ],
     ["a lost write", {}, ["a read of nil says nothing"], ["write", "1"], ["read", "nil"]],
     ["a read of nil that passes either way", {}, [], ["read", "nil"], ["write", "1"]],
     [
@@ -123,7 +128,7 @@ describe("a possible isolation level", () => {
     [
       { level: "strict-serializable" },
       ["real time"],
-      [...invoked("x+1"), operation("x=", "ok", 1)],
+      [...invoked("x+1"), operation("x=1", "ok", 1)],
     ],
   ])("with %j assumes %j", (options, parts, history) => {
     const { verdict, assumptions } = transactions(history, options);

@@ -127,6 +127,21 @@ describe("a history in the native format", () => {
     expect(await check(jsonLines(...calls.flat()))).toEqual(["yes", ...kinds]);
   });
 
+  it.each(["read-your-writes", "monotonic-reads", "monotonic-writes", "sequential"] as const)(
+    "tests %s only with a client that makes several calls",
+    async (guarantee) => {
+      const kindsWith = async (...clients: string[]) => {
+        const calls = clients.flatMap((client, at) =>
+          at === 0 ? call(WRITE, null, client) : call(READ, 1, client),
+        );
+        const history = readHistory(jsonLines(...calls));
+        return kindsOf(await checkHistory(history.operations, { ...history, guarantee }));
+      };
+      expect(await kindsWith("a", "b", "c")).toEqual(["no-sessions"]);
+      expect(await kindsWith("a", "a", "a")).toEqual([]);
+    },
+  );
+
   it("may number its nodes", async () => {
     const text = jsonLines(
       ...call({ do: "add", value: 1 }, null),
@@ -321,7 +336,7 @@ describe("transactions", () => {
     [{}, ["no-reads"], committed("x<1")],
     [{}, ["no-writes"], committed("x<1 x>1", "y>")],
     [{}, ["unwritten-value"], committed("x<1", "x>7")],
-    [{ initial: 7 }, [], committed("x<1", "x>7")],
+    [{ initial: 7 }, [], committed("x<1", "x>7", "x>1")],
     [{}, ["unrecorded-writes"], committed("x>1")],
     [SNAPSHOTS, [], committed("x> y<1", "y> x<1", ...PADDING)],
     [SNAPSHOTS, ["unordered-writes"], committed(...UNORDERED, ...PADDING)],
@@ -334,7 +349,7 @@ describe("transactions", () => {
     [
       { level: "strict-serializable" },
       ["no-invocations"],
-      [...invoked("x+1"), operation("x=", "ok", 1)],
+      [...invoked("x+1"), operation("x=1", "ok", 1)],
     ],
   ])("with %j leave open %j, until that is accepted", (options, kinds, history) => {
     const report = transactions(history, options);

@@ -91,7 +91,7 @@ const caveatsOf = (analysis: Analysis, level: Level): readonly HistoryCaveat[] =
   return [
     ...findings.caveatsAt(level),
     !history.hasReads && historyCaveat("no-reads"),
-    history.hasReads && !history.readsAnothersWrite() && historyCaveat("no-writes"),
+    history.hasReads && !showsWrites(analysis) && historyCaveat("no-writes"),
     skipped.length > 0 && historyCaveat("skipped-calls", listed(skipped)),
     history.altered > 0 && historyCaveat("altered-steps"),
     order === "real-time" && lacks(history.starts) && historyCaveat("no-invocations"),
@@ -101,6 +101,14 @@ const caveatsOf = (analysis: Analysis, level: Level): readonly HistoryCaveat[] =
       .map((warning) => historyCaveat("file-guess", warning)),
   ].filter((caveat) => caveat !== false);
 };
+
+/**
+ * Whether the reads show that writes take effect. Write skew without any worse anomaly counts too:
+ * its reads miss only writes that they may miss, whereas a database that forgets writes loses updates.
+ */
+const showsWrites = ({ history, findings }: Analysis): boolean =>
+  history.readsAnothersWrite() ||
+  (findings.excludes("serializable") && !findings.excludes("snapshot-isolation"));
 
 const anomalyOf = (finding: TxnFinding, history: TxnHistory): Anomaly => {
   const { name, transactions, why, cycle } = finding;

@@ -6,6 +6,8 @@ import { isPlainObject } from "../../model/schema/shape.ts";
 
 /** An object with more names than this is a map, and further names are not recorded. */
 const MAX_NAMES = 64;
+/** A log may nest its values deeply enough to overflow the stack. */
+const MAX_DEPTH = 6;
 
 export class FieldUse {
   #isGiven = false;
@@ -19,14 +21,14 @@ export class FieldUse {
     return field;
   }
 
-  /** Records the fields of an object at any depth. The items of a list share one record. */
-  seeInside(value: unknown): void {
-    if (typeof value !== "object") return;
-    if (Array.isArray(value)) for (const item of value) this.seeInside(item);
+  /** Records the fields of an object, and of those inside it. The items of a list share one record. */
+  seeInside(value: unknown, depth = 0): void {
+    if (typeof value !== "object" || depth > MAX_DEPTH) return;
+    if (Array.isArray(value)) for (const item of value) this.seeInside(item, depth + 1);
     else if (isPlainObject(value))
       for (const name in value)
         if (this.#fields.size < MAX_NAMES || this.#fields.has(name))
-          this.see(name, value[name]).seeInside(value[name]);
+          this.see(name, value[name]).seeInside(value[name], depth + 1);
   }
 
   /** The names of the fields that have had a value. */

@@ -41,7 +41,10 @@ describe("levels", () => {
   });
 
   it("say which order a history does not record", () => {
-    const history = [{ type: "ok", value: [["r", "x", []]] }];
+    const history = [
+      { type: "ok", value: [["append", "x", 1]] },
+      { type: "ok", value: [["r", "x", [1]]] },
+    ];
     const assumedAt = (level: string) =>
       transactions(history, { level: parseLevel(level) }).assumptions;
     expect(assumedAt("serializable")).toBeUndefined();
@@ -80,7 +83,9 @@ describe("levels", () => {
 
   it("are left open if a completion omits a step of its invocation", () => {
     const history = [operation("x+1 y=", "invoke"), operation("y="), ...inTurn("x=")];
-    expect(transactions(history).refused).toMatchObject([{ kind: "altered-steps" }]);
+    expect(transactions(history).refused).toContainEqual(
+      expect.objectContaining({ kind: "altered-steps" }),
+    );
   });
 
   it("have Elle's names too, and its other models are called unsupported", () => {

@@ -15,8 +15,8 @@ describe("under random faults, a model explains the traces of", () => {
   it.each(Object.keys(SUBJECTS) as Name[])("%s", async (name) => {
     for (let seed = 0; seed < runs({ usual: name === "pbft" ? 1 : 3, nightly: 100 }); seed++) {
       const { lines, failure, validate } = await runOf(SUBJECTS[name], seed);
-      const { verdict, rejection, lines: counts } = await validate();
-      expect({ seed, failure, verdict, rejection, lines: counts.explained }).toEqual({
+      const { verdict, refused, rejection, lines: counts } = await validate();
+      expect({ seed, failure, verdict, refused, rejection, lines: counts.explained }).toEqual({
         seed,
         failure: null,
         verdict: "explained",

@@ -17,8 +17,8 @@ describe("raft-open explains the traces of", () => {
   ])("%s", async (_, options, schedule) => {
     for (let seed = 0; seed < runs({ usual: 2, nightly: 100 }); seed++) {
       const { texts, failure } = runOf(raft(options), seed, schedule);
-      const { verdict, rejection, lines } = await validated(parsed(texts));
-      expect({ seed, failure, verdict, rejection, lines: lines.explained }).toEqual({
+      const { verdict, refused, rejection, lines } = await validated(parsed(texts));
+      expect({ seed, failure, verdict, refused, rejection, lines: lines.explained }).toEqual({
         seed,
         failure: null,
         verdict: "explained",

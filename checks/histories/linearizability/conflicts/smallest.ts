@@ -36,7 +36,27 @@ export const smallestConflict = async (
 
   const first = refuted.conflict ?? (await firstConflict(part, refuted, spec, budget));
   const shown = await addSourceWrites(first, part, budget);
-  return findMinimum(subsets, new Set(shown), new StepBudget(limits, steps));
+  const minimum = await findMinimum(subsets, new Set(shown), new StepBudget(limits, steps));
+  return { ...minimum, conflict: withRival(minimum.conflict!, parts) };
+};
+
+/**
+ * If two increments return the same value, either is a conflict alone, since the other's response
+ * rules out every order. But a reader needs to see both.
+ */
+const withRival = (
+  conflict: readonly Operation[],
+  parts: readonly (readonly Operation[])[],
+): readonly Operation[] => {
+  const [only] = conflict;
+  if (conflict.length !== 1 || only!.call.do !== "increment") return conflict;
+  const isRival = (other: Operation): boolean =>
+    other !== only &&
+    other.call.do === "increment" &&
+    other.key === only!.key &&
+    other.answer === only!.answer;
+  const rival = parts.flat().find(isRival);
+  return rival === undefined ? conflict : byInvocation([only!, rival]);
 };
 
 /**

@@ -171,9 +171,7 @@ const supportIn = (
     const isByValue =
       (object === "register" || object === "store") &&
       !part.some(({ call }) => call.do === "increment");
-    return isByValue
-      ? registerSupport(part, initial, writersOf)
-      : genericSupport(part, object === "counter");
+    return isByValue ? registerSupport(part, initial, writersOf) : genericSupport(part);
   });
 
 const registerSupport = (
@@ -228,10 +226,9 @@ const lockSupport = (part: readonly Operation[]): GroupsOf => {
 
 /**
  * The fallback when dependencies cannot be narrowed down: any state-changing operation may explain
- * any response. A counter's `add` that returns nothing depends on no operation.
+ * any response. A counter's `add` returns nothing, so it depends on no operation.
  */
-const genericSupport = (part: readonly Operation[], isCounter: boolean): GroupsOf => {
+const genericSupport = (part: readonly Operation[]): GroupsOf => {
   const changes = part.filter((operation) => !isReadOnly(operation));
-  return ({ call, answer = null }) =>
-    isCounter && call.do === "add" && answer === null ? [] : [changes];
+  return ({ call }) => (call.do === "add" ? [] : [changes]);
 };
