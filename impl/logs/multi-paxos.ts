@@ -82,12 +82,12 @@ function* raiseBallot({ input, view, sends = [] }: Line): Generator<LogStep> {
     if (message.kind === "prepare")
       return yield { on: "Campaign", fields: { ballot: message.ballot, first: message.first } };
     if (message.kind !== "promise" || received?.kind !== "prepare") continue;
-    const accepted = message.hasMore ? undefined : proposalsOf(message.accepted);
+    const whole = message.hasMore ? {} : { accepted: proposalsOf(message.accepted) };
     return yield {
       on: "Prepare",
       from: to[0],
       fields: { ballot: received.ballot, first: received.first },
-      sends: [{ to: to[0]!, tag: "Promise", fields: { ballot: message.ballot, accepted } }],
+      sends: [{ to: to[0]!, tag: "Promise", fields: { ballot: message.ballot, ...whole } }],
     };
   }
   yield { on: "StepDown", fields: { ballot } };

@@ -169,5 +169,5 @@ const reconfigure = ({ conf, prop }: Event): LogStep => {
     if (action === "AddNewServer") voters.add(nid);
     else voters.delete(nid);
   voters.delete("0");
-  return { on: "Reconfigure", fields: { voters, joint: changes.length > 1 || undefined } };
+  return { on: "Reconfigure", fields: { voters, ...(changes.length > 1 && { joint: true }) } };
 };

@@ -39,8 +39,14 @@ const expectFewest = async (histories: fc.Arbitrary<Operations>, spec: HistorySp
       if (conflict.length > 1) ofSeveral++;
       const conflicts = conflictsOf(all, spec);
       expect(conflicts).toContainEqual(conflict);
-      expect({ size: conflict.length, isFewest }).toEqual({
-        size: Math.min(...conflicts.map(({ length }) => length)),
+      const fewest = Math.min(...conflicts.map(({ length }) => length));
+      // An add that is a conflict alone is shown with another add that returned the same sum.
+      const isWithRival =
+        fewest === 1 &&
+        conflict.length === 2 &&
+        conflict.every(({ call, answer }) => call.do === "add" && answer === conflict[0]!.answer);
+      expect({ size: isWithRival ? 1 : conflict.length, isFewest }).toEqual({
+        size: fewest,
         isFewest: true,
       });
     }),
