@@ -1,4 +1,5 @@
 /** The caveats of a pass of `linearize` or `transactions`, each with its class and its words. */
+import { listed } from "../base/text.ts";
 import { acceptableKindsOf, refusalsUnlessAccepted } from "./accepts-option.ts";
 import { bound, type Caveat, type CaveatKind, open, vacuous } from "./caveats.ts";
 
@@ -49,13 +50,14 @@ const OF_CALLS = {
   ]),
 
   "last-read-as-final": bound(() => ["all replicas agree with the last read"]),
-  "no-final-read": open((writes: string, nodes: string = "") => [
-    nodes === ""
-      ? `the ${writes} that no final read followed are not lost`
-      : `no ${writes} were lost on ${nodes}`,
-    `no final read shows whether some ${writes} were lost${nodes && ` on ${nodes}`}`,
-    FINAL_READS,
-  ]),
+  "no-final-read": open((writes: string, ...nodes: string[]) => {
+    const where = nodes.length === 0 ? "" : ` on ${listed(nodes, "or")}`;
+    return [
+      `the ${writes} that no final read followed${where} are not lost`,
+      `no final read shows whether some ${writes} were lost${where}`,
+      FINAL_READS,
+    ];
+  }),
   "replicas-differ": open((reads: string) => [
     `the replicas whose ${reads} differ will still converge`,
     `the replicas' ${reads} differ`,

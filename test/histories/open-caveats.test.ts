@@ -94,13 +94,13 @@ describe("a failed compare-and-set", () => {
   });
 });
 
-it.each<Op>([
+it.each([
   ["write", "1"],
   ["write", "[7 1]"],
   ["enqueue", "1"],
   ["txn", "[[:w :x 1]]"],
-])("a history whose only call is %s %s tests nothing", async (...op) => {
-  expect(await check(edn(op))).toEqual(["yes", "no-reads"]);
+])("a history whose only call is %s %s tests nothing", async (name, value) => {
+  expect(await check(edn([name, value]))).toEqual(["yes", "no-reads"]);
 });
 
 describe("a history in the native format", () => {

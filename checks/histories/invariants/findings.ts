@@ -3,7 +3,7 @@
  * verdict, looking up failed writes, and identifying final reads.
  */
 import { getOrCreate } from "../../base/collections.ts";
-import { counted, listed, truncated } from "../../base/text.ts";
+import { counted, truncated } from "../../base/text.ts";
 import { type HistoryCaveat, historyCaveat } from "../../results/history-caveats.ts";
 import type { HistoryAnomaly } from "../../results/linearize-report.ts";
 import type { Json } from "../../results/trace.ts";
@@ -162,5 +162,5 @@ export const checkEveryReplicaIsRead = <Name extends string>(
     if (call.node !== undefined || call.isFinal) unread.add(replicaOf(call));
   for (const read of closing) unread.delete(replicaOf(read));
   if (closing.length > 0 && unread.size > 0)
-    findings.assume(historyCaveat("no-final-read", "writes", listed([...unread], "or")));
+    findings.assume(historyCaveat("no-final-read", "writes", ...unread));
 };
