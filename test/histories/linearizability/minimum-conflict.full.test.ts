@@ -40,11 +40,11 @@ const expectFewest = async (histories: fc.Arbitrary<Operations>, spec: HistorySp
       const conflicts = conflictsOf(all, spec);
       expect(conflicts).toContainEqual(conflict);
       const fewest = Math.min(...conflicts.map(({ length }) => length));
-      // An add that is a conflict alone is shown with another add that returned the same sum.
+      // An increment that is a conflict alone is shown with another that returned the same sum.
       const isWithRival =
         fewest === 1 &&
         conflict.length === 2 &&
-        conflict.every(({ call, answer }) => call.do === "add" && answer === conflict[0]!.answer);
+        conflict.every(({ call, answer }) => call.do !== "read" && answer === conflict[0]!.answer);
       expect({ size: isWithRival ? 1 : conflict.length, isFewest }).toEqual({
         size: fewest,
         isFewest: true,
