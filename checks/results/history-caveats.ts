@@ -1,4 +1,5 @@
 /** The caveats of a pass of `linearize` or `transactions`, each with its class and its words. */
+import { listed } from "../base/text.ts";
 import { acceptableKindsOf, refusalsUnlessAccepted } from "./accepts-option.ts";
 import { bound, type Caveat, type CaveatKind, open, vacuous } from "./caveats.ts";
 
@@ -15,6 +16,11 @@ const OF_ANY_HISTORY = {
     "reads would have shown no anomaly (there are none)",
     "it has no successful read that could show a violation",
     "record calls that read",
+  ]),
+  "no-writes": vacuous(() => [
+    "writes would have been kept (the history shows none)",
+    "it shows no write that has taken effect",
+    "record writes that succeed, and then read them",
   ]),
   "file-guess": open((warning: string) => [
     `the warning hides no violation (line ${warning})`,
@@ -37,12 +43,21 @@ const OF_CALLS = {
     "if they fail only when the value differs, add --failed-cas observed",
   ]),
 
-  "last-read-as-final": bound(() => ["all replicas agree with the last read"]),
-  "no-final-read": open((writes: string) => [
-    `the ${writes} that no final read followed are not lost`,
-    `no final read shows whether some ${writes} were lost`,
-    FINAL_READS,
+  "no-sessions": vacuous((doing: string) => [
+    `sessions would have kept the guarantee (no client ${doing})`,
+    `no client ${doing}, so the guarantee was not tested`,
+    "give all calls of one session the same client",
   ]),
+
+  "last-read-as-final": bound(() => ["all replicas agree with the last read"]),
+  "no-final-read": open((writes: string, ...nodes: string[]) => {
+    const where = nodes.length === 0 ? "" : ` on ${listed(nodes, "or")}`;
+    return [
+      `the ${writes} that no final read followed${where} are not lost`,
+      `no final read shows whether some ${writes} were lost${where}`,
+      FINAL_READS,
+    ];
+  }),
   "replicas-differ": open((reads: string) => [
     `the replicas whose ${reads} differ will still converge`,
     `the replicas' ${reads} differ`,
@@ -81,6 +96,7 @@ const OF_CALLS = {
 } satisfies Table;
 
 const OF_TRANSACTIONS = {
+  "skipped-calls": bound((calls: string) => [`skipping ${calls} hides no anomaly`]),
   "unread-appends": open(() => [
     "the appends that nobody read can be ordered",
     "no valid order was found for the appends that nobody read",
