@@ -13,14 +13,16 @@ const tabs = (faults: WorldFaults) =>
           const { BroadcastChannel, createLeaderElection } =
             await host.import<typeof import("broadcast-channel")>("broadcast-channel");
           const channel = new BroadcastChannel("tabs", { type: "native" });
-          await createLeaderElection(channel).awaitLeadership();
-          host.note("leads");
-          leaders.add(name);
+          // All tabs but one wait for ever, so the host's function does not await this.
+          void createLeaderElection(channel)
+            .awaitLeadership()
+            .then(() => {
+              host.note("leads");
+              leaders.add(name);
+            });
         });
       w.always("one leader", () => leaders.size <= 1);
       w.sometimes("a tab leads", () => leaders.size === 1);
-      // The other tabs wait for ever, so the world says what must happen instead.
-      w.eventually("some tab leads", () => leaders.size > 0);
     },
     { faults, duration: 1_000 },
   );

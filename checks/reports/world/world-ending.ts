@@ -116,7 +116,9 @@ const partsOf = (report: WorldReport, caller: WorldCaller): Parts => {
 const violationParts = (report: WorldReport): Parts => {
   const { property, search, failures, schedule, reason, counterexample, races } = report;
   const number = grouped(failures?.[0]?.firstRun ?? search.runs);
-  const run = search.replayed === null ? `run ${number}` : "the replayed run";
+  // A prolonged run repeats an earlier one, and has no number.
+  const found = /; until \d/.test(schedule?.token ?? "") ? "a prolonged run" : `run ${number}`;
+  const run = search.replayed === null ? found : "the replayed run";
   const failure =
     property === NO_UNCAUGHT_ERROR ? "has an uncaught error" : `violates "${property}"`;
   const [before, after] = [schedule?.before ?? 0, schedule?.deviations.length ?? 0];

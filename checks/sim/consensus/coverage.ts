@@ -118,9 +118,20 @@ export const untestedAssumptions = (
 ): WorldAssumption[] => [
   ...(settings.progress === "none" ? [] : untestedOutages(marks)),
   ...(settings.contract === "log" ? untestedFeatures(marks) : []),
+  ...unreadResults(marks),
   ...(marks.has("transfer") ? [{ kind: "unchecked-transfers" } as const] : []),
   ...(marks.has(MEMBERSHIP_REQUEST) ? untestedChanges(settings, marks, minVoters) : []),
 ];
+
+/** Counts the promises of an operation that resolve to an object, a number or a text. */
+export const unreadTally = (operation: string) => `unread ${operation}` as const;
+
+/** Such a result may stand for a commit or for a refusal, unless the operation also gives `true`. */
+const unreadResults = (marks: Marks): WorldAssumption[] =>
+  (["propose", "addMember", "removeMember", "addLearner", "changeMembers"] as const)
+    .filter((operation) => marks.has(unreadTally(operation)))
+    .filter((name) => !marks.has(name === "propose" ? "acknowledgement" : confirmedTally(name)))
+    .map((operation) => ({ kind: "unread-results", operation }));
 
 const untestedOutages = (marks: Marks): WorldAssumption[] => {
   const unseen = LASTING_FAULTS.filter((fault) => !marks.has(outageTalliesOf(fault).all));

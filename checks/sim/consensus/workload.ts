@@ -13,7 +13,7 @@ import type { Incarnation, Run } from "../kernel/interfaces.ts";
 import { mark, MEMBERSHIP_REQUEST, tally } from "../kernel/marks.ts";
 import type { ObservedNode } from "../world/consensus-state.ts";
 import type { AgreedLog } from "./agreed-log.ts";
-import { NO_LEADER } from "./coverage.ts";
+import { NO_LEADER, unreadTally } from "./coverage.ts";
 import { isLeading } from "./leaders.ts";
 import type { MemberChange, MemberChanges, MemberOperations } from "./membership.ts";
 import type { Replica } from "./options.ts";
@@ -299,7 +299,9 @@ export class LogClients {
   ): void {
     // A `true` that is returned at once means "accepted" in most libraries, and not "committed".
     const onResult = (result: unknown, isDirect: boolean): void => {
-      if (result === true && !isDirect) onCommit();
+      if (isDirect) return;
+      if (result === true) onCommit();
+      else if (result || result === 0) tally(this.#run, unreadTally(name));
     };
     const { replica } = running;
     const perform = (): unknown => replica[name] && Reflect.apply(replica[name], replica, args);

@@ -150,7 +150,7 @@ export class System {
     this.#assertFits(start + bytes.length);
     this.incarnation.run.mixData(bytes);
     inode.write(start, bytes);
-    inode.touch(this.#now());
+    this.volume.touch(inode, this.#now());
     if (flags & (O_SYNC | O_DSYNC)) inode.sync();
     if (position === null) file.position = start + bytes.length;
     return bytes.length;
@@ -358,7 +358,7 @@ export class System {
   #resize(file: File, size: number): void {
     this.#assertFits(size);
     file.truncate(size);
-    file.touch(this.#now());
+    this.volume.touch(file, this.#now());
   }
 
   #assertFits(size: number): void {

@@ -24,6 +24,8 @@ export interface PathPlace {
 export class Volume implements Disk, Storage {
   readonly root: Directory;
   readonly cwd: string = "/";
+  /** These are called after each change of a file's contents or of a directory's entries. */
+  readonly onChange = new Set<(changed: Inode) => void>();
   readonly #run: Run;
   /** The directories that may have unsynced changes, including directories that were removed. */
   readonly #edited = new Set<Directory>();
@@ -70,7 +72,16 @@ export class Volume implements Disk, Storage {
 
   edit(edits: readonly DirectoryEdit[], now: number): void {
     Directory.edit(edits, now);
-    for (const [directory] of edits) this.#edited.add(directory);
+    for (const [directory] of edits) {
+      this.#edited.add(directory);
+      for (const listener of this.onChange) listener(directory);
+    }
+  }
+
+  /** Notes that the contents of a file have changed. */
+  touch(file: File, now: number): void {
+    file.touch(now);
+    for (const listener of this.onChange) listener(file);
   }
 
   /** Adds a directory entry that is durable at once, for the initial contents of the disk. */

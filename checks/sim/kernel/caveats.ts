@@ -32,6 +32,10 @@ const ASSUMPTIONS = {
     `no violation needs more than the ${grouped(made)} of ${grouped(planned)} runs for which there was time`,
     "raise `timeBudget` for the rest",
   ]),
+  "running-hosts": bound(({ hosts }: Texts<"hosts">) => [
+    `nothing fails later in the function of ${listed(hosts, "or")}, which the end of each run has cut off`,
+    "if it is meant to return, raise `duration`",
+  ]),
   "single-host-sides": bound(() => [
     "a partition isolates only one host",
     "to try larger groups, list the budget's `sides`",
@@ -113,6 +117,10 @@ const ASSUMPTIONS = {
   "silent-watchers": bound(
     ({ host }: Text<"host">) => `no file changes that ${host} watches: its watchers never fire`,
   ),
+  "missed-change": open(({ host, path }: Text<"host" | "path">) => [
+    `${host} need not react when ${path} changes, as it did: its watchers never fire`,
+    "to test its reaction, call that from the world",
+  ]),
   "ordered-directory": bound(() => "the changes to a directory reach the disk in order"),
   "no-disk-interleaving": bound(
     () => "no other host uses the disk between the synchronous calls of one step",
@@ -237,6 +245,10 @@ const ASSUMPTIONS = {
     ({ operation }: Text<"operation">) =>
       `the errors that \`${operation}\` threw are refusals, and not bugs`,
   ),
+  "unread-results": open(({ operation }: Text<"operation">) => [
+    `the results of \`${operation}\` tell no client of a commit, since none of them is \`true\``,
+    "resolve to `true` for a commit, and otherwise to `false`",
+  ]),
   "lost-quorum": bound(() => "the cluster need not recover while too many nodes stay down"),
   "no-power-loss": bound(() => [
     "a crash loses no write to a file, even without fsync",
@@ -371,6 +383,9 @@ const ASSUMPTIONS = {
       `the exact times and random values in ${listed(columns)} do not matter`,
   ),
   "request-tally": bound(({ part }: Text<"part">) => `${part} only keeps track of requests`),
+  "cached-keys": bound(
+    ({ table }: Text<"table">) => `${table} is a cache, whose entries may be missing`,
+  ),
   "uncompared-values": open(({ part }: Text<"part">) => [
     `no race shows in ${part}, which could not be compared with the serial orders`,
     `if none can, give w.races the option ignore: [${JSON.stringify(part)}]`,
@@ -432,7 +447,7 @@ const WARNINGS = {
   ]),
   "hung-host": open(({ host, token }: Text<"host" | "token">) => [
     `${host} hangs in the run "${token}"`,
-    "replay that run, or state with w.eventually what must happen",
+    "replay that run, or if it may wait for ever, do not await that",
   ]),
   "unreached-timer": open(({ host, ms }: Text<"host"> & Amount<"ms">) => [
     `a run ends before ${host}'s timer of ${grouped(ms)} ms fires`,

@@ -2,6 +2,7 @@
 import { callAsMain, within } from "./context.ts";
 import { KernelIncarnation } from "./incarnation.ts";
 import type { Death, Incarnation, Machine, SimEvent } from "./interfaces.ts";
+import { failDespiteCatch, isFailedAssertion } from "./late-failures.ts";
 import { LATENCY } from "./time.ts";
 
 /** Thrown to stop a process in the middle of a step. It never counts as an uncaught error. */
@@ -22,7 +23,11 @@ export const boot = (machine: Machine, delay: number): void => {
     if (incarnation.isAlive) machine.hasFinished = true;
   };
   const label = (): string => (incarnation.number === 0 ? "starts" : "restarts");
-  const fail = (error: unknown): void => raise(incarnation, error, true);
+  const fail = (error: unknown): void => {
+    // The rest of the function is not tested, even if a listener of `process` handles the error.
+    failDespiteCatch(incarnation, error);
+    raise(incarnation, error, true);
+  };
   const begin = (): void => callAsMain(() => void start().catch(fail));
 
   incarnation.schedule(delay, { kind: "start", phase: "close", label, run: begin });
@@ -36,6 +41,7 @@ export const startLatency = ({ run, name }: Machine): number =>
 /** Handles an exception or a rejection that the code of a simulated process did not catch. */
 export const raise = (incarnation: Incarnation, error: unknown, isRejection: boolean): void => {
   if (!incarnation.isAlive) return;
+  if (isFailedAssertion(error)) failDespiteCatch(incarnation, error);
 
   try {
     if (within(incarnation, () => incarnation.handleUncaught?.(error, isRejection)) === true)

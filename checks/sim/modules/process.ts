@@ -10,7 +10,7 @@ import { parseEnv } from "node:util";
 import { createOutputStream } from "../builtins/console.ts";
 import { replacementAdvice } from "../builtins/refusing.ts";
 import { fsModule } from "../disk/fs-module.ts";
-import { setExitStatus } from "../kernel/failed-exits.ts";
+import { setExitStatus } from "../kernel/late-failures.ts";
 import { kill, Killed } from "../kernel/lifecycle.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { createLoadError, tryReportLoadError, Unloadable } from "./load-error.ts";

@@ -101,6 +101,8 @@ export const emptyCounts = () => ({
   started: new Set<string>(),
   /** The hosts whose main function returned in some run. */
   finished: new Set<string>(),
+  /** The hosts whose main function returned in a prolonged run. */
+  finishedLate: new Set<string>(),
   /** The hosts that had more than one process in some run. */
   restarted: new Set<string>(),
   /** The hosts whose main function waits for ever in some run, each with the first such token. */

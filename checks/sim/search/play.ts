@@ -4,7 +4,6 @@
  * they pass for the choices.
  */
 import type { Cancellation } from "../../base/pacer.ts";
-import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import { contractOf } from "../consensus/consensus.ts";
 import { ContractRun } from "../consensus/contract.ts";
 import { LINEARIZABLE_READS } from "../consensus/violations.ts";
@@ -19,9 +18,9 @@ import {
 import { CONSENSUS_TOKEN_VERSION, WORLD_TOKEN_VERSION } from "../kernel/compatibility.ts";
 import { enter } from "../kernel/context.ts";
 import { drive } from "../kernel/driver.ts";
-import { tryRaiseFailedExit } from "../kernel/failed-exits.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { Run } from "../kernel/interfaces.ts";
+import { raiseLateFailure } from "../kernel/late-failures.ts";
 import { RunLog } from "../kernel/log.ts";
 import { KernelRun } from "../kernel/run.ts";
 import { type Monitor, Scheduler } from "../kernel/scheduler.ts";
@@ -219,9 +218,12 @@ const playUnjudged = async (
     if (stage.history.result?.verdict === "unknown") cancellation = stopped();
   }
   if (isComplete && cancellation === null) violated ??= await stage.logs.check();
-  if (isComplete && cancellation === null && violated === null && tryRaiseFailedExit(run))
-    violated = NO_UNCAUGHT_ERROR;
   if (endsInUnwantedTimeout(run)) run.assume({ kind: "no-connect-timeout" }, "pass");
+  if (isComplete && cancellation === null && violated === null) {
+    const late = raiseLateFailure(run, (name) => skipped.has(name));
+    if (late !== null) recording?.endAt(late);
+    violated = late?.property ?? null;
+  }
 
   // A failure may leave a state in which a property throws, or the hosts never come to rest.
   if (
@@ -259,6 +261,7 @@ const monitorOf = (stage: Stage): Monitor => ({
     if (stage.consensus?.isOver) stage.properties.skipped.trySkip(LINEARIZABLE_READS);
     return !stage.isOver;
   },
+  checkUntil: (time) => stage.properties.checkUntil(time),
   checkLiveness: (isFinal) => stage.properties.checkLiveness(isFinal),
   isBusy: () => stage.races?.isDone === false,
   waitingSince: () => stage.consensus?.waitingSince ?? 0,

@@ -35,7 +35,7 @@ export const prolongCutRuns = async (
 
 const addHosts = (totals: RunCounts, { lastDue }: CutRun, result: RunResult): void => {
   const { run, stage, schedule } = result;
-  for (const { name, hasFinished } of stage.hosts) if (hasFinished) totals.finished.add(name);
+  for (const { name, hasFinished } of stage.hosts) if (hasFinished) totals.finishedLate.add(name);
 
   // The limit on steps may have ended the run before a timeout that would resume the host.
   if (run.now < lastDue) return;
@@ -45,9 +45,9 @@ const addHosts = (totals: RunCounts, { lastDue }: CutRun, result: RunResult): vo
       totals.busyForEver.set(name, tokenOf(schedule));
 };
 
-/** Users who set no `duration` expect every timer to fire that keeps its process alive. */
+/** Users who set no `duration` expect every timer to fire, even after `unref`. */
 const addUnreachedTimers = (totals: RunCounts, { end }: CutRun, { run }: RunResult): void => {
   for (const { task, since, machine } of pendingTimersIn(run))
-    if (since <= end && task.hasRef() && task._idleTimeout > end)
+    if (since <= end && task._idleTimeout > end)
       addWarning(totals, { kind: "unreached-timer", host: machine!.name, ms: task._idleTimeout });
 };

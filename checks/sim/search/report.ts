@@ -28,7 +28,7 @@ import type { RunResult, Subject } from "./play.ts";
 import { raceAssumptions, racesOf } from "./race-report.ts";
 import { type SharedCode, sharedCodeAssumptions } from "./shared-code.ts";
 import { unsetFieldsOf } from "./unset-fields.ts";
-import { budgetedFaults, warningsOf } from "./vacuity.ts";
+import { budgetedFaults, runningHostAssumptions, warningsOf } from "./vacuity.ts";
 
 export interface SearchResult {
   readonly subject: Subject;
@@ -250,6 +250,7 @@ const assumptionsOfSearch = (
     ]),
     ...baseline.stage.servers.flatMap(({ assumptions }) => assumptions),
     ...untested,
+    ...(isPass && search.replayed === null ? runningHostAssumptions(totals, baseline) : []),
     ...(isPass ? unspentBudgetAssumptions(search.budgets ?? []) : []),
   ];
 };

@@ -19,10 +19,23 @@ import type { World } from "../world/world.ts";
 import { statefulModulesOf } from "./module-state.ts";
 import type { RunResult } from "./play.ts";
 
+interface SharedInstance {
+  readonly file: string;
+  readonly hosts: Set<string>;
+}
+
+/** How a function is named where it is used, and the object with state on which it is called. */
+interface Use {
+  readonly name: string;
+  readonly instance?: object;
+}
+
 export interface SharedCode {
   readonly worldFile: string;
   /** The hosts that use each file without having loaded it with `host.import`. */
   readonly users: ReadonlyMap<string, ReadonlySet<string>>;
+  /** For each object with state whose methods hosts call: the file of its code, and those hosts. */
+  readonly instances: readonly SharedInstance[];
   /** The built-in functions that were taken before the simulator patched them, and so are real. */
   readonly unpatched: ReadonlySet<string>;
 }
@@ -30,6 +43,7 @@ export interface SharedCode {
 /** Finds the code that the hosts of a traced run use outside the simulator's control. */
 export const sharedCodeIn = (world: World, { run, stage }: RunResult): SharedCode => {
   const users = new Map<string, Set<string>>();
+  const instances = new Map<object, SharedInstance>();
   const unpatched = new Set<string>();
   const use = (file: string, host: string) => getOrCreate(users, file, () => new Set()).add(host);
 
@@ -43,17 +57,23 @@ export const sharedCodeIn = (world: World, { run, stage }: RunResult): SharedCod
   for (const [host, main] of [...stage.mains, ...nodes]) {
     // `callees` is a worklist. If a function is defined in the world's own file, the functions that
     // it names are appended, and this loop visits them too.
-    const callees = new Map<Function, string>([[main, host]]);
-    for (const [callee, name] of callees) {
+    const callees = new Map<Function, Use>([[main, { name: host }]]);
+    for (const [callee, { name, instance }] of callees) {
       const shown = locateRules([callee])[0]?.replace(/:\d+$/, "");
       const file = shown === undefined ? null : fileShownAs(shown);
       if (wasPatched(callee)) unpatched.add(name);
       else if (file !== null && isTest(file, world.file))
         for (const entry of calleesOf(callee)) callees.set(...entry);
-      else if (file !== null) use(file, host);
+      else if (file !== null) {
+        use(file, host);
+        if (instance)
+          getOrCreate(instances, instance, () => ({ file, hosts: new Set<string>() })).hosts.add(
+            host,
+          );
+      }
     }
   }
-  return { worldFile: world.file, users, unpatched };
+  return { worldFile: world.file, users, instances: [...instances.values()], unpatched };
 };
 
 /**
@@ -62,7 +82,7 @@ export const sharedCodeIn = (world: World, { run, stage }: RunResult): SharedCod
  * @param restarted the hosts that had more than one process in some run.
  */
 export const sharedCodeAssumptions = (
-  { worldFile, users, unpatched }: SharedCode,
+  { worldFile, users, instances, unpatched }: SharedCode,
   restarted: ReadonlySet<string>,
 ): readonly WorldAssumption[] => {
   const isExempt = (file: string): boolean =>
@@ -80,6 +100,8 @@ export const sharedCodeAssumptions = (
   const stateful = [...groupedBy(uses, ({ file }) => file)]
     .filter(([, group]) => isShared(group.flatMap(({ hosts }) => hosts)))
     .map(([file]) => file);
+  for (const { file, hosts } of instances)
+    if (!isExempt(file) && isShared([...hosts])) stateful.push(file);
 
   const modules = new Set(stateful.map((file) => PACKAGE.exec(file)?.[1] ?? shownPath(file)));
   return [
@@ -128,25 +150,40 @@ const filesOnStacks = (
 
 /** Matches a variable in source text, with its first member: `f`, or `module.f`. */
 const REFERENCE = /(?<![\w$.])([\w$]+)(?:\.([\w$]+))?/g;
+const ASSIGNMENT = /(?<![\w$.])([\w$]+)\s*=(?![=>])/g;
 
 /**
  * Finds the functions and classes that a function names, by looking the names up in its closure.
  * This reveals synchronous functions, which schedule no event and so appear in no stack trace of
  * the log.
  */
-const calleesOf = (caller: Function): Map<Function, string> => {
-  const references = [...Function.prototype.toString.call(caller).matchAll(REFERENCE)];
+const calleesOf = (caller: Function): Map<Function, Use> => {
+  const source = sourceOf(caller);
+  const references = [...source.matchAll(REFERENCE)];
+  const assigned = new Set([...source.matchAll(ASSIGNMENT)].map(([, name]) => name));
   const variables = closedOver(caller, new Set(references.map(([, name]) => name!)));
 
-  const callees = new Map<Function, string>();
+  const callees = new Map<Function, Use>();
   for (const [, name, member] of references) {
     // esbuild wraps functions in a call of `__name`, which is none of the user's code.
     if (name === "__name") continue;
     const value = variables.get(name!);
     const callee = member === undefined ? value : memberOf(Object(value), member);
-    if (typeof callee === "function") callees.set(callee, member ?? name!);
+    if (typeof callee !== "function") continue;
+    // A host that assigns the variable has an instance of its own.
+    const isShared = !assigned.has(name) && callee !== value && usesStateOf(value, callee);
+    callees.set(callee, { name: member ?? name!, ...(isShared && { instance: value }) });
   }
   return callees;
+};
+
+const sourceOf = (callable: Function): string => Function.prototype.toString.call(callable);
+
+/** Whether a method may use the fields of its object. */
+const usesStateOf = (owner: unknown, method: Function): owner is object => {
+  if (typeof owner !== "object" || owner === null || types.isProxy(owner)) return false;
+  const source = sourceOf(method);
+  return /\bthis\.#/.test(source) || (/\bthis\b/.test(source) && Object.keys(owner).length > 0);
 };
 
 /**

@@ -38,10 +38,10 @@ const isStuck = (run: Run, { resumedAt }: Machine): boolean => {
 
 /**
  * The hosts whose function ought to return, and has not at the end of a run. There are none in a
- * world with an `eventually` or a consensus test, which has itself stated what must finish.
+ * consensus test, which has its own property of progress.
  */
 export const unfinishedHostsIn = ({ run, stage }: RunResult): readonly Machine[] => {
-  if (stage.properties.statesProgress || stage.consensus || run.uncaught) return [];
+  if (stage.consensus || run.uncaught) return [];
   if (stage.isOver && run.queue.peek()) return [];
   return stage.hosts.filter((host) => host.incarnation && host.hasStarted && !host.hasFinished);
 };

@@ -4,7 +4,7 @@
  */
 import { WORLD_FAULTS, type WorldFault } from "../../results/constants.ts";
 import { RunBudgets } from "../kernel/budgets.ts";
-import type { WorldWarning } from "../kernel/caveats.ts";
+import type { WorldAssumption, WorldWarning } from "../kernel/caveats.ts";
 import { unusedReplacementWarnings } from "../modules/replacements.ts";
 import type { PlacedWarning, RunCounts } from "./counts.ts";
 import type { RunResult } from "./play.ts";
@@ -40,7 +40,12 @@ export const vacuityOf = (totals: RunCounts, baseline: RunResult, settings: Sett
   for (const { name } of hosts)
     if (!totals.started.has(name))
       reasons.push(`${name} never started: its \`start\` is after the \`duration\``);
-  for (const name of witnesses) if (!totals.met.has(name)) reasons.push(`no run met "${name}"`);
+  for (const name of witnesses.filter((witness) => !totals.met.has(witness)))
+    reasons.push(
+      properties.trueFromStart.has(name)
+        ? `"${name}" is true before the first step, and so shows nothing that the hosts achieve`
+        : `no run met "${name}"`,
+    );
 
   const noteUnchecked = (why: string | null, property: { readonly name: string } | null): void => {
     if (why !== null && property !== null)
@@ -56,14 +61,29 @@ export const vacuityOf = (totals: RunCounts, baseline: RunResult, settings: Sett
 };
 
 /**
- * Warns of the hosts whose main function never returned, or hung in some run. A function that loops
- * for ever may be a worker, or may poll in vain, so only a property can show that it does its job.
+ * The hosts that count as workers. A function that loops for ever may be one, or may poll in vain, so
+ * only a property can show that it does its job.
  */
+const workersIn = (baseline: RunResult): readonly string[] =>
+  baseline.stage.properties.statesAchievement ? workingHostsIn(baseline) : [];
+
+/** A worker's loop cannot be told from a long script with a final assertion, so a pass names both. */
+export const runningHostAssumptions = (
+  { started, finished, finishedLate }: RunCounts,
+  baseline: RunResult,
+): readonly WorldAssumption[] => {
+  const running = [...finishedLate, ...workersIn(baseline)];
+  const hosts = [...started].filter((host) => !finished.has(host) && running.includes(host));
+  return hosts.length === 0 ? [] : [{ kind: "running-hosts", hosts }];
+};
+
+/** Warns of the hosts whose main function never returned, or hung in some run. */
 const warningsOfHosts = (totals: RunCounts, baseline: RunResult): readonly WorldWarning[] => {
-  const { started, finished, hung, busyForEver } = totals;
-  const { run, stage } = baseline;
+  const { started, hung, busyForEver } = totals;
+  const { run } = baseline;
+  const finished = new Set([...totals.finished, ...totals.finishedLate]);
   const working = workingHostsIn(baseline);
-  const workers = stage.properties.statesAchievement ? working : [];
+  const workers = workersIn(baseline);
 
   const unfinished = [...started].filter((host) => !finished.has(host) && !workers.includes(host));
   const polling = [...busyForEver].filter(([host]) => !workers.includes(host));

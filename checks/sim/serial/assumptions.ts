@@ -19,6 +19,7 @@ export const assumptionsOfJudgement = (
     ...orders.background.jobParts.map((part) => ({ kind: "scheduled-writes", part }) as const),
     ...[...orders.background.endless].map((table) => ({ kind: "endless-work", table }) as const),
     ...partsOf("tally").map((part) => ({ kind: "request-tally", part }) as const),
+    ...[...orders.cached].map((table) => ({ kind: "cached-keys", table }) as const),
     ...partsOf("unknown").map((part) => ({ kind: "uncompared-values", part }) as const),
     ...undoingEndpointsOf(calls).map((endpoint) => ({ kind: "undoing-call", endpoint }) as const),
     ...readEndpointsOf(calls).map((endpoint) => ({ kind: "harmless-call", endpoint }) as const),

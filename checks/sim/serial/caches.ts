@@ -8,6 +8,7 @@ import { groupedBy } from "../../base/collections.ts";
 import { bareValue, changedRows, type FlatRow, rowsNotIn } from "./cells.ts";
 import { type RowDifference, rowDifferences } from "./difference.ts";
 import { type GeneratedColumns, type MaskedRow, maskRows, type RowsAfter } from "./generated.ts";
+import { isCacheName } from "./redis-rows.ts";
 import { isData, type SerialCall } from "./refusals.ts";
 import { maskedRowKey } from "./renaming.ts";
 import { hasTimestamp, withoutIdSegments } from "./texts.ts";
@@ -139,11 +140,37 @@ export class CacheComparison<Run extends CachedRun> {
       stale.push({ entry, rival });
     }
 
-    const rows: readonly RowDifference[] = stale.flatMap(({ entry, rival }) =>
-      this.#differencesOf(entry, rival),
-    );
+    const rows = stale.flatMap(({ entry, rival }) => this.#differencesOf(entry, rival));
+    const lasting = own!.filter(({ redis }) => redis.ttl > 2 * quiet);
+    for (const surplus of stale.length > 0 ? [] : this.#surplusKeys(lasting, left))
+      if (hasExtraRequest && !isRetry) undecided.push(surplus.table);
+      else rows.push(surplus);
+
     const nearest = stale.find(({ rival }) => rival)?.rival?.run ?? this.#matches[0]!;
-    return { stale: stale.length > 0 ? { serial: nearest, rows } : null, undecided };
+    return { stale: rows.length > 0 ? { serial: nearest, rows } : null, undecided };
+  }
+
+  /**
+   * Finds the tables in which the run has created more keys with generated names than any serial
+   * order. No request has looked for such a key, so it fills no cache, and is rather a voucher or a hold.
+   */
+  #surplusKeys(own: readonly Entry<Run>[], left: readonly Entry<Run>[]): readonly RowDifference[] {
+    const keysOf = (entries: readonly Entry<Run>[]) =>
+      new Set(entries.map(({ redis }) => redis.key));
+    const known = keysOf(left);
+
+    return [...groupedBy(own, ({ table }) => table)].flatMap(([table, entries]) => {
+      const keys = [...keysOf(entries)];
+      const countIn = (serial: Run): number =>
+        keysOf(left.filter((entry) => entry.run === serial && entry.table === table)).size;
+      const most = Math.max(...this.#matches.map(countIn));
+      const isCached = (key: string) => isCacheName(key) || this.#actual.readKeys.includes(key);
+      if (most === 0 || keys.length <= most) return [];
+      if (keys.every((key) => known.has(key) || isCached(key))) return [];
+
+      const line = `${table} has ${keys.length} keys instead of ${most}`;
+      return { table, isExternal: true, phrase: `${keys.length} keys in ${table}`, line };
+    });
   }
 
   #differencesOf(entry: Entry<Run>, rival: Entry<Run> | undefined): readonly RowDifference[] {

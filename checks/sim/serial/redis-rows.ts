@@ -8,7 +8,7 @@ import type { RedisKeySnapshot } from "../redis/real/snapshot.ts";
 import { bareValue, type FlatRow, flattenRows, rowsNotIn } from "./cells.ts";
 import { hasTimestamp, parsedIfCompound, withoutIdSegments, wordTest } from "./texts.ts";
 
-const isCacheName = wordTest("cached? memo miss misses");
+export const isCacheName = wordTest("cached? memo miss misses");
 const isLimiterName = wordTest("rate-limit(?:er)? rate limiter rl throttle bucket");
 const isStatisticName = wordTest("stat metric request hit visit view attempt call log seq id");
 export const isSessionName = wordTest("session sess");
@@ -55,8 +55,9 @@ const countIn = (row: FlatRow | undefined): number => {
 
 /**
  * Classifies tables by what requests do to their keys. A key is *updated* if it is incremented, or read
- * and then changed. It is *filled* if it is found missing and then written. A counter holds a *quantity* if a request
- * decreases it, as no count of requests does.
+ * and then changed, as by a new field in a hash that was read whole. It is *filled* if it is found
+ * missing and then written. A counter holds a *quantity* if a request decreases it, as no count of
+ * requests does.
  */
 const usesIn = (accesses: readonly RedisAccess[]) => {
   const uses = {
@@ -68,10 +69,12 @@ const usesIn = (accesses: readonly RedisAccess[]) => {
   for (const { before, after, readKeys } of accesses) {
     const old = slotsOf(before);
     const kept = slotsOf(after);
+    const wasThere = ({ key, slot, isReadWhole }: NonNullable<FlatRow["redis"]>): boolean =>
+      old.has(slot) || (isReadWhole && before.some(({ redis }) => redis?.key === key));
     for (const { table, redis } of rowsNotIn(after, before))
       if (redis?.isCounter) uses.updated.add(table);
       else if (redis && readKeys.includes(redis.key))
-        uses[old.has(redis.slot) ? "updated" : "filled"].add(table);
+        uses[wasThere(redis) ? "updated" : "filled"].add(table);
     for (const { table, redis } of before) if (!kept.has(redis?.slot)) uses.deleted.add(table);
     for (const row of after.filter(({ redis }) => redis?.isCounter)) {
       const earlier = before.find(({ redis }) => redis?.slot === row.redis!.slot);

@@ -86,6 +86,8 @@ export class SerialOrders {
   /** The columns with values that are not compared, and those with ids that are renamed. */
   readonly ignored = new Map<string, Omission>();
   readonly renamed = new Set<string>();
+  /** The tables of Redis that some run has been allowed to leave incomplete. */
+  readonly cached = new Set<string>();
   /** The statuses of each order, such as `201 then 409`. */
   readonly statuses: readonly string[];
   readonly hasEffect: boolean;
@@ -232,8 +234,10 @@ export class SerialOrders {
     if (matches.length === 0) return this.#violationOf(replies, misses, false);
 
     this.#checkNamedTallies(actual, matches[0]!);
-    if (this.#cachesIn(actual, matches).length === 0) return null;
+    const cached = this.#cachesIn(actual, matches);
+    if (cached.length === 0) return null;
 
+    for (const table of cached) this.cached.add(table);
     const stale = this.#compareCaches(actual, matches, outcome.probed);
     return stale === null ? null : this.#violationOf(replies, [stale], true);
   }

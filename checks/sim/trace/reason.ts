@@ -13,7 +13,7 @@ import type { Recording } from "./recording.ts";
 const MAX_TEXT = 500;
 const MAX_CALLS = 8;
 
-export const reasonOf = ({ stage, property, declared }: Recording): string | null => {
+export const reasonOf = ({ stage, property, declared, late }: Recording): string | null => {
   const { run } = stage.observer;
   if (property === NO_UNCAUGHT_ERROR && run.uncaught !== null) {
     const place = placeOfUncaught(run);
@@ -24,6 +24,7 @@ export const reasonOf = ({ stage, property, declared }: Recording): string | nul
       : `${host} throws ${errorText(error)}${where}`;
   }
 
+  if (late !== null) return `it is false at ${ms(late.time)}, before any host takes another step`;
   if (stage.consensus?.reason) return stage.consensus.reason;
   if (stage.history.result?.conflict) return conflictText(stage.history.result.conflict);
   if (property === stage.logs.property?.name) return stage.logs.result?.reason ?? null;
@@ -63,8 +64,9 @@ const conflictText = (conflict: readonly Operation[]): string => {
   return `${counted(conflict.length, "call")} cannot be ordered: ${list}`;
 };
 
+const ms = (time: number): string => `${grouped(Math.floor(time))} ms`;
+
 const waitText = ({ now, quietAt, queue }: Run): string => {
-  const ms = (time: number): string => `${grouped(Math.floor(time))} ms`;
   const next = queue.peek();
   if (next === undefined) return `it is still false at ${ms(now)}, when nothing more can happen`;
   const quiet = quietAt > 0 ? `, although all faults and delays were over at ${ms(quietAt)}` : "";

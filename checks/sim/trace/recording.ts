@@ -7,6 +7,7 @@
 import type { Json } from "../../results/trace.ts";
 import type { WorldCluster } from "../../results/world-report.ts";
 import { within } from "../kernel/context.ts";
+import type { LateFailure } from "../kernel/late-failures.ts";
 import type { RunLog } from "../kernel/log.ts";
 import { RequestContext } from "../kernel/request-context.ts";
 import type { Property } from "../world/properties.ts";
@@ -40,6 +41,8 @@ export class Recording {
   readonly met = new Map<string, number>();
   /** For each invocation and response of the recorded history, the index of its log entry. */
   readonly positions: number[] = [];
+  /** The failure at which the trace ends, if the run has gone on after it. */
+  late: LateFailure | null = null;
   /** The cluster after each step. It is kept only for rejected logs, whose trace ends early. */
   readonly #clusters = new Map<number, WorldCluster>();
   #latestJson = "";
@@ -83,6 +86,13 @@ export class Recording {
   clusterAfter(last: number): WorldCluster | null {
     for (const [index, cluster] of this.#clusters) if (index >= last) return cluster;
     return this.stage.consensus && copyCluster(this.stage.consensus);
+  }
+
+  /** Forgets what the property has read after a failure that did not end the run. */
+  endAt(late: LateFailure): void {
+    this.late = late;
+    for (const index of this.observed.keys())
+      if (index >= late.entries) this.observed.delete(index);
   }
 
   #record(): void {

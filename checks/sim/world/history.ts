@@ -2,15 +2,25 @@
  * Records the calls that clients make through `w.record`, and checks after the run that their
  * history is linearizable, or meets the guarantee that the world asks for.
  */
+import { types } from "node:util";
 import { faultyLineOf, UsageError } from "../../base/errors.ts";
 import { checkHistory } from "../../histories/linearizability/check-history.ts";
 import type { CheckHistoryResult, Operation } from "../../histories/linearizability/history.ts";
+import { sortedJson } from "../../histories/linearizability/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Incarnation, Run } from "../kernel/interfaces.ts";
+import { failDespiteCatch, isEvidentBug } from "../kernel/late-failures.ts";
+import { isObjectPrototype } from "../realms.ts";
 import type { HistoryOptions, KeyedCall } from "./world.ts";
 
-/** The operations that return a value. The result of any other operation is not recorded. */
+/** The operations that always return a value. */
 const RETURNS_VALUE = new Set(["read", "get", "dequeue", "compare-and-set", "increment", "txn"]);
+
+/** The results by which clients say that a call had no effect, although it would count as done. */
+const REFUSALS = new Map<string, readonly unknown[]>([
+  ["acquire", [false, null, 0]],
+  ...["release", "write", "put", "append", "enqueue"].map((name) => [name, [false]] as const),
+]);
 
 /** Whether a call has succeeded in putting something into the object, or in taking a lock. */
 const hasWritten = ({ call, answer, end }: Operation): boolean => {
@@ -74,22 +84,30 @@ export class RunHistory {
     const invoked = {
       client,
       key: key ?? null,
-      call: jsonOf(call) as Operation["call"],
+      call: jsonOf(incarnation, call) as Operation["call"],
       start: this.length++,
       line: index + 1,
     };
     operations.push({ ...invoked, answer: undefined, end: null });
-    incarnation.run.log?.note(`${client} invokes ${JSON.stringify({ key, ...call })}`);
+    incarnation.run.log?.note(`${client} invokes ${JSON.stringify({ key, ...invoked.call })}`);
 
-    const result = await perform();
+    let result: Awaited<T>;
+    try {
+      result = await perform();
+    } catch (error) {
+      if (isEvidentBug(error)) failDespiteCatch(incarnation, error);
+      throw error;
+    }
     if (!incarnation.isAlive) return result;
-    if (call.do === "acquire" && (result === false || result === null))
+    if (REFUSALS.get(call.do)?.includes(result))
       incarnation.refuse(
-        `w.record: acquire returned ${String(result)}; throw if the lock was not acquired`,
+        `w.record: ${call.do} returned ${String(result)}; throw if it failed, or return nothing if it is done`,
       );
 
-    if (RETURNS_VALUE.has(call.do) || call.do === "acquire") this.checkableResponses++;
-    const answer = RETURNS_VALUE.has(call.do) ? jsonOf(result) : null;
+    const isNewCount = call.do === "add" && "amount" in call && isNumeric(result);
+    const hasAnswer = RETURNS_VALUE.has(call.do) || isNewCount;
+    if (hasAnswer || call.do === "acquire") this.checkableResponses++;
+    const answer = hasAnswer ? jsonOf(incarnation, result) : null;
     operations[index] = { ...invoked, answer, end: this.length++ };
     incarnation.run.mixData(JSON.stringify(answer));
     incarnation.note(
@@ -119,4 +137,32 @@ export class RunHistory {
   }
 }
 
-const jsonOf = (value: unknown): Json => JSON.parse(JSON.stringify(value) ?? "null");
+/** Clients of databases return large numbers as text, which the checker then refuses by name. */
+const isNumeric = (value: unknown): boolean =>
+  /^(?:number|bigint)$/.test(typeof value) || (typeof value === "string" && /^-?\d+$/.test(value));
+
+/** Converts a value to JSON, such that different values stay different. */
+const jsonOf = (incarnation: Incarnation, value: unknown): Json => {
+  const convert = (_: string, part: unknown): unknown => {
+    if (types.isSet(part) || types.isMap(part)) {
+      const members = [...part].map((member) => sortedJson(jsonOf(incarnation, member)));
+      return members.toSorted().map((text): Json => JSON.parse(text));
+    }
+    if (typeof part === "bigint")
+      return Number.isSafeInteger(Number(part)) ? Number(part) : `${part}`;
+    if (typeof part === "number" && !Number.isFinite(part)) return `${part}`;
+    if (isOpaque(part))
+      incarnation.refuse(
+        `w.record: an instance of ${part.constructor.name} has no fields to compare: use plain data`,
+      );
+    return part;
+  };
+  return JSON.parse(JSON.stringify(value, convert) ?? "null");
+};
+
+/** Whether JSON would turn an instance into `{}`, whatever it holds. */
+const isOpaque = (value: unknown): value is object => {
+  if (typeof value !== "object" || value === null || "length" in value) return false;
+  const prototype: object | null = Object.getPrototypeOf(value);
+  return prototype !== null && !isObjectPrototype(prototype) && Object.keys(value).length === 0;
+};

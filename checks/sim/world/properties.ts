@@ -3,7 +3,9 @@ import { detectAndSilencePromise } from "../../base/values.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import { within } from "../kernel/context.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { addLateFailure } from "../kernel/late-failures.ts";
 import type { Monitor } from "../kernel/scheduler.ts";
+import { TICK } from "../kernel/time.ts";
 import { endsInUnwantedTimeout } from "../net/connect-timeouts.ts";
 import type { QueryReading } from "../servers/queries.ts";
 import { SkippedFailures } from "./failures.ts";
@@ -26,14 +28,14 @@ const afterCrash = (host: string, property: string): string =>
 export class Properties implements Monitor {
   /** The names of all declared properties, also of those that are not selected. */
   readonly declared: string[] = [];
-  /** Whether the world declares an `eventually`. */
-  statesProgress = false;
   /** Whether it declares a property that hosts which achieve nothing cannot pass: any but `always`. */
   statesAchievement = false;
   /** The properties that are checked, in the order of declaration. */
   readonly selected: Property[] = [];
   /** The names of the `sometimes` properties (witnesses) that have been true in this run. */
   readonly met = new Set<string>();
+  /** The witnesses that have been true since before the first step, and so have shown nothing. */
+  readonly trueFromStart = new Set<string>();
   violated: string | null = null;
   readonly skipped: SkippedFailures;
   /**
@@ -48,6 +50,8 @@ export class Properties implements Monitor {
    */
   watched: string | null = null;
   #isEvaluating = false;
+  /** The invariants that have read a clock in their latest evaluation. */
+  readonly #timed = new Set<Property>();
   /** The queries of the predicate that is being evaluated; null until it queries a real server. */
   #reading: QueryReading | null = null;
   readonly #observer: Incarnation;
@@ -92,7 +96,6 @@ export class Properties implements Monitor {
       this.#observer.refuse(`w.${kind}("${name}"): the second argument must be a function`);
 
     this.declared.push(name);
-    this.statesProgress ||= property.kind === "eventually";
     this.statesAchievement ||= property.kind !== "always";
     const isSelected =
       kind === "sometimes" ||
@@ -111,10 +114,7 @@ export class Properties implements Monitor {
     for (const property of this.selected) {
       const { name, kind } = property;
       if (this.#isViolatedInvariant(property)) this.#violate(name);
-      else if (kind === "sometimes" && !this.met.has(name) && this.evaluate(property)) {
-        this.met.add(name);
-        run.mix(this.met.size);
-      }
+      else if (kind === "sometimes" && !this.met.has(name)) this.#checkWitness(property);
       if (kind === "eventually" && name === this.watched) this.evaluate(property, true);
       if (run.isSuspended) return this.violated === null;
     }
@@ -125,9 +125,44 @@ export class Properties implements Monitor {
     return this.violated === null && run.uncaught === null;
   }
 
+  /** A predicate that queries a real server would suspend the run, and so is left to `check`. */
+  checkUntil(time: number): void {
+    const { run } = this.#observer;
+    const { now, clockReads, clockReadAt } = run;
+    if (this.#timed.size === 0 || time - TICK <= now) return;
+
+    run.now = time - TICK;
+    for (const property of this.#timed)
+      if (!this.readings.has(property.name) && this.evaluate(property) === false)
+        addLateFailure(run, property.name);
+    Object.assign(run, { now, clockReads, clockReadAt });
+  }
+
+  #checkWitness(property: Property): void {
+    const { run } = this.#observer;
+    const { name } = property;
+    const truth = this.evaluate(property);
+    if (truth === false) this.trueFromStart.delete(name);
+    if (truth !== true) return;
+
+    if (run.steps === 0) this.trueFromStart.add(name);
+    if (this.trueFromStart.has(name)) return;
+    this.met.add(name);
+    run.mix(this.met.size);
+  }
+
   #isViolatedInvariant(property: Property): boolean {
-    const { name, kind } = property;
-    return kind === "always" && !this.skipped.has(name) && this.evaluate(property) === false;
+    const { run } = this.#observer;
+    const { name, kind, isBuiltIn } = property;
+    if (kind !== "always" || this.skipped.has(name)) return false;
+
+    const { clockReadAt } = run;
+    run.clockReadAt = -1;
+    const truth = this.evaluate(property);
+    if (run.clockReadAt >= 0 && truth === true && !isBuiltIn) this.#timed.add(property);
+    else this.#timed.delete(property);
+    run.clockReadAt = Math.max(run.clockReadAt, clockReadAt);
+    return truth === false;
   }
 
   #violate(name: string): void {

@@ -11,6 +11,7 @@ import { inspect, types } from "node:util";
 import { getOrCreate } from "../../base/collections.ts";
 import { isCompound } from "../../base/values.ts";
 import { within } from "../kernel/context.ts";
+import { failDespiteCatch, isEvidentBug } from "../kernel/late-failures.ts";
 import { Link } from "../kernel/link.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { nodeError } from "../net/errors.ts";
@@ -133,6 +134,7 @@ const stub =
           const value: unknown = await Reflect.apply(method, target, args);
           if (owner.isAlive) respond(value, false);
         } catch (error) {
+          if (isEvidentBug(error)) failDespiteCatch(owner, error);
           if (owner.isAlive) respond(error, true);
         }
       };

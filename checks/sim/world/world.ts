@@ -210,7 +210,8 @@ export interface WorldBuilder {
   readonly always: (name: string, holds: () => boolean) => void;
   /**
    * Requires a condition to hold after some step of some run (a witness). Otherwise the verdict is
-   * `vacuous`, which exposes a world that passes only because nothing happens.
+   * `vacuous`, which exposes a world that passes only because nothing happens. A condition that is
+   * true before the first step must first become false.
    *
    * @example
    * ```ts

@@ -96,3 +96,17 @@ it("a search has only random runs, and its pass counts no single deviations", as
   expect(report).toMatchObject({ verdict: "nothing-found", search: { runs: 120, random: 119 } });
   expect(worldWords(report, { verbose: true })).not.toContain("sampled:");
 });
+
+it.for([
+  [{ ok: true }, ["unread-results"]],
+  [7, ["unread-results"]],
+  [true, []],
+  [undefined, []],
+] as const)("a `propose` that resolves to %o leaves %o open", async ([result, kinds]) => {
+  const { verdict, refused = [] } = await searchPrimary(
+    (_, base) => ({ propose: (command) => base.propose(command).then(() => result) }),
+    { faults: {} },
+    { runs: 2 },
+  );
+  expect([verdict, refused.map(({ kind }) => kind)]).toEqual(["nothing-found", kinds]);
+});

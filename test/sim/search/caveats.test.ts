@@ -11,6 +11,7 @@ import { NO_UNCAUGHT_ERROR } from "../../../checks/results/constants.ts";
 import { type Host, simulate, type World, world, type WorldOptions } from "../../../checks/sim.ts";
 import { statefulModulesOf } from "../../../checks/sim/search/module-state.ts";
 import { tryLock } from "./lock.ts";
+import { Mutex } from "./mutex.ts";
 
 const CALLER = { isCommand: true, replayOf: String };
 const FEW = { runs: 20 };
@@ -62,6 +63,20 @@ describe("a module that was not loaded with host.import", () => {
     await expect(simulate(locking(["a"], ["shared-modul"]))).rejects.toThrow(
       'accepts: unknown caveat "shared-modul"; did you mean "shared-module"?',
     );
+  });
+
+  it.for([
+    [true, ["shared-module"]],
+    [false, []],
+  ] as const)("counts if hosts share an instance of its class (%s)", async ([isShared, kinds]) => {
+    const subject = world((w) => {
+      const shared = new Mutex();
+      for (const name of ["a", "b"]) {
+        const mutex = isShared ? shared : new Mutex();
+        w.host(name, (host) => host.sleep(5).then(() => mutex.tryLock()));
+      }
+    });
+    expect(await refusedIn(subject)).toEqual(kinds);
   });
 
   it("is no caveat if each host loads it", async () => {
@@ -256,9 +271,9 @@ describe("a host that waits for ever in some runs", () => {
     expect(await refusedIn(patient)).toEqual([]);
   });
 
-  it("is left to the world's own `eventually`", async () => {
+  it("is open in spite of an `eventually` about something else", async () => {
     const stating = world((w) => [missed.setup(w), w.eventually("time passes", () => w.now > 0)]);
-    expect(await refusedIn(stating)).toEqual([]);
+    expect(await refusedIn(stating)).toEqual(["hung-host"]);
   });
 });
 
@@ -281,6 +296,23 @@ describe("a host whose function never returns", () => {
       expect(await refusedIn(working, { runs: 3 })).toEqual([]);
     },
   );
+
+  const script = (naps: number) =>
+    world((w) => {
+      w.host("a", async (host) => {
+        for (let nap = 0; nap < naps; nap++) await host.sleep(1000);
+        throw new Error("the final check fails");
+      });
+      w.sometimes("time passes", () => w.now > 0);
+    });
+
+  it("reaches its last statement in a prolonged run", async () =>
+    expect((await simulate(script(300), { runs: 3 })).property).toBe(NO_UNCAUGHT_ERROR));
+
+  it("is named in the ending if even that run cuts it off", async () =>
+    expect(worldEnding(await simulate(script(5000), { runs: 3 }), CALLER).assumed).toEqual([
+      expect.stringContaining("later in the function of a,"),
+    ]));
 
   it("is open if only its callbacks take steps", async () => {
     const stuck = world((w) =>
@@ -328,6 +360,13 @@ describe("a timer that is pending at the end of a run", () => {
 
   it("is open if it is out of reach", async () =>
     expect(await refusedIn(billing(86_400_000))).toEqual(["unreached-timer"]));
+
+  it("is open even after `unref`", async () => {
+    const sweeping = world((w) =>
+      w.host("a", (host) => host.sleep(5).then(() => setInterval(() => {}, 86_400_000).unref())),
+    );
+    expect(await refusedIn(sweeping)).toEqual(["unreached-timer"]);
+  });
 
   it("does not fire beyond the world's own duration", async () =>
     expect((await simulate(billing(20_000), { ...FEW, duration: 25_000 })).property).toBeNull());

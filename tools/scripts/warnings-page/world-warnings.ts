@@ -86,7 +86,8 @@ export const EXPLAINED_WORLD_WARNINGS: {
       "The host's function returns in some runs. In this one it still waits when nothing is " +
       "left to happen but heartbeats, as after a lost wake-up, or it polls for ever.",
     remedy:
-      "Replay the token to see what it waits for, or state with `w.eventually` what must happen.",
+      "Replay the token to see what it waits for. If it may wait for ever, as a candidate for a " +
+      "lock does, do not await that.",
   },
   "unreached-timer": {
     title: "A timer beyond the end of the run",

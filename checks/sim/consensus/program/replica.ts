@@ -6,7 +6,7 @@
 import { dirname } from "node:path";
 import { withoutUndefined } from "../../../base/values.ts";
 import { currentIncarnation } from "../../kernel/context.ts";
-import { setExitStatus } from "../../kernel/failed-exits.ts";
+import { setExitStatus } from "../../kernel/late-failures.ts";
 import type { Incarnation } from "../../kernel/interfaces.ts";
 import { kill, raise } from "../../kernel/lifecycle.ts";
 import type { Stage } from "../../world/stage.ts";

@@ -3,6 +3,8 @@ import type { RedisWords } from "./link.ts";
 
 export class KeyUses {
   readonly read = new Set<string>();
+  /** The hashes of which a command has read all fields, or their number. */
+  readonly readWhole = new Set<string>();
   /** The keys that a command has written outside of a script. */
   readonly written = new Set<string>();
   /** The keys that were incremented or decremented. */
@@ -21,6 +23,7 @@ export class KeyUses {
       this.written.add(key);
       this.onWrite?.(this.read.has(key));
     }
+    if (/^h(?:getall|keys|vals|len|scan)$/i.test(name)) this.readWhole.add(key);
     if (/^h?(?:in|de)cr/i.test(name)) this.counters.add(key);
   }
 }

@@ -46,6 +46,8 @@ export interface RedisKeySnapshot {
   /** The virtual ms until the key expires, or Infinity. */
   readonly ttl: number;
   readonly isCounter: boolean;
+  /** Whether the key is a hash that is read as one value, and not field by field. */
+  readonly isReadWhole: boolean;
   /** Whether only scripts have written the key. */
   readonly isScripted: boolean;
   /** The values. In a hash, fields alternate with values; in a sorted set, members with scores. */
@@ -77,6 +79,7 @@ export const snapshotRedis = async (host: ServerHost): Promise<readonly RedisKey
       expires: expiry !== "-1",
       ttl: expiry === "-1" ? Infinity : Number(expiry) - EXPIRY_SHIFT - now,
       isCounter: keyUses.counters.has(key),
+      isReadWhole: keyUses.readWhole.has(key),
       isScripted: !keyUses.written.has(key),
       items,
     };

@@ -150,6 +150,7 @@ const REDIS: Record<string, Service> = {
   },
   "a cache that only expires": {
     handle: readAndWrite(() => cachedCount("account:1", "EX", "60"), add),
+    says: "redis:account:* is a cache",
   },
   "a cache that is filled under a lease": {
     handle: readAndWrite(leasedCount, () => add().then(() => redis("DEL", "account:1"))),

@@ -37,6 +37,7 @@ const cacheAside = (key: string, ...expiry: string[]) =>
     () => add().then(() => redis("DEL", key)),
   );
 const startSession = () => redis("SET", `sess:${randomUUID()}`, "{}", "EX", 600);
+const issueVoucher = () => redis("SET", `voucher:${randomUUID()}`, 50, "EX", 86_400);
 let pipeline: Promise<unknown> = Promise.resolve();
 /** Sends the commands of all requests in one order, as a shared connection does. */
 const inOrder: typeof redis = (...words) =>
@@ -200,6 +201,22 @@ export const RACY: Record<string, Service> = {
       () => set("notes", randomUUID()).then(() => redis("DEL", "token")),
     ),
     says: "redis:token",
+  },
+  "a cart that expires, and that is rewritten whole": {
+    handle: async (who) => {
+      const size = Number(await redis("HLEN", "cart"));
+      await log(who);
+      if (who === "a") await sleep(30);
+      if (size === 0) await redis("DEL", "cart");
+      await redis("HSET", "cart", who, 1).then(() => redis("EXPIRE", "cart", 86_400));
+    },
+    says: "redis:cart",
+  },
+  "two vouchers that expire": { handle: racyOnce(issueVoucher), says: "2 keys in redis:voucher:*" },
+  "a retry that issues another voucher that expires": {
+    handle: () => issueVoucher().then(claim),
+    options: RETRY,
+    says: "2 keys in redis:voucher:*",
   },
   "a stock that expires, and that a refused request takes": {
     handle: async () => {
