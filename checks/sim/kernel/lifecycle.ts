@@ -24,9 +24,9 @@ export const boot = (machine: Machine, delay: number): void => {
   };
   const label = (): string => (incarnation.number === 0 ? "starts" : "restarts");
   const fail = (error: unknown): void => {
-    // The rest of the function is not tested, even if a listener of `process` handles the error.
-    failDespiteCatch(incarnation, error);
     raise(incarnation, error, true);
+    // The rest of the function is not tested, even if a listener of `process` has handled the error.
+    if (run.uncaught === null) failDespiteCatch(incarnation, error);
   };
   const begin = (): void => callAsMain(() => void start().catch(fail));
 

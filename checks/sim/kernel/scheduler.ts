@@ -50,7 +50,7 @@ export interface Monitor {
   /** Checks the invariants and witnesses in the current state. Returns false to end the run. */
   readonly check: () => boolean;
   /** Checks the invariants that read a clock, just before virtual time advances to `time`. */
-  readonly checkUntil: (time: number) => void;
+  readonly checkUntil?: (time: number) => void;
   /**
    * Returns whether all liveness properties hold in the current state.
    * @param isFinal whether the run ends here, so that a false property is recorded as violated.
@@ -236,7 +236,7 @@ export class Scheduler {
 
     run.queue.shift();
     if (event.due > run.now) {
-      this.#monitor.checkUntil(event.due);
+      this.#monitor.checkUntil?.(event.due);
       run.now = event.due;
     }
     return event;

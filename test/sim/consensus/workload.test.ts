@@ -105,7 +105,7 @@ it.for([
 ] as const)("a `propose` that resolves to %o leaves %o open", async ([result, kinds]) => {
   const { verdict, refused = [] } = await searchPrimary(
     (_, base) => ({ propose: (command) => base.propose(command).then(() => result) }),
-    { faults: {} },
+    { faults: { crash: 0, partition: 0, pause: 0, drop: 0, duplicate: 0 } },
     { runs: 2 },
   );
   expect([verdict, refused.map(({ kind }) => kind)]).toEqual(["nothing-found", kinds]);
