@@ -73,7 +73,7 @@ export const validateHosts = async (
   ];
   const refused = [...(printed.refused ?? []), ...(inferred.refused ?? [])];
   const isInferred = printed.verdict === "vacuous" || inferred.verdict === "unknown";
-  return { ...(isInferred ? inferred : printed), assumptions, refused };
+  return { ...(isInferred ? inferred : printed), assumptions, refused, silent: [] };
 };
 
 /** @param locate finds the printed line that a line of a source stands for, and names it. */
@@ -104,6 +104,9 @@ const validateLogs = async (
     reason: reasonOf(report, place?.text ?? "its start"),
     assumptions: [...caveats, ...logCaveatsInWorlds(report.assumed ?? [])],
     refused: report.refused,
+    silent: (report.assumed ?? []).flatMap(({ kind, about }) =>
+      kind === "empty-logs" ? about[0]!.split(", ") : [],
+    ),
     at: isLocal ? place.at : null,
   };
 };

@@ -24,6 +24,7 @@ export interface PathPlace {
 export class Volume implements Disk, Storage {
   readonly root: Directory;
   readonly cwd: string = "/";
+  wasWritten = false;
   /** These are called after each change of a file's contents or of a directory's entries. */
   readonly onChange = new Set<(changed: Inode) => void>();
   readonly #run: Run;
@@ -74,14 +75,19 @@ export class Volume implements Disk, Storage {
     Directory.edit(edits, now);
     for (const [directory] of edits) {
       this.#edited.add(directory);
-      for (const listener of this.onChange) listener(directory);
+      this.#noteChange(directory);
     }
   }
 
   /** Notes that the contents of a file have changed. */
   touch(file: File, now: number): void {
     file.touch(now);
-    for (const listener of this.onChange) listener(file);
+    this.#noteChange(file);
+  }
+
+  #noteChange(inode: Inode): void {
+    this.wasWritten = true;
+    for (const listener of this.onChange) listener(inode);
   }
 
   /** Adds a directory entry that is durable at once, for the initial contents of the disk. */

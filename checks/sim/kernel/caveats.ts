@@ -22,6 +22,10 @@ type Table = Readonly<Record<string, CaveatKind<(details: never) => Wording>>>;
 const ASSUMPTIONS = {
   /** Worded outside the simulator: by a user's driver, or by the check of a history or of logs. */
   external: bound(({ text }: Text<"text">) => text),
+  "unread-host": bound(({ host }: Text<"host">) => [
+    `${host} follows the model, although none of its lines was read as a step in any run`,
+    "log each step as a JSON object with `on`, or translate its lines with a mapping",
+  ]),
 
   // The extent of the search.
   "unspent-budget": bound((spent: { fault: WorldFault; hosts: string | null; most: number }) => [

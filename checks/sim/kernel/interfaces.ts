@@ -277,6 +277,8 @@ export interface Machine {
 export interface Storage {
   /** The working directory of the hosts that use this disk. */
   readonly cwd: string;
+  /** Whether a host has changed a file or a directory. */
+  readonly wasWritten: boolean;
   /**
    * Reverts the changes that were not fsynced: `all` of them, or only the `data` of files while new
    * directory entries survive.

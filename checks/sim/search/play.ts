@@ -19,7 +19,7 @@ import { CONSENSUS_TOKEN_VERSION, WORLD_TOKEN_VERSION } from "../kernel/compatib
 import { enter } from "../kernel/context.ts";
 import { drive } from "../kernel/driver.ts";
 import { faultsOf } from "../kernel/faults.ts";
-import type { Run } from "../kernel/interfaces.ts";
+import type { Machine, Run } from "../kernel/interfaces.ts";
 import { raiseLateFailure } from "../kernel/late-failures.ts";
 import { RunLog } from "../kernel/log.ts";
 import { KernelRun } from "../kernel/run.ts";
@@ -218,6 +218,11 @@ const playUnjudged = async (
     if (stage.history.result?.verdict === "unknown") cancellation = stopped();
   }
   if (isComplete && cancellation === null) violated ??= await stage.logs.check();
+  const keepsAllWrites = ({ name, disk }: Machine): boolean =>
+    disk?.wasWritten === true &&
+    faults.budgets.covers("crash", name) &&
+    !faults.budgets.covers("powerLoss", name);
+  if (stage.hosts.some(keepsAllWrites)) run.assume({ kind: "no-power-loss" }, "pass");
   if (endsInUnwantedTimeout(run)) run.assume({ kind: "no-connect-timeout" }, "pass");
   if (isComplete && cancellation === null && violated === null) {
     const late = raiseLateFailure(run, (name) => skipped.has(name));

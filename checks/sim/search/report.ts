@@ -27,7 +27,7 @@ import type { ListedFailure } from "./failure-list.ts";
 import type { RunResult, Subject } from "./play.ts";
 import { raceAssumptions, racesOf } from "./race-report.ts";
 import { type SharedCode, sharedCodeAssumptions } from "./shared-code.ts";
-import { unsetFieldsOf } from "./unset-fields.ts";
+import { silentNodesOf, unsetFieldsOf } from "./unset-fields.ts";
 import { budgetedFaults, runningHostAssumptions, warningsOf } from "./vacuity.ts";
 
 export interface SearchResult {
@@ -250,6 +250,9 @@ const assumptionsOfSearch = (
     ]),
     ...baseline.stage.servers.flatMap(({ assumptions }) => assumptions),
     ...untested,
+    ...silentNodesOf([...totals.loggedRuns.values()])
+      .filter((host) => baseline.stage.logs.hasPrinted(host))
+      .map((host) => ({ kind: "unread-host", host }) as const),
     ...(isPass && search.replayed === null ? runningHostAssumptions(totals, baseline) : []),
     ...(isPass ? unspentBudgetAssumptions(search.budgets ?? []) : []),
   ];

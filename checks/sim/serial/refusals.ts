@@ -79,15 +79,24 @@ const isRefusedInVain = (call: SerialCall): boolean =>
       (row) => isData(row) && !countsRequests(row),
     ));
 
+const showsLoginForm = ({ body }: RaceReply): boolean =>
+  typeof body === "string" && asksToLogIn(body);
+
+/** Whether a request has got a login form, and has changed no data. */
+const isAskedToLogIn = ({ reply, before, after }: SerialCall): boolean =>
+  showsLoginForm(reply) &&
+  !changedRows(before, after, withoutTimes).some((row) => isData(row) && !countsRequests(row));
+
 /**
  * Whether a request shows no sign of having got past the middleware, whatever its status: it has
  * got a login form and changed no data, or written only logs, or used only those, sessions and
  * rate limiters.
  */
-const staysInMiddleware = ({ reply, before, after, statements }: SerialCall): boolean => {
+const staysInMiddleware = (call: SerialCall): boolean => {
+  const { reply, before, after, statements } = call;
+  if (showsLoginForm(reply)) return isAskedToLogIn(call);
+
   const changes = changedRows(before, after, withoutTimes);
-  if (typeof reply.body === "string" && asksToLogIn(reply.body))
-    return !changes.some((row) => isData(row) && !countsRequests(row));
   const isLogged = ({ origin, table }: FlatRow): boolean => !origin && isAccessLog(table);
   if (changes.length > 0 && changes.every(isLogged)) return rowsNotIn(before, after).length === 0;
 
@@ -110,7 +119,9 @@ const staysInMiddleware = ({ reply, before, after, statements }: SerialCall): bo
 const byRequest = (calls: readonly SerialCall[]) => [...groupedBy(calls, ({ name }) => name)];
 
 export const alwaysRefusedAmong = (calls: readonly SerialCall[]): readonly string[] =>
-  byRequest(calls).flatMap(([name, own]) => (own.every(isRefused) ? name : []));
+  byRequest(calls).flatMap(([name, own]) =>
+    own.every((call) => isRefused(call) || isAskedToLogIn(call)) ? name : [],
+  );
 
 /**
  * Whether no request reaches the code under test. Refusals that update data or affect each other,

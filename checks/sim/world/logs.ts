@@ -43,6 +43,10 @@ export class HostLogs {
     return at ? this.#logs.get(at.host)?.entries[at.line - 1] : undefined;
   }
 
+  hasPrinted(host: string): boolean {
+    return this.#logs.get(host)?.lines.some((line) => typeof line === "string") === true;
+  }
+
   /** Sets the property that checks the logs, and starts to collect what hosts print. */
   select(name: string, check: LogCheck): void {
     this.property = { name, check };

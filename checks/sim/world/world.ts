@@ -348,6 +348,8 @@ export interface CheckedLogs extends LogCoverage {
   readonly assumptions?: readonly string[];
   /** The caveats that keep the verdict `yes` from passing. They keep the world from passing too. */
   readonly refused?: readonly RefusedCaveat[] | undefined;
+  /** The nodes of which no line is a step. */
+  readonly silent?: readonly string[];
   /** The line at which the check fails, counted from 1; null if no single line is at fault. */
   readonly at: { readonly host: string; readonly line: number } | null;
 }

@@ -129,6 +129,17 @@ it.for([
   },
 );
 
+it.for([
+  [{ crash: 1 }, true],
+  [{ crash: 1, powerLoss: 1 }, false],
+] as const)("a pass under %o says that no write was lost: %s", async ([faults, isNamed]) => {
+  const saving = world((w) =>
+    w.host("a", async (host) => (await host.import("node:fs/promises")).writeFile("/a", "new")),
+  );
+  const { assumptions } = await simulate(saving, { runs: 3, faults });
+  expect(assumptions.join().includes("even without fsync")).toBe(isNamed);
+});
+
 describe("a watcher", () => {
   type Fs = typeof import("node:fs");
 

@@ -53,6 +53,13 @@ const storeWorld = (store: Store = {}, options: ExplainedByOptions = {}) =>
     w.logs("follows the model", explainedBy(register, options));
   });
 
+it("names a host that prints lines, of which none is ever a step", async () => {
+  const print = (line: object) => log("seq" in line ? line : { event: "Write" });
+  const { assumptions } = await simulate(storeWorld({ print }), { runs: 2, deviations: 0 });
+  expect(assumptions.join()).toContain("writer follows the model, although none of its lines");
+  expect((await simulate(storeWorld(), FAULT_FREE)).assumptions.join()).not.toContain("although");
+});
+
 const alone = (main: HostMain, options: ExplainedByOptions = {}) =>
   world((w) => {
     w.host("store", async (host) => {

@@ -374,6 +374,10 @@ export const UNDECIDED: Record<string, Service> = {
     handle: () => add().then(() => graphqlError("UNAUTHENTICATED")),
     says: "a is meant to be refused",
   },
+  "a login form with 200 for one request": {
+    handle: (who) => (who === "a" ? add() : { status: 200, body: '<input type="password">' }),
+    says: "b is meant to be refused",
+  },
   "sampled calls": {
     handle: (who) => add().then(async () => Math.random() < 0.3 && call("/events", { who })),
     says: "no race shows in api.test/events",
