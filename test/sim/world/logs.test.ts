@@ -54,8 +54,12 @@ const storeWorld = (store: Store = {}, options: ExplainedByOptions = {}) =>
   });
 
 it("names a host that prints lines, of which none is ever a step", async () => {
-  const print = (line: object) => log("seq" in line ? line : { event: "Write" });
-  const { assumptions } = await simulate(storeWorld({ print }), { runs: 2, deviations: 0 });
+  const misspelt = world((w) => {
+    w.host("store", (host) => host.sleep(1).then(() => log({ on: "Read" })));
+    w.host("writer", () => log({ event: "Write" }));
+    w.logs("follows the model", explainedBy(register));
+  });
+  const { assumptions } = await simulate(misspelt, FAULT_FREE);
   expect(assumptions.join()).toContain("writer follows the model, although none of its lines");
   expect((await simulate(storeWorld(), FAULT_FREE)).assumptions.join()).not.toContain("although");
 });
