@@ -5,7 +5,7 @@
  * So the search notes the first runs that leave each timer or host pending, and replays only those
  * for longer, without further faults or delays.
  */
-import { distinctBy } from "../../base/collections.ts";
+import { distinctBy, range } from "../../base/collections.ts";
 import { Timer } from "../builtins/timers.ts";
 import type { RunSchedule } from "../kernel/choices.ts";
 import type { Run, SimEvent } from "../kernel/interfaces.ts";
@@ -16,7 +16,8 @@ import { eventsLeftIn, unfinishedHostsIn } from "./unfinished-hosts.ts";
 
 /** A prolonged run lasts this many times as long as it takes to reach its pending timers. */
 const FACTOR = 4;
-const RUNS_PER_HOST = 3;
+/** Whether a late retry does harm depends on where a fault has struck, so it gets several runs. */
+const RUNS_PER_KEY: Readonly<Record<string, number>> = { host: 3, timer: 1, retry: 8 };
 const MAX_RUNS = 16;
 
 /** A run that was cut off with something pending. */
@@ -39,11 +40,14 @@ export const pendingTimersIn = (run: Run) =>
   );
 
 /** Timers count as one if they have the same host and code, and about the same length. */
-const keyOf = ({ machine, task }: ReturnType<typeof pendingTimersIn>[number]): string =>
-  `timer ${machine!.name} ${Math.ceil(Math.log2(task.duration ?? 1))} ${String(task._onTimeout)}`;
+const keyOf = ({ machine, task }: ReturnType<typeof pendingTimersIn>[number], end: number) => {
+  const kind = !task.repeats && task._idleTimeout > end ? "retry" : "timer";
+  const length = Math.ceil(Math.log2(task.duration ?? 1));
+  return `${kind} ${machine!.name} ${length} ${String(task._onTimeout)}`;
+};
 
 export const addCutRuns = (known: CutRuns, key: string, runs: readonly CutRun[]): void => {
-  const limit = key.startsWith("host ") ? RUNS_PER_HOST : 1;
+  const limit = RUNS_PER_KEY[key.slice(0, key.indexOf(" "))];
   known.set(key, [...(known.get(key) ?? []), ...runs].slice(0, limit));
 };
 
@@ -62,14 +66,16 @@ export const noteIfCut = (known: CutRuns, result: RunResult): void => {
   const schedule = { seed, deviations, version, ...(trial && { trial }), until };
 
   const hosts = unfinishedHostsIn(result).map(({ name }) => `host ${name}`);
-  for (const key of [...timers.map(keyOf), ...hosts])
+  for (const key of [...timers.map((timer) => keyOf(timer, run.now)), ...hosts])
     addCutRuns(known, key, [{ schedule, end: run.now, lastDue }]);
 };
 
 /** @param hasDuration whether the user has set the `duration`, which then bounds the timers. */
 export const runsToProlong = (known: CutRuns, hasDuration: boolean): readonly CutRun[] => {
-  const runs = [...known].flatMap(([key, cut]) =>
-    hasDuration && !key.startsWith("host ") ? [] : cut,
+  const lists = [...known].flatMap(([key, cut]) =>
+    hasDuration && !key.startsWith("host ") ? [] : [cut],
   );
+  // Each timer and host gets its first run before any gets a second.
+  const runs = range(MAX_RUNS).flatMap((rank) => lists.flatMap((cut) => cut[rank] ?? []));
   return distinctBy(runs, ({ schedule }) => tokenOf(schedule)).slice(0, MAX_RUNS);
 };

@@ -361,6 +361,21 @@ describe("a timer that is pending at the end of a run", () => {
   it("is open if it is out of reach", async () =>
     expect(await refusedIn(billing(86_400_000))).toEqual(["unreached-timer"]));
 
+  it("is prolonged in several runs, of which the first may be harmless", async () => {
+    const recovering = world((w) => {
+      const state = { isBegun: false, charges: 0 };
+      w.host("a", async (host) => {
+        setInterval(() => {}, 100);
+        if (state.isBegun) return void setTimeout(() => state.charges++, 60_000);
+        state.isBegun = true;
+        await host.sleep(1).then(() => state.charges++);
+      });
+      w.always("charged once", () => state.charges <= 1);
+    });
+    const options = { runs: 40, faults: { crash: 1 } };
+    expect((await simulate(recovering, options)).property).toBe("charged once");
+  });
+
   it("is open even after `unref`", async () => {
     const sweeping = world((w) =>
       w.host("a", (host) => host.sleep(5).then(() => setInterval(() => {}, 86_400_000).unref())),
