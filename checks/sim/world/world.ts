@@ -210,7 +210,8 @@ export interface WorldBuilder {
   readonly always: (name: string, holds: () => boolean) => void;
   /**
    * Requires a condition to hold after some step of some run (a witness). Otherwise the verdict is
-   * `vacuous`, which exposes a world that passes only because nothing happens.
+   * `vacuous`, which exposes a world that passes only because nothing happens. A condition that is
+   * true before the first step must first become false.
    *
    * @example
    * ```ts
@@ -347,6 +348,8 @@ export interface CheckedLogs extends LogCoverage {
   readonly assumptions?: readonly string[];
   /** The caveats that keep the verdict `yes` from passing. They keep the world from passing too. */
   readonly refused?: readonly RefusedCaveat[] | undefined;
+  /** The nodes of which no line is a step. */
+  readonly silent?: readonly string[];
   /** The line at which the check fails, counted from 1; null if no single line is at fault. */
   readonly at: { readonly host: string; readonly line: number } | null;
 }

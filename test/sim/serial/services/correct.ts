@@ -150,6 +150,7 @@ const REDIS: Record<string, Service> = {
   },
   "a cache that only expires": {
     handle: readAndWrite(() => cachedCount("account:1", "EX", "60"), add),
+    says: "redis:account:* is a cache",
   },
   "a cache that is filled under a lease": {
     handle: readAndWrite(leasedCount, () => add().then(() => redis("DEL", "account:1"))),
@@ -372,6 +373,10 @@ export const UNDECIDED: Record<string, Service> = {
   "failed logins that are counted": {
     handle: () => add().then(() => graphqlError("UNAUTHENTICATED")),
     says: "a is meant to be refused",
+  },
+  "a login form with 200 for one request": {
+    handle: (who) => (who === "a" ? add() : { status: 200, body: '<input type="password">' }),
+    says: "b is meant to be refused",
   },
   "sampled calls": {
     handle: (who) => add().then(async () => Math.random() < 0.3 && call("/events", { who })),
