@@ -60,7 +60,7 @@ import {
   matcherResult,
   type AssertionContext,
 } from "./outcome.ts";
-import { selectionsOf } from "./scenarios.ts";
+import { leftOutTexts, selectionsOf } from "./scenarios.ts";
 
 /**
  * The options of `check` that a test may pass to an assertion or a matcher.
@@ -125,6 +125,9 @@ const checkScenarios = async (
     if (hasPassed === seeksTrace) return result;
     results.push(result);
   }
+  // A passing test prints no report, so name the scenarios that might have failed it.
+  if (!seeksTrace)
+    for (const text of leftOutTexts(model, options)) printSubjectWarning(model.name, text);
   return results[0]!;
 };
 
@@ -146,9 +149,12 @@ export const checkViolates = async (
   const options =
     property === undefined ? checkOptions : { ...checkOptions, properties: [property] };
   const expectation = `violate ${property ?? "a property"}${withinText(model, within)}`;
-  return checkScenarios(context, model, options, !context.isNot, (checked) =>
-    resultOf(context, checked, expectation, hasTraceWithin(checked.report, within)),
-  );
+  const reports: CheckReport[] = [];
+  return checkScenarios(context, model, options, !context.isNot, async (checked) => {
+    reports.push(checked.report);
+    const report = context.isNot ? await refuseDeadRules(model, options, reports) : checked.report;
+    return resultOf(context, { ...checked, report }, expectation, hasTraceWithin(report, within));
+  });
 };
 
 export const checkReaches = async (

@@ -1,5 +1,6 @@
 /** Chooses the scenarios that an assertion on a model checks. */
 import type { Model } from "../../models/language/protocol.ts";
+import { listed } from "../base/text.ts";
 import { validateParts } from "../model/validation/parts.ts";
 import type { CheckOptions } from "../results/check-options.ts";
 
@@ -32,4 +33,22 @@ export const selectionsOf = <Options extends CheckOptions>(
   // The mutants of one scenario are tried in the others too.
   const [first = options, ...others] = checks;
   return [first, ...others.map((check) => ({ ...check, mutate: false }))];
+};
+
+/** Names the scenarios that a test leaves out: nightly ones, and those that violate its property. */
+export const leftOutTexts = (model: Model, options: CheckOptions): readonly string[] => {
+  if ((options.scenario ?? options.bug ?? options.from) !== undefined) return [];
+
+  const [first] = Object.keys(model.scenarios);
+  const checked = selectionsOf(model, options, false).map(({ scenario = first }) => scenario);
+  const others = Object.entries(model.scenarios).filter(([name]) => !checked.includes(name));
+  const nightly = others.flatMap(([name, scenario]) => (scenario.nightly ? name : []));
+  return [
+    ...(nightly.length > 0 ? [`not checked, since nightly: ${listed(nightly)}`] : []),
+    ...others.flatMap(([name, { expect }]) =>
+      expect?.verdict === "violated" && options.properties?.includes(expect.property)
+        ? `not checked, since it is meant to violate ${expect.property}: ${name}`
+        : [],
+    ),
+  ];
 };

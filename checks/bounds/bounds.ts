@@ -11,12 +11,12 @@ import type { BoundsReport, Cell } from "../results/bounds-report.ts";
 import type { LimitOptions, CheckOptions, Progress } from "../results/check-options.ts";
 import type { CheckReport, UnboundedChannel } from "../results/report.ts";
 import type { ScenesOptions, ScenesReport } from "../results/scenes-report.ts";
-import { caveatsOfReport, refusalsInScenario } from "../results/model-caveats.ts";
 import { fastestMethod, MAX_SEARCHED_STRATEGIES } from "../analyses/check/method.ts";
 import { unsampled } from "../analyses/check/scenario-method.ts";
 import { scenes } from "../analyses/scenes/scenes.ts";
 import { type CheckRunner, runSequentially, type SuiteCheck } from "../analyses/suite/runner.ts";
 import { cellOf, planGrid, type CellPlan } from "./cells.ts";
+import { caveatsOfGrid } from "./grid-caveats.ts";
 import type { ProvedCell } from "./proved-cells.ts";
 import type { GridOptions } from "./ranges.ts";
 
@@ -82,7 +82,7 @@ export const boundsWith = async (
 ): Promise<BoundsReport> => {
   const { axes, isNodesByTraitors, cells: plans } = planGrid(model, options);
   const { nodes: _, traitors: __, axes: ___, signal, ...others } = options;
-  const { onReport, onProgress, onPile, onStage, searchOnly, strict, ...limits } = others;
+  const { onReport, onProgress, onPile, onStage, searchOnly, strict: _strict, ...limits } = others;
 
   const results = new Map<CellPlan, Cell>();
   const reports = new Map<CellPlan, CheckReport>();
@@ -141,22 +141,8 @@ export const boundsWith = async (
     return results.get(plan) ?? { ...plan.blank, verdict: "budget-exceeded", interrupted: true };
   });
   const varied = isNodesByTraitors ? {} : { axes };
-  const refusals = refusalsOfGrid(model, [...reports.values()], strict);
+  const refusals = caveatsOfGrid(model, options, cells, [...reports.values()]);
   return { version: 1, model: model.name, bug: options.bug ?? null, ...varied, cells, ...refusals };
-};
-
-/** The smallest sizes of a grid may test nothing, as long as a larger one does. */
-const refusalsOfGrid = (model: Model, reports: readonly CheckReport[], isStrict = false) => {
-  const passes = reports.filter(({ verdict }) => verdict === "holds-within-bounds");
-  if (passes.length === 0) return {};
-
-  const ofPasses = passes.map((report) => caveatsOfReport(model, report, isStrict));
-  const isInAll = (kind: string): boolean =>
-    ofPasses.every((caveats) => caveats.some((caveat) => caveat.kind === kind));
-  const caveats = ofPasses
-    .flat()
-    .filter((caveat) => caveat.class !== "vacuous" || isInAll(caveat.kind));
-  return refusalsInScenario(model, passes[0]!.scenario, caveats);
 };
 
 /**

@@ -188,22 +188,31 @@ const dispatchBounds = async (name: string, flags: Flags<"bounds">): Promise<num
   return (await import("./actions/bounds.ts")).runBounds(name, flags);
 };
 
+/** Makes a command that gives a verdict on its first argument refuse an ambiguous name of a model. */
+const unshadowed =
+  <Parsed extends readonly unknown[]>(action: (...parsed: Parsed) => ActionResult) =>
+  async (...parsed: Parsed): ActionResult => {
+    const { refuseShadowedNames } = await import("../io/loaders/shadowed-names.ts");
+    await refuseShadowedNames([parsed[0]].flat());
+    return action(...parsed);
+  };
+
 /** For each command name, a function that imports and returns the command's action. */
 export const ACTIONS: Readonly<
   Record<string, () => Promise<(...parsed: never[]) => ActionResult>>
 > = {
-  check: async () => dispatchCheck,
-  simulate: async () => dispatchSimulate,
-  bounds: async () => dispatchBounds,
-  prove: async () => dispatchProve,
+  check: async () => unshadowed(dispatchCheck),
+  simulate: async () => unshadowed(dispatchSimulate),
+  bounds: async () => unshadowed(dispatchBounds),
+  prove: async () => unshadowed(dispatchProve),
   explore: async () => (await import("./actions/explore.ts")).runExplore,
   replay: async () => (await import("./actions/replay.ts")).runReplay,
-  witness: async () => (await import("./actions/witness.ts")).runWitness,
+  witness: async () => unshadowed((await import("./actions/witness.ts")).runWitness),
   scenes: async () => (await import("./actions/scenes.ts")).runScenes,
   synthesize: async () => (await import("./actions/synthesize.ts")).runSynthesize,
-  conform: async () => (await import("./actions/conform.ts")).runConform,
-  cover: async () => (await import("./actions/cover.ts")).runCover,
-  validate: async () => (await import("./actions/validate.ts")).runValidate,
+  conform: async () => unshadowed((await import("./actions/conform.ts")).runConform),
+  cover: async () => unshadowed((await import("./actions/cover.ts")).runCover),
+  validate: async () => unshadowed((await import("./actions/validate.ts")).runValidate),
   test: async () => (await import("./actions/test.ts")).runTest,
   linearize: async () => (await import("./actions/linearize.ts")).runLinearize,
   transactions: async () => (await import("./actions/transactions.ts")).runTransactions,

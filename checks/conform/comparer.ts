@@ -29,6 +29,7 @@ import {
   InvalidResult,
   missingElapseError,
   restartNode,
+  sameNodeError,
   validateSentMessages,
   startNode,
 } from "./implementation-calls.ts";
@@ -446,6 +447,7 @@ export class Comparer {
     if (wanted === NONE || fields.length === 0) return null;
 
     const restarted = restartNode(core.running, "nothing", this.#peersOf(node), "durable");
+    if (restarted === core.running) throw sameNodeError(node.role);
     const state: unknown = callImplementation("durable", () => restarted.state());
     if (state === UNOBSERVED) return null;
     if (typeof state !== "object" || state === null)

@@ -17,6 +17,8 @@ import type { Model } from "../../models/language/protocol.ts";
 import { Deadline } from "../base/deadline.ts";
 import { UsageError } from "../base/errors.ts";
 import { inheritFile } from "../base/host/host.ts";
+import { listed } from "../base/text.ts";
+import { picked } from "../base/values.ts";
 import { replayerOf } from "../engine/states/path-replayer.ts";
 import { pathFrom } from "../engine/states/path.ts";
 import { startFrom } from "../engine/states/starts.ts";
@@ -32,6 +34,7 @@ import { UNSTOPPED } from "../results/constants.ts";
 import type { CheckOptions } from "../results/check-options.ts";
 import { hasTooFewLoyal } from "../semantics/adversary/coalitions.ts";
 import { NONE } from "../semantics/network/events.ts";
+import { unstatedConnectionDefaults } from "../analyses/check/connections.ts";
 import { catchModelDefects } from "../analyses/check/identity.ts";
 import {
   type TypedAdapter,
@@ -48,6 +51,7 @@ import { reportDifference } from "./difference.ts";
 import { compareExhaustively } from "./exhaustive.ts";
 import { type Implementation, isFound, synchronousImplementation } from "./implementation.ts";
 import { emptyMemos } from "./model-memos.ts";
+import { refusalsOfTest } from "./refusals.ts";
 import { noEvents } from "./test-cases.ts";
 import { isVacuousTest } from "./unexercised.ts";
 
@@ -82,6 +86,8 @@ export type ConformOptions = Pick<
  */
 const DEFAULT_STEPS = 500;
 const DEFAULT_DEVIATIONS = 100;
+/** The random runs that follow an exhaustive test, to deliver the messages that `obsolete` drops. */
+const OBSOLETE_SAMPLE = { runs: 30, steps: 100 };
 
 /**
  * Tests that an implementation reacts to each event as its model does, with the same next state and
@@ -132,7 +138,19 @@ export const conform = async (
     };
     if (conclusionOf(result.verdict) !== "passed") return result;
     if (isVacuousTest(instance, adapter, result)) return { ...result, verdict: "vacuous" };
-    return { ...result, unchecked: uncheckedBy(instance, adapter) };
+
+    if (options.random === undefined && dropsObsolete(instance, adapter)) {
+      const whole = inheritFile(withoutReductions(model, scenario), model);
+      const unreduced = instanceOf(whole, { scenario, ...(parameters && { parameters }) });
+      const sampling = { ...options, random: OBSOLETE_SAMPLE };
+      const sampled = await testAdapter(withAtomicRules(unreduced), adapter, sampling, deadline);
+      if (sampled.verdict !== "no-difference-found")
+        return { ...result, ...picked(sampled, "verdict", "difference", "stopped") };
+    }
+
+    const isOver = (): boolean => deadline.isPast || options.signal?.aborted === true;
+    const unchecked = uncheckedBy(instance, adapter, options.random !== undefined);
+    return { ...result, unchecked, ...refusalsOfTest(instance, result, isOver) };
   };
 
   return catchModelDefects(model, options, testScenario, (defect) => {
@@ -146,11 +164,26 @@ export const conform = async (
   });
 };
 
+/** Whether the search drops messages to a compared node, which its code might not ignore. */
+const dropsObsolete = ({ nodes }: Instance, { roles }: Adapter | AsyncAdapter): boolean =>
+  nodes.some(
+    ({ role, receives }) =>
+      roles[role] !== "model" && receives.some(({ obsolete }) => obsolete !== null),
+  );
+
 /** Lists what a passing conformance test has not covered, as phrases for the report. */
 const uncheckedBy = (
-  { nodes, time, scenario }: Instance,
-  { roles }: Adapter | AsyncAdapter,
+  instance: Instance,
+  adapter: Adapter | AsyncAdapter,
+  isRandom: boolean,
 ): readonly string[] => {
+  const { nodes, time, scenario, inRounds } = instance;
+  const { roles } = adapter;
+  const hasOneOrder =
+    scenario.inboxOrder === undefined || (scenario.inboxOrder === "any" && isRandom);
+  const unstated = new Set(
+    unstatedConnectionDefaults(instance, false).map(({ field }) => `connections.${field}`),
+  );
   const comparedNodes = nodes.filter(({ role }) => roles[role] !== "model");
   const isTimed = comparedNodes.some(hasClock);
   const clocklessNodes = time === null ? [] : comparedNodes.filter((node) => !hasClock(node));
@@ -171,6 +204,11 @@ const uncheckedBy = (
       clocklessNodes.map(({ role }) => `time at the role ${role}, which has no countdown`),
     ),
     ...new Set(limitedTimers.map(({ tag }) => `the time after ${tag} is due beyond its limit`)),
+    ...(inRounds && hasOneOrder ? ["other orders of an inbox than the fixed one"] : []),
+    ...(unstated.size > 0 ? [`other values of ${listed([...unstated])} than the default`] : []),
+    ...(dropsObsolete(instance, adapter)
+      ? [`obsolete messages, except in ${OBSOLETE_SAMPLE.runs} random runs`]
+      : []),
     "which timers are set, and whatever the adapter hides or turns off",
   ];
 };

@@ -40,6 +40,12 @@ export const missingElapseError = (role: string): UsageError =>
       "add elapse(duration), also to the node from restarted(); with adapt(), set unit",
   );
 
+export const sameNodeError = (role: string): UsageError =>
+  new UsageError(
+    `restarted() of role ${role} returns the node itself, so its durable fields cannot be compared: ` +
+      "return a new node that has only what your code wrote to its disk",
+  );
+
 /** What the error message calls the code under test, if a call into that code never returns. */
 export const IMPLEMENTATION = { rule: "the implementation" };
 

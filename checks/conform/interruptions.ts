@@ -23,6 +23,7 @@ import {
   type Situation,
   withEvents,
 } from "./test-cases.ts";
+import { CRASH_KEYS } from "../results/faults.ts";
 
 /** An event (`first`), and the second event or crash that occurs while a node is handling it. */
 export interface Interruption {
@@ -85,7 +86,8 @@ export const interruptionsOf = (
   const restarts = restartsOfValue(steps.state(node.index, local));
   if (step === null || isWithheld(memos, restarts, first)) return [];
 
-  const hasDisk = node.faults.restart >= 0 && visibleDurableFields(instance, node.role).length > 0;
+  const mayCrash = CRASH_KEYS.some((fault) => node.faults[fault] >= 0) || node.faults.restart >= 0;
+  const hasDisk = mayCrash && visibleDurableFields(instance, node.role).length > 0;
   const crashes =
     hasDisk && steps.siblings(step).some((outcome) => steps.sends(outcome).length > 0);
   const seconds = (overlaps ? eventsAfter(memos, arrivals, first) : [])

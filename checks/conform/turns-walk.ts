@@ -146,13 +146,47 @@ export class TurnTestCases {
 
     const position = { node, initial, at, round, traitors, known };
     let frontier: Frontier = new Map([[table.local(cell), past]]);
-    for (const { index: sender } of instance.nodes)
-      if (traitors.has(sender)) frontier = yield* this.#coverTraitor(position, sender, frontier);
-      else
-        for (const envelope of messages)
-          if (envelopes.sender(envelope) === sender)
-            frontier = yield* this.#coverEvent(position, messageEvent(envelope), frontier);
+    if (instance.scenario.inboxOrder === "any") {
+      const loyal = messages.filter((envelope) => !traitors.has(envelopes.sender(envelope)));
+      frontier = yield* this.#coverAllOrders(position, loyal, frontier);
+    } else
+      for (const { index: sender } of instance.nodes)
+        if (traitors.has(sender)) frontier = yield* this.#coverTraitor(position, sender, frontier);
+        else
+          for (const envelope of messages)
+            if (envelopes.sender(envelope) === sender)
+              frontier = yield* this.#coverEvent(position, messageEvent(envelope), frontier);
     yield* this.#coverEvent(position, roundEvent(round), frontier);
+  }
+
+  /**
+   * Yields the test cases for every order of the `loyal` messages, with those of traitors anywhere
+   * between them. Returns the node's possible local states afterwards.
+   */
+  *#coverAllOrders(
+    position: TurnPosition,
+    loyal: readonly number[],
+    start: Frontier,
+  ): Generator<TestCase, Frontier> {
+    // The loop also visits the entries that it adds, and those with more unread messages come first.
+    const stages = new Map([[loyal.join(), { unread: loyal, states: new Map(start) }]]);
+    let frontier = start;
+    for (const { unread, states } of stages.values()) {
+      frontier = states;
+      for (let known = 0; known < frontier.size;) {
+        known = frontier.size;
+        for (const sender of position.traitors)
+          frontier = yield* this.#coverTraitor(position, sender, frontier);
+      }
+
+      for (const envelope of new Set(unread)) {
+        const rest = unread.toSpliced(unread.indexOf(envelope), 1);
+        const next = getOrCreate(stages, rest.join(), () => ({ unread: rest, states: new Map() }));
+        const reached = yield* this.#coverEvent(position, messageEvent(envelope), frontier);
+        for (const [local, past] of reached) getOrCreate(next.states, local, () => past);
+      }
+    }
+    return frontier;
   }
 
   /**
@@ -230,8 +264,9 @@ export class TurnTestCases {
   }
 
   #step({ index }: Node, local: number, event: number): number {
-    const { steps } = this.#tables;
-    return this.#isComplete
+    const { steps, instance } = this.#tables;
+    // A search may skip the orders of an inbox that are equivalent to another.
+    return this.#isComplete && instance.scenario.inboxOrder !== "any"
       ? steps.cachedStep(index, local, event)
       : steps.stepUncached(index, local, event);
   }

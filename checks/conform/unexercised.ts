@@ -1,6 +1,8 @@
-/** Finds the roles and fault budgets that a conformance test has not exercised. */
+/** Finds the roles, rules and fault budgets that a conformance test has not exercised. */
 import type { Adapter } from "../../impl/adapter.ts";
+import { rulesOf } from "../analyses/check/coverage.ts";
 import { unspentBudgetText } from "../analyses/simulate/spending.ts";
+import type { Search } from "../engine/search/search.ts";
 import type { Instance } from "../model/instance.ts";
 import type { ConformResult } from "../results/conform-report.ts";
 import type { UnspentBudget } from "../results/schedules-report.ts";
@@ -24,6 +26,17 @@ export const unexercisedByTest = (
     ...unspent.map(unspentBudgetText),
   ];
   return unexercised.length > 0 ? { unexercised } : {};
+};
+
+/** Lists the rules of implemented roles that a complete search has never fired. */
+export const unfiredRulesOf = (
+  search: Search,
+  adapter: Adapter,
+): Pick<ConformResult, "unfired"> => {
+  const unfired = rulesOf(search)
+    .filter(({ rule, fired }) => !fired && implementationOf(adapter, rule.split(".")[0]!) !== null)
+    .map(({ rule }) => rule);
+  return unfired.length > 0 ? { unfired } : {};
 };
 
 /**

@@ -105,6 +105,8 @@ export const boundsReportFields = {
     S.Array(struct<Cell>(cellFields, "Cell")),
     "One result for each combination of axis values, sorted by these values.",
   ),
+  /** The rules that fire in no cell, if all cells were searched. Absent if there are none. */
+  unfired: optional(Texts, "Rules that fire in no cell."),
   /** The caveats of any cell that keep the table from passing. Absent if there are none. */
   refused: RefusedSchema,
 };

@@ -35,6 +35,8 @@ const shardFields = {
   models: described(Texts, "Names of the models in all shards."),
   /** The names of the checks in all shards, in order. */
   labels: optional(Texts, "Names of the checks in all shards, in the order of an unsharded run."),
+  /** For each model, a hash of its file and all that it imports; empty for a catalogue model. */
+  sources: optional(Texts, "For each model, a hash of its file and all that it imports."),
 };
 /**
  * One part of a test run that is split across machines.

@@ -172,9 +172,8 @@ export const hasCheckedNothing = ({ properties, notChecked }: SimulateReport): b
  * that only some scenarios use, so the test is vacuous only if every scenario is.
  */
 export const conclusionOfConformance = (results: readonly ConformResult[]): Conclusion => {
-  const conclusions = results.map(({ verdict }) => conclusionOf(verdict));
-  const exercised = conclusions.filter((conclusion) => conclusion !== "vacuous");
-  return exercised.length === 0 ? "vacuous" : worstConclusion(exercised);
+  const exercised = results.filter(({ verdict }) => verdict !== "vacuous");
+  return exercised.length === 0 ? "vacuous" : worstConclusion(exercised.map(conclusionOfReport));
 };
 
 /** Whether a report says what lemmas have decided, or why they could not. */

@@ -11,7 +11,7 @@ import {
   Text,
   Texts,
 } from "./fields.ts";
-import { ProblemSchema, type Stop, stopFields, Unchecked } from "./report.ts";
+import { ProblemSchema, RefusedSchema, type Stop, stopFields, Unchecked } from "./report.ts";
 import { CounterexampleSchema, InitiallyDown, InitiallyPartitioned, StepSchema } from "./trace.ts";
 
 const Sends = S.Array(S.Struct({ to: S.String, tag: S.String, payload: JsonValue }));
@@ -270,6 +270,13 @@ const conformResultFields = {
    * budgets that no run has spent. Absent if there is none.
    */
   unexercised: optional(Texts, "Roles that got no event, and fault budgets that no run has spent."),
+  /** The rules of implemented roles that fire in no reachable state. Absent if there is none. */
+  unfired: optional(Texts, "Rules of implemented roles that fire in no reachable state."),
+  /**
+   * The caveats that keep the verdict from passing, such as an outcome that the code never takes. A
+   * result with this field is no pass, whatever its verdict.
+   */
+  refused: RefusedSchema,
   /** How many overlapping events and crashes were tested, if the implementation is asynchronous. */
   async: optional(
     struct<AsyncCoverage>(asyncCoverageFields),

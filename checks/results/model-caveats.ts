@@ -10,8 +10,8 @@ import { acceptsLine, type Caveat, refusalsOf } from "./caveats.ts";
 import { conclusionOf } from "./conclusion.ts";
 import {
   ACCEPTABLE_FINDINGS,
+  caveatOfPossiblyDeadRules,
   caveatsOfFindings,
-  caveatsOfSample,
   caveatsOfSchedules,
 } from "./model-findings.ts";
 import { UNDECIDED_MUTANT } from "./mutants.ts";
@@ -64,26 +64,38 @@ export const refusalsInScenario = (
 
 /** Returns the caveats of a report that has found no violation, and none for any other report. */
 export const caveatsOfReport = (
-  { scenarios }: Model,
+  model: Model,
   report: ModelReport,
   isStrict = false,
 ): readonly Caveat[] => {
   if (conclusionOf(report.verdict) !== "passed") return [];
 
   const common = [...caveatsOfFindings(report), ...caveatsOfAssumptions(report)];
-  if ("random" in report) return [...common, ...caveatsOfSchedules(report)];
+  if ("random" in report)
+    return [...common, ...caveatsOfSchedules(report), ...caveatsOfUnfired(model, report)];
   if ("queries" in report) return common;
 
-  const scenario = scenarios[report.scenario];
+  const scenario = model.scenarios[report.scenario];
   const { schedules, properties } = report;
   return [
     ...common,
-    ...(schedules === undefined ? [] : caveatsOfSample(report, schedules)),
+    ...(schedules === undefined ? [] : caveatsOfSchedules({ ...report, ...schedules })),
     // A sample has its own caveat for the properties that its runs have not checked.
     ...properties
       .filter(({ status }) => schedules === undefined || status === "not-judged")
       .flatMap((property) => caveatsOfProperty(property, scenario, isStrict)),
   ];
+};
+
+/** Whether a model has one scenario and no bug, so that each rule must fire in that scenario. */
+export const hasOneCheck = ({ scenarios, bugs }: Model): boolean =>
+  Object.keys(scenarios).length + Object.keys(bugs).length === 1;
+
+const caveatsOfUnfired = (model: Model, { coverage }: SimulateReport): readonly Caveat[] => {
+  const unfired = coverage.rules.flatMap(({ rule, times }) => (times > 0 ? [] : rule));
+  return unfired.length > 0 && hasOneCheck(model)
+    ? [caveatOfPossiblyDeadRules(unfired, false)]
+    : [];
 };
 
 const DECIDED = new Set<PropertyReport["status"]>(["holds", "met", "not-met", "out-of-reach"]);

@@ -28,16 +28,20 @@ const FINDINGS = {
     text: `no schedule has tested ${listed(names, "or")}`,
     remedy: "try more steps, search a smaller scenario, or leave it out with skip or --property",
   })),
+  "untaken-outcome": open((names) => ({
+    text: `what follows ${listed(names)} was not compared, since the code took another outcome`,
+    remedy: "let the adapter follow event.outcome",
+  })),
   "unsampled-fault": open((names) => ({
     text: `no schedule has used ${listed(names, "or")}`,
-    remedy: "raise runs or steps in the scenario, or list a budget that no run can use in unused",
+    remedy: "try more runs or steps, or list a budget that no run can use in unused",
   })),
 } satisfies Record<
   string,
   CaveatKind<(names: readonly string[]) => Pick<Caveat, "text" | "remedy">>
 >;
 
-const findingOf = (kind: keyof typeof FINDINGS, names: readonly string[] = []): Caveat => ({
+export const findingOf = (kind: keyof typeof FINDINGS, names: readonly string[] = []): Caveat => ({
   kind,
   class: FINDINGS[kind].class,
   ...FINDINGS[kind].word(names),
@@ -114,7 +118,7 @@ const caveatsOfReadings = ({ exact, integer }: Readings): readonly Caveat[] => {
   return agree ? [] : [findingOf("ambiguous-formula")];
 };
 
-/** Returns the caveats of a simulation whose schedules have missed a witness, or not tested a property. */
+/** Returns the caveats of schedules that have missed a witness, a property or a budget. */
 export const caveatsOfSchedules = (report: ModelFindings & Schedules): readonly Caveat[] => {
   if (!isOwnPass(report)) return [];
 
@@ -124,19 +128,10 @@ export const caveatsOfSchedules = (report: ModelFindings & Schedules): readonly 
   const untested = report.notChecked.flatMap(({ name, reason }) =>
     reason === "other-expected" ? [] : name,
   );
+  const unused = (report.unspent ?? []).flatMap(({ name, most }) => (most > 0 ? [] : name));
   return [
     ...(unmet.length > 0 ? [findingOf("unmet-witness", unmet)] : []),
     ...(untested.length > 0 ? [findingOf("unsampled-property", untested)] : []),
-  ];
-};
-
-/** Like `caveatsOfSchedules`, for a sampled check. As in a search, each fault budget must be used. */
-export const caveatsOfSample = (report: ModelFindings, schedules: Schedules): readonly Caveat[] => {
-  if (!isOwnPass(report)) return [];
-
-  const unused = (schedules.unspent ?? []).flatMap(({ name, most }) => (most > 0 ? [] : name));
-  return [
-    ...caveatsOfSchedules({ ...report, ...schedules }),
     ...(unused.length > 0 ? [findingOf("unsampled-fault", unused)] : []),
   ];
 };

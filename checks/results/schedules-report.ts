@@ -11,6 +11,8 @@ const notCheckedFields = {
    * The reason why the property was not checked:
    * - `not-quiescent`: it can only be checked where a run may stay forever, and no random run
    *   reached such a state;
+   * - `not-triggered`: it is a liveness property whose goal no run had to wait for, or a formula
+   *   with a premise that no run satisfied;
    * - `other-expected`: the bug or the scenario is known to violate another property;
    * - `rounds`: its kind cannot be checked in synchronous rounds;
    * - `stutters`: it is a refinement, and no step changed the abstract state;

@@ -25,6 +25,7 @@ import { conformEnding, unexercisedPhrases } from "../reports/conform/conform-en
 import { conformText, textOptionsOf } from "../reports/conform/conform-text.ts";
 import { reproductionEnding } from "../reports/conform/reproduction-ending.ts";
 import { reproductionDetails } from "../reports/conform/reproduction-text.ts";
+import { refusalText } from "../reports/render/refusals.ts";
 import { conclusionOf, conclusionOfConformance } from "../results/conclusion.ts";
 import type { ConformResult } from "../results/conform-report.ts";
 
@@ -83,7 +84,8 @@ export const checkAdapterConforms = async (
   const passes = isPass(verdict);
   const isVacuous =
     verdict === "vacuous" || (passes === true && results.every(({ pairs }) => pairs === 0));
-  const isSatisfied = isVacuous ? null : passes;
+  const refusals = passes === true ? results.flatMap(({ refused = [] }) => refused) : [];
+  const isSatisfied = isVacuous || refusals.length > 0 ? null : passes;
   // A passing test prints no report, so warn that some scenarios were not tested.
   if (isSatisfied === true && skipped.length > 0)
     printSubjectWarning(model.name, `not compared, since nightly: ${listed(skipped)}`);
@@ -96,7 +98,12 @@ export const checkAdapterConforms = async (
   const found = isVacuous
     ? `none of its nodes gets an event in ${where}`
     : `${verdict} in ${where}${problem === null ? "" : `: ${problemLine(problem)}`}`;
-  const assertion = { subject, expectation: `conform to ${model.name}`, isSatisfied, found };
+  const assertion = {
+    subject,
+    expectation: `conform to ${model.name}`,
+    isSatisfied,
+    found: [found, ...new Set(refusals.map(refusalText))].join(", but "),
+  };
   const textOf = (result: ConformResult): string =>
     conformText(result, textOptionsOf(model, result.scenario, scenarios)).trimEnd();
   const untried = candidates.filter((name) => !results.some((result) => result.scenario === name));

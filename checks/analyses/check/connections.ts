@@ -29,7 +29,7 @@ interface ConnectionDefault {
    */
   readonly premise: (
     instance: Instance,
-    result: InstanceResult,
+    checksProgress: boolean,
   ) => ({ readonly assumption: Assumption } & Pick<Relaxation, "roles">) | null;
 }
 
@@ -109,10 +109,8 @@ const DEFAULTS: readonly ConnectionDefault[] = [
   {
     kind: "no-half-open",
     field: "halfOpen",
-    premise: ({ connections }, result) =>
-      connections.length > 0 && hasHoldingProgressProperty(result)
-        ? { assumption: assume("no-half-open") }
-        : null,
+    premise: ({ connections }, checksProgress) =>
+      connections.length > 0 && checksProgress ? { assumption: assume("no-half-open") } : null,
   },
   {
     kind: "no-read-after-close",
@@ -137,6 +135,20 @@ const DEFAULTS: readonly ConnectionDefault[] = [
   },
 ];
 
+/**
+ * Lists the defaults of `connections` that a scenario leaves unstated, and that could affect it.
+ * @param checksProgress whether a liveness property, or a property of final states, is checked.
+ */
+export const unstatedConnectionDefaults = (instance: Instance, checksProgress: boolean) =>
+  DEFAULTS.flatMap(({ kind, field, premise: premiseOf }) => {
+    const premise = isDefaultStated(instance.scenario, kind)
+      ? null
+      : premiseOf(instance, checksProgress);
+    if (premise === null) return [];
+    const { assumption, ...concerned } = premise;
+    return [{ assumption, field, relaxation: { kind, ...concerned } }];
+  });
+
 const BOUNDED = assume("few-broken-connections", String(MAX_BROKEN));
 
 /**
@@ -155,7 +167,9 @@ export const verifyConnections = async (
   let result = first;
   let instance = original;
   for (const { kind, field, premise: premiseOf } of DEFAULTS) {
-    const premise = isDefaultStated(original.scenario, kind) ? null : premiseOf(instance, first);
+    const premise = isDefaultStated(original.scenario, kind)
+      ? null
+      : premiseOf(instance, hasHoldingProgressProperty(first));
     if (premise === null) continue;
 
     const { assumption, ...concerned } = premise;

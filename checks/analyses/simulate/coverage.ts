@@ -16,6 +16,7 @@ import type { Counterexample } from "../../results/report.ts";
 import type { NotChecked, RunCoverage } from "../../results/schedules-report.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { unfiredRules } from "../check/coverage.ts";
+import { FormulaMonitor } from "./formula-monitor.ts";
 import { isLivenessProperty } from "./liveness.ts";
 import { raiseSpending, type Spending } from "./spending.ts";
 
@@ -59,6 +60,11 @@ export const noCounts = () => ({
    */
   decided: new Set<string>(),
   /**
+   * The names of the liveness properties that some run has triggered: their goal was pending or, in
+   * a temporal formula, a premise was true. A formula's entries are those of `FormulaMonitor.triggers`.
+   */
+  triggered: new Set<string>(),
+  /**
    * The names of the `alwaysPossible` properties for which a search for the goal was inconclusive.
    */
   open: new Set<string>(),
@@ -88,6 +94,7 @@ export const addCounts = (sum: ScheduleCounts, more: ScheduleCounts): void => {
   for (const [rule, times] of more.rules) increase(sum.rules, rule, times);
   for (const [witness, times] of more.witnesses) increase(sum.witnesses, witness, times);
   for (const name of more.decided) sum.decided.add(name);
+  for (const name of more.triggered) sum.triggered.add(name);
   for (const name of more.open) sum.open.add(name);
 };
 
@@ -235,5 +242,13 @@ const reasonNotChecked = (
     scope === "run"
       ? counts.decided.has(property.name)
       : scope !== "final" || counts.hasSeenQuiescence;
-  return isChecked ? null : "not-quiescent";
+  if (!isChecked) return "not-quiescent";
+  return triggersOf(property).every((key) => counts.triggered.has(key)) ? null : "not-triggered";
+};
+
+/** Lists the entries of `triggered` without which the runs cannot have violated a property. */
+const triggersOf = (property: CheckedProperty): readonly string[] => {
+  const { name, definition } = property;
+  if (!isLivenessProperty(property) || definition.kind === "alwaysPossible") return [];
+  return definition.kind === "temporal" ? FormulaMonitor.of(definition).triggers(name) : [name];
 };

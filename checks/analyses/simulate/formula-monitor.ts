@@ -5,7 +5,7 @@
  * caller decides whether such a suffix really is a fair cycle.
  */
 import type { Temporal } from "../../../models/language/protocol.ts";
-import { type Ltl, parseLtl } from "../../model/temporal/formula.ts";
+import { EXEMPT, type Ltl, parseLtl, premisesOf } from "../../model/temporal/formula.ts";
 import { violatesLtl } from "../../model/temporal/truth.ts";
 
 /**
@@ -43,6 +43,7 @@ export class FormulaMonitor {
    * hold from step `#since[i]` on.
    */
   readonly #since: readonly number[];
+  #isCounted = false;
 
   static of({ formula }: Temporal): FormulaMonitor {
     return new FormulaMonitor(parseLtl(formula).root, [], []);
@@ -58,6 +59,27 @@ export class FormulaMonitor {
     for (let loop = last; loop >= Math.max(0, last - MAX_CHANGES); loop--)
       if (letters[loop] === letters[last] && violatesLtl(formula, { letters, loop }))
         this.violatingLoops.push({ first: since[loop]!, end: since[loop + 1] ?? Infinity });
+  }
+
+  /** Names each premise of the formula's implications, given the name of its property. */
+  triggers(property: string): readonly string[] {
+    return premisesOf(this.#formula).map((_, at) => `${property} premise ${at}`);
+  }
+
+  /** Adds to `triggered` the premises that the run satisfies if it stutters, or repeats its end. */
+  countTriggers(property: string, triggered: Set<string>): void {
+    const letters = this.#letters;
+    if (this.#isCounted || letters.length === 0 || (letters[0]! & EXEMPT) !== 0) return;
+    this.#isCounted = true;
+
+    const loops = [letters.length - 1, Math.max(0, letters.length - MAX_CHANGES)];
+    const premises = premisesOf(this.#formula);
+    for (const [at, key] of this.triggers(property).entries())
+      if (
+        !triggered.has(key) &&
+        loops.some((loop) => !violatesLtl(premises[at]!, { letters, loop }))
+      )
+        triggered.add(key);
   }
 
   get isViolatedByStuttering(): boolean {

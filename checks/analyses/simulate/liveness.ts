@@ -71,27 +71,34 @@ export class LivenessChecker {
   /**
    * For each state of a path, from the initial state on, returns whether a run that stutters there
    * forever satisfies the liveness property.
+   * @param triggered receives the property if the path triggers it.
    */
-  resultsAlong(path: WalkedPath): readonly Result[] {
-    const { definition } = this.property;
+  resultsAlong(path: WalkedPath, triggered = new Set<string>()): readonly Result[] {
+    const { name, definition } = this.property;
     if (definition.kind === "temporal")
-      return this.#formulaResultsAlong(FormulaMonitor.of(definition), path);
+      return this.#formulaResultsAlong(FormulaMonitor.of(definition), path, triggered);
 
     let isPending = false;
     return path.moments.map((moment, length) => {
       isPending =
         !this.#tests[0]!.holds(moment.columns) && (isPending || this.#isTriggered(moment));
+      if (isPending) triggered.add(name);
       if (!this.#mayStutter(moment)) return null;
       if (!isPending) return "holds";
       return this.#confirmViolation(this.#walker.prefixOf(path, length)) ? "violated" : null;
     });
   }
 
-  #formulaResultsAlong(initial: FormulaMonitor, path: WalkedPath): readonly Result[] {
+  #formulaResultsAlong(
+    initial: FormulaMonitor,
+    path: WalkedPath,
+    triggered: Set<string>,
+  ): readonly Result[] {
     let monitor = initial;
     return path.moments.map((moment, length) => {
       const letter = letterOf(this.#tests.map((test) => test.holds(moment.columns)));
       monitor = monitor.after(letter, length);
+      monitor.countTriggers(this.property.name, triggered);
       if (monitor.isViolated) return "violated";
       if (!this.#mayStutter(moment)) return null;
       if (!monitor.isViolatedByStuttering) return "holds";

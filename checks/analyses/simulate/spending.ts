@@ -2,6 +2,7 @@
 import { grouped } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { UnspentBudget } from "../../results/schedules-report.ts";
+import { requiredBudgets } from "../check/evidence/obligations.ts";
 
 /**
  * For each budget, by its index, the most that one run has spent. States do not count the uses of
@@ -37,6 +38,12 @@ export const unspentBudgetsOf = (
     return most < (budget ?? 1) ? [{ name, budget, most }] : [];
   });
 };
+
+/** Lists the entries of a scenario's `limits` whose event no run has had. */
+export const unusedLimitsOf = (instance: Instance, spending: Spending): readonly UnspentBudget[] =>
+  requiredBudgets(instance)
+    .filter(({ isLimit, amount, pool }) => isLimit && amount > 0 && !spending.has(pool))
+    .map(({ name, amount }) => ({ name, budget: amount === Infinity ? null : amount, most: 0 }));
 
 /** Names the part of a budget that was not tried, as in `the budget of crash beyond 4 of 20`. */
 export const unspentBudgetText = ({ name, budget, most }: UnspentBudget): string =>

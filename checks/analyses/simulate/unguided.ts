@@ -127,7 +127,7 @@ class Schedules {
     this.#countPath(path, met);
     let violatedLiveness: LivenessChecker | undefined;
     for (const checker of this.#liveness) {
-      const results = checker.resultsAlong(path);
+      const results = checker.resultsAlong(path, this.counts.triggered);
       if (results.some((result) => result !== null)) this.counts.decided.add(checker.property.name);
       if (results.includes("violated")) violatedLiveness ??= checker;
     }

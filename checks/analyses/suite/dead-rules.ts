@@ -40,7 +40,8 @@ const markPossiblyDead = (results: readonly CheckResult[]): readonly CheckResult
   );
 };
 
-const findUnfiredRules = (results: readonly CheckResult[]): readonly SilentRule[] => {
+/** Returns the rules that fire in none of these checks of one model, unless some check has failed. */
+export const findUnfiredRules = (results: readonly CheckResult[]): readonly SilentRule[] => {
   const scenarioResults = results.filter(({ bug }) => bug === null);
   if (results.some(({ verdict }) => verdict === "budget-exceeded" || verdict === "invalid-model"))
     return [];

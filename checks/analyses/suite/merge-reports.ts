@@ -106,6 +106,13 @@ const assertSameRun = ({ file, shard, document }: ShardPart, first: ShardPart): 
   if (run !== other)
     throw new UsageError(`${file}: one of ${run}, but ${first.file} is one of ${other}`);
 
+  const changed = shard.models.find(
+    (_, at) =>
+      shard.sources && first.shard.sources && shard.sources[at] !== first.shard.sources[at],
+  );
+  if (changed !== undefined)
+    throw new UsageError(`${file}: ${changed} has different source code than in ${first.file}`);
+
   if (document.strict !== first.document.strict)
     throw new UsageError(`${file}: only one of it and ${first.file} was run with --strict`);
 

@@ -35,7 +35,11 @@ export const refuseDeadRules = async (
         report.refused === undefined,
     );
   const scenarios = Object.keys(model.scenarios);
-  if (VARYING.some((name) => isGiven(options[name])) || !scenarios.every(passOf)) return last;
+  const changed = Object.entries(options.parameters ?? {}).filter(([name, value]) =>
+    scenarios.some((scenario) => Object(model.scenarios[scenario]!.parameters)[name] !== value),
+  );
+  const varied = { ...options, parameters: changed };
+  if (VARYING.some((name) => isGiven(varied[name])) || !scenarios.every(passOf)) return last;
 
   const rules = reports.flatMap((report) => report.rules);
   const fired = new Set(rules.flatMap((entry) => (entry.fired ? entry.rule : [])));

@@ -11,7 +11,7 @@ import {
 import { planGrid } from "../../bounds/cells.ts";
 import type { CheckRunner } from "../../analyses/suite/runner.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import { commandLine, optionWords } from "../../base/text.ts";
+import { commandLine, listed, optionWords } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { modelSourceText } from "../../io/loaders/catalogue.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
@@ -35,7 +35,7 @@ import { problemLine } from "../../reports/check/stop-text.ts";
 import { refusalText, withRefusals } from "../../reports/render/refusals.ts";
 import { overridesOf, subjectOfCheck } from "../../reports/check/titles.ts";
 import { type Assignment, choiceWords } from "../../reports/render/command-lines.ts";
-import { withEnding } from "../../reports/render/ending.ts";
+import { extendEnding, withEnding } from "../../reports/render/ending.ts";
 import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
 import { warnIfNightly, warnIfSampled } from "../../reports/suite/nightly-notice.ts";
 import type { Cell } from "../../results/bounds-report.ts";
@@ -65,7 +65,9 @@ export const runBounds = async (name: string, typedFlags: Flags<"bounds">): Prom
 
     const { report, failures, warnings } = checked;
     const conclusion = worstConclusion(report.cells.map(conclusionOfCell));
-    const { refused = [] } = report;
+    const { refused = [], unfired } = report;
+    const isUnstated = unfired !== undefined && refused.every(({ kind }) => kind !== "dead-rule");
+    const notCovered = isUnstated ? [`${listed(unfired)}, which no size fires`] : [];
     const { limits, signal } = session;
     const cases =
       flags.out === undefined
@@ -93,7 +95,10 @@ export const runBounds = async (name: string, typedFlags: Flags<"bounds">): Prom
       document: report,
       text: () => gridText(grid, flags.verbose),
       ending: () =>
-        withRefusals(gridEnding(grid, warnings), conclusion === "passed" ? refused : []),
+        withRefusals(
+          extendEnding(gridEnding(grid, warnings), { notCovered }),
+          conclusion === "passed" ? refused : [],
+        ),
       errors: session.isText ? [] : refused.map(refusalText),
       formats: { markdown: () => gridMarkdown(grid) },
       page: () => ({

@@ -64,6 +64,7 @@ export const runCheckAll = (
     // A JSON or JUnit report cannot list a model that failed to load, so it would look like a pass.
     const canGoOn = subjects.length > 0 && hasLines && flags.outputFile === undefined;
     if (errors.length > 0 && !canGoOn) throw new UsageError(errors[0]);
+    const sources = flags.shard && (await sourceDigestsOf(subjects));
     const updates = flags.update ? prepareCountUpdates(subjects) : null;
 
     const options = {
@@ -114,6 +115,7 @@ export const runCheckAll = (
     return {
       run: {
         ...report,
+        ...(report.shard && sources && { shard: { ...report.shard, sources } }),
         ...(notRun.length > 0 && { notRun }),
         ...(updates !== null && { updated: updates.all() }),
       },
@@ -125,6 +127,15 @@ export const runCheckAll = (
       },
     };
   });
+};
+
+/** Lets `merge` tell that shards have loaded the same code. Catalogue models alone need no digests. */
+const sourceDigestsOf = async (subjects: readonly SelectedModel[]) => {
+  if (subjects.every(({ module }) => module === null)) return undefined;
+  const { lastingDigestOf, readSources } = await import("../../io/modules/source-digest.ts");
+  return subjects.map(({ module }) =>
+    module === null ? "" : lastingDigestOf(readSources(module)),
+  );
 };
 
 /** The options that turn off the default time limit of each check of a project. */

@@ -32,6 +32,7 @@ import { execute, type ExitStatus, type CommandOutcome, type CommandSession } fr
 import { flagOf, wordsOfFlags } from "../options/declaration.ts";
 import { withFaults } from "../options/fault-flags.ts";
 import { specifierOf } from "../output/out-folder.ts";
+import { withOtherExports } from "../../reports/render/other-exports.ts";
 
 /**
  * The default of `--runs`. It is ten times the library's default, since the command uses all cores
@@ -65,7 +66,11 @@ export const runSimulateWorld = (
     return {
       ...outcomeOf(loaded, options, report, [...searchLines, ...replayLines]),
       text: () => bodyOf(report, caller, flags.verbose),
-      ending: () => worldEnding(report, caller),
+      ending: () =>
+        withOtherExports(
+          worldEnding(report, caller),
+          report.verdict === "violated" ? [] : loaded.others,
+        ),
       finish: () => {
         if (session.isText || report.problem === null) return;
         for (const line of hostOutputText(report)) process.stderr.write(`${line}\n`);

@@ -8,7 +8,12 @@ import {
   type ModuleText,
   withDependents,
 } from "../modules/dependents.ts";
-import { exportsNamedModel, factoryNamesIn, modelDeclarationsIn } from "./model-factories.ts";
+import {
+  exportsNamedModel,
+  factoryNamesIn,
+  modelDeclarationsIn,
+  unusedModelsIn,
+} from "./model-factories.ts";
 import { buildsModel, exportsModel, mayVaryModel } from "./model-syntax.ts";
 
 const IS_TEST = /^(?:await )?(?:describe|suite|it|test)(?:\.\w+)*\(|["'](?:vitest|node:test)["']/m;
@@ -23,7 +28,8 @@ const MAY_VARY_MODEL = /\b(?:rules|properties)\b/;
  */
 export const classifyModules = (modules: readonly ModuleText[], all: readonly ModuleText[]) => {
   const related = withDependents(all.filter(usesLanguage), all);
-  const { answerFor, hasNamedModel, mayHoldModel, hasUnusedModel, importsOf } = analyse(related);
+  const { answerFor, hasNamedModel, mayHoldModel, hasUnusedModel, importsOf, unexportedIn } =
+    analyse(related);
 
   const candidates = modules.filter((module) => related.includes(module));
   const models = candidates.filter(
@@ -40,7 +46,7 @@ export const classifyModules = (modules: readonly ModuleText[], all: readonly Mo
           ? hasUnusedModel(module, [...parts])
           : !IS_TEST.test(module.text) && mayHoldModel(module))),
   );
-  return { models, doubtful };
+  return { models, doubtful, unexportedIn };
 };
 
 /** Guesses from a module's text, without parsing it, whether it defines a model. */
@@ -129,5 +135,9 @@ const analyse = (modules: readonly ModuleText[]) => {
 
   const importsOf = (module: ModuleText) =>
     importedPaths(module.text).flatMap((specifier) => modulesNamed(specifier, module));
-  return { answerFor, hasNamedModel, mayHoldModel, hasUnusedModel, importsOf };
+  const unexportedIn = (module: ModuleText): readonly string[] => {
+    const tree = treeOf(module);
+    return tree === null ? [] : unusedModelsIn(tree);
+  };
+  return { answerFor, hasNamedModel, mayHoldModel, hasUnusedModel, importsOf, unexportedIn };
 };

@@ -4,6 +4,7 @@
  * and their syntax decides. What may be a model but is not recognised as one is reported.
  */
 import { relative, resolve } from "node:path";
+import { exportReference } from "../../base/export-reference.ts";
 import { orNull } from "../../base/values.ts";
 import { readModulesBelow, withImportedModules } from "../modules/folder-modules.ts";
 import { classifyModules, seemsToDefineModel } from "./classify-modules.ts";
@@ -11,7 +12,7 @@ import { classifyModules, seemsToDefineModel } from "./classify-modules.ts";
 /** All paths are relative to the current folder. */
 export interface FoundModels {
   readonly files: readonly string[];
-  /** The modules that may hold a model, but do not clearly export one. */
+  /** The modules that may hold a model, but do not clearly export one, and as `FILE#NAME` the models that are not exported. */
   readonly doubtful: readonly string[];
   /** The hidden paths that seem to hold a model which does not ask to be ignored. */
   readonly hidden: readonly string[];
@@ -28,7 +29,7 @@ const MAX_HIDDEN_PATHS = 100;
 export const findModels = (folder: string, maxPaths = Infinity): FoundModels => {
   const { modules, hidden, unsearched } = readModulesBelow(resolve(folder), maxPaths);
   // A model may be a variant of one in another folder.
-  const { models, doubtful } = classifyModules(modules, withImportedModules(modules));
+  const { models, doubtful, unexportedIn } = classifyModules(modules, withImportedModules(modules));
 
   const ignored = [...models, ...doubtful].filter(({ text }) => IS_IGNORED.test(text));
   const pathsOf = (some: typeof models) =>
@@ -42,7 +43,14 @@ export const findModels = (folder: string, maxPaths = Infinity): FoundModels => 
 
   return {
     files: pathsOf(models),
-    doubtful: pathsOf(doubtful),
+    doubtful: [
+      ...pathsOf(doubtful),
+      ...models.flatMap((module) =>
+        pathsOf([module]).flatMap((path) =>
+          unexportedIn(module).map((name) => exportReference(path, name)),
+        ),
+      ),
+    ],
     hidden: hiding.filter(({ isIgnored }) => !isIgnored).map(({ path }) => relative("", path)),
     unsearched: [
       ...unsearched,

@@ -32,6 +32,8 @@ export interface Loaded {
    * null for a catalogue model.
    */
   readonly module: string | null;
+  /** The file's other exported models or worlds, unless the user has chosen one by name. */
+  readonly others?: readonly string[];
 }
 
 export const loadModel = async (name: string): Promise<Loaded> => {
@@ -70,7 +72,8 @@ const loadModelFile = async (reference: string): Promise<Loaded> => {
   const names = await modelExportsOf(exports);
   const chosen = path === reference && names.length === 1 ? names[0]! : exported;
   const loaded = await modelIn(exports, path, chosen);
-  if (loaded !== null) return loaded;
+  if (loaded !== null)
+    return path === reference ? withOthers(loaded, exports, loaded.model, hasScenarios) : loaded;
 
   if (path !== reference)
     throw new UsageError(unknownName("exported model", exported, names, { of: path }));
@@ -87,6 +90,23 @@ const loadModelFile = async (reference: string): Promise<Loaded> => {
   throw asModelRefusal(
     new UsageError(`${path} exports no model: write export default model({ ... })`),
   );
+};
+
+/** A model without scenarios is only a base for variants, or the specification of a refinement. */
+export const hasScenarios = (value: unknown): boolean =>
+  "vocabulary" in Object(value) && Object.keys(Object(Object(value).scenarios)).length > 0;
+
+/** Adds the names of the exports besides `chosen` that the command could have run instead. */
+export const withOthers = <T extends object>(
+  loaded: T,
+  exports: unknown,
+  chosen: unknown,
+  isCandidate: (value: unknown) => boolean,
+): T & Pick<Loaded, "others"> => {
+  const others = Object.entries(Object(exports)).flatMap(([name, value]) =>
+    value !== chosen && isCandidate(value) ? name : [],
+  );
+  return others.length === 0 ? loaded : { ...loaded, others };
 };
 
 /** Like `importUserModule`, but an error in the module's own code counts as a refusal of the model. */

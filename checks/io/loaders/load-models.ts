@@ -9,6 +9,7 @@ import { isModel } from "../../model/validation/validate.ts";
 import { stampSources } from "../modules/watch-files.ts";
 import {
   exportOf,
+  hasScenarios,
   importUserModule,
   isPath,
   type Loaded,
@@ -101,9 +102,7 @@ const isBetterName = ({ operand }: SelectedModel, earlier: SelectedModel): boole
   return file !== other.file && imports(earlier.module, file);
 };
 
-/** A model without scenarios is only a base for variants, or the specification of a refinement. */
-const hasChecks = (value: unknown): boolean =>
-  isModel(value) && Object.keys(Object(value.scenarios)).length > 0;
+const hasChecks = (value: unknown): boolean => isModel(value) && hasScenarios(value);
 
 /** The values in a list, set, map or record, and in those that it holds, down to a small depth. */
 const membersOf = (value: unknown, depth = 3): readonly unknown[] => {

@@ -3,19 +3,21 @@ import { relative, resolve } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { splitReference } from "../../base/export-reference.ts";
 import { unknownName } from "../../base/names.ts";
-import type { World } from "../../sim/world/world.ts";
+import { isWorld, type World } from "../../sim/world/world.ts";
 import { textAt } from "../files/text.ts";
 import { worldsIn } from "./exported-worlds.ts";
 import {
+  hasScenarios,
   importModelModule,
   importUserModule,
   isPath,
   type Loaded,
   loadModel,
   modelIn,
+  withOthers,
 } from "./load-model.ts";
 
-export interface LoadedWorld {
+export interface LoadedWorld extends Pick<Loaded, "others"> {
   readonly world: World;
   /** The module's path relative to the current folder. */
   readonly module: string;
@@ -46,8 +48,12 @@ export const loadModelOrWorld = async (
   const worlds = worldsIn(exports);
   const isNamed = worlds.has("default") || (exported !== undefined && worlds.size > 0);
   const model = isNamed ? null : await modelIn(exports, name);
-  if (model !== null) return model;
-  if (worlds.size > 0) return selectWorld(worlds, name, exported);
+  const isCandidate = (value: unknown): boolean => isWorld(value) || hasScenarios(value);
+  if (model !== null) return withOthers(model, exports, model.model, isCandidate);
+  if (worlds.size > 0) {
+    const loaded = selectWorld(worlds, name, exported);
+    return exported === undefined ? withOthers(loaded, exports, loaded.world, isWorld) : loaded;
+  }
 
   const expected = "export the result of world((w) => ...), or by default that of model({ ... })";
   throw testFileError(name) ?? new UsageError(`${name} exports no model or world: ${expected}`);

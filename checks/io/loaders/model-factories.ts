@@ -87,3 +87,14 @@ const declarationsOf = ({ program }: ParsedModule): readonly Declaration[] =>
   });
 
 const isFunction = ({ type }: BabelNode): boolean => type.includes("Function");
+
+/** Names the top-level models that a module neither exports nor uses. */
+export const unusedModelsIn = (module: ParsedModule): readonly string[] => {
+  const createsModel = creationTest(module, factoryNamesIn([module]));
+  const isMentionedOnce = (name: string): boolean =>
+    module.nodes.filter((node) => node.name === name).length === 1;
+  return declarationsOf(module)
+    .filter(({ value, isExported }) => !isExported && createsModel(withoutTypeAssertions(value)))
+    .map(({ name }) => name)
+    .filter(isMentionedOnce);
+};

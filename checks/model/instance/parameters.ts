@@ -230,3 +230,6 @@ const interpretationsOf = (text: string): readonly unknown[] => {
   if (text === "true" || text === "false") return [text === "true", text];
   return text === "null" ? [null, text] : [text];
 };
+
+/** The names of all parameters that a model declares, including the optional ones. */
+export const parameterNamesOf = (model: Model): readonly string[] => [...fieldsOf(model).keys()];

@@ -33,6 +33,7 @@ const WHY_NOT_CHECKED: Readonly<Record<NotChecked["reason"], string>> = {
   "other-expected": "another property is expected to be violated (--property selects one)",
   rounds: "this is not supported in synchronous rounds",
   "open-search": "a search for the goal met a limit, a bound or too many states",
+  "not-triggered": "no schedule triggered it while its goal was false",
   stutters: "no step changed the state of the specification",
 };
 

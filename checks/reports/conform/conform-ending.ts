@@ -1,11 +1,13 @@
 /** Words the ending of `conform`: the overall result of comparing code with its model. */
+import { distinctBy } from "../../base/collections.ts";
 import { counted, listed, nonEmptyTexts } from "../../base/text.ts";
 import type { LimitOptions } from "../../results/check-options.ts";
-import { conclusionOfConformance, isSampledPass } from "../../results/conclusion.ts";
+import { conclusionOf, conclusionOfConformance, isSampledPass } from "../../results/conclusion.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import { problemRemedy } from "../check/problem-ending.ts";
 import { problemLine, stopText } from "../check/stop-text.ts";
 import type { Ending } from "../render/ending.ts";
+import { withRefusals } from "../render/refusals.ts";
 import { differenceSentence } from "./difference-text.ts";
 
 interface ConformContext {
@@ -27,9 +29,14 @@ export const conformEnding = (
   const { skipped = [] } = context;
   const { notCovered = [], ...parts } = partsOf(results, context);
   const stopped = withVerdict(results, "budget-exceeded");
-  const untaken = untakenOf(results);
+  const refused = results.every(({ verdict }) => isComparedAlike(verdict))
+    ? distinctBy(
+        results.flatMap((result) => result.refused ?? []),
+        ({ text }) => text,
+      )
+    : [];
 
-  return {
+  const ending = {
     subject: model,
     ...parts,
     notCovered: nonEmptyTexts([
@@ -37,22 +44,17 @@ export const conformEnding = (
       skipped.length > 0 && `the skipped ${listed(skipped)}`,
       ...notCovered,
     ]),
-    warnings: nonEmptyTexts([
-      untaken.length > 0 &&
-        `what follows ${listed(untaken)} was not compared, since the code took another outcome; ` +
-          "let the adapter follow event.outcome",
-    ]),
   };
+  return withRefusals(ending, refused);
 };
+
+const isComparedAlike = (verdict: ConformResult["verdict"]): boolean =>
+  verdict === "vacuous" || conclusionOf(verdict) === "passed";
 
 const withVerdict = (results: Results, verdict: ConformResult["verdict"]): Results =>
   results.filter((result) => result.verdict === verdict);
 
 const namesOf = (results: Results): string => listed(results.map(({ scenario }) => scenario));
-
-const untakenOf = (results: Results): readonly string[] => [
-  ...new Set(results.flatMap(({ untaken = [] }) => untaken)),
-];
 
 const partsOf = (results: Results, context: ConformContext): Parts => {
   const differing = withVerdict(results, "differs");
@@ -60,7 +62,7 @@ const partsOf = (results: Results, context: ConformContext): Parts => {
     .slice(0, 1)
     .map(({ scenario, difference }) => `in ${scenario}, ${differenceSentence(difference!)}`);
 
-  switch (conclusionOfConformance(results)) {
+  switch (conclusionOfConformance(results.map(({ refused: _, ...result }) => result))) {
     case "passed":
       return passParts(results, context);
     case "failed": {
@@ -131,7 +133,7 @@ const passParts = (results: Results, context: ConformContext): Parts => {
       ...new Set(results.flatMap(({ unchecked = [] }) => unchecked)),
     ],
     assumed,
-    next: { text: untakenOf(results).length > 0 ? "correct the adapter" : more },
+    next: { text: more },
   };
 };
 
@@ -155,8 +157,21 @@ const asyncParts = ({ async: coverage, random }: ConformResult): Partial<Parts> 
   };
 };
 
-/** Names, for each scenario, the roles that got no event and the unspent fault budgets. */
-export const unexercisedPhrases = (results: Results): readonly string[] =>
-  results.flatMap(({ scenario, unexercised }) =>
-    unexercised === undefined ? [] : `in ${scenario}, ${listed(unexercised)}`,
-  );
+/**
+ * Names, for each scenario, the roles that got no event and the unspent fault budgets. Then names
+ * the untaken outcomes, and the rules that fire in no scenario.
+ */
+export const unexercisedPhrases = (results: Results): readonly string[] => {
+  const firesIn = (rule: string) => results.some(({ unfired }) => !unfired?.includes(rule));
+  const unfired = (results[0]?.unfired ?? []).filter((rule) => !firesIn(rule));
+  const accepted = results.flatMap(({ untaken = [], refused }) => (refused ? [] : untaken));
+  return nonEmptyTexts([
+    ...results.map(
+      ({ scenario, unexercised }) =>
+        unexercised !== undefined && `in ${scenario}, ${listed(unexercised)}`,
+    ),
+    accepted.length > 0 &&
+      `what follows ${listed([...new Set(accepted)])}, which the code never took`,
+    unfired.length > 0 && `${listed(unfired)}, which no compared scenario fires`,
+  ]);
+};

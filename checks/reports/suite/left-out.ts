@@ -2,6 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { expectationOfResult } from "../../analyses/suite/expectation.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
+import { splitReference } from "../../base/export-reference.ts";
 import { commandLine, listed } from "../../base/text.ts";
 import type { CheckResult, NotRun } from "../../results/check-all-report.ts";
 import type { SuiteContext } from "./reporter.ts";
@@ -17,6 +18,7 @@ const REASONS = {
   doubtful:
     "may hold a model, but was not run: write `export default model({ ... })`, name the file, " +
     "or add the line `// strategos-ignore` to it",
+  unexported: "is a model that was not run: export it, or delete it",
   collection: "holds models that were not run: export each under a name of its own",
   hidden:
     "is hidden, so its models were not run: name it, move them, " +
@@ -28,7 +30,10 @@ export const selectionGaps = (selection: Selection) => {
   const { collections, doubtful, hidden, unsearched } = selection;
   return {
     notRun: [
-      ...doubtful.map((module) => ({ module, reason: REASONS.doubtful })),
+      ...doubtful.map((module) => ({
+        module,
+        reason: splitReference(module).file === module ? REASONS.doubtful : REASONS.unexported,
+      })),
       ...collections.map((module) => ({ module, reason: REASONS.collection })),
       ...hidden.map((module) => ({ module, reason: REASONS.hidden })),
     ] satisfies readonly NotRun[],

@@ -1,4 +1,5 @@
 /** Words the ending of a run of many checks: `check` of a project, `check --all` and `merge`. */
+import { findUnfiredRules } from "../../analyses/suite/dead-rules.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import { commandLine, counted, listed, nonEmptyTexts } from "../../base/text.ts";
 import { isSampledComposition } from "../../results/assumptions.ts";
@@ -144,10 +145,18 @@ const gapsOf = (run: CheckAllReport): readonly string[] => {
     );
     return names.length === 0 ? [] : [`${listed(names)} in ${checkNameOf(result)}`];
   });
+  // With nightly checks left out, a rule that has not fired is not known to be dead.
+  const partial = new Set(shard === undefined ? nightly.map(({ model }) => model) : []);
+  const unfired = [...partial].flatMap((name) =>
+    findUnfiredRules(results.filter(({ model }) => model === name)).map(({ rule }) =>
+      results.every(({ model }) => model === name) ? rule : `${rule} of ${name}`,
+    ),
+  );
   return nonEmptyTexts([
     interrupted === true && "the checks after the interrupt",
     shard !== undefined && shard.count > 1 && "the other shards",
     nightly.length > 0 && "the slow checks marked nightly",
+    unfired.length > 0 && `${listed(unfired)}, which no check that ran has fired`,
     ...shortened(unchecked, "checks that skip a property"),
     holding.some(({ verdict }) => isSampledPass(verdict)) &&
       "all other schedules of sampled scenarios",

@@ -3,7 +3,7 @@ import { TooManyReadings } from "../../../engine/rounds/sequences.ts";
 import type { CheckTask } from "../task.ts";
 
 /** The partial results of turns that such a search may compute, in about a second. */
-const MAX_READINGS = 100_000;
+export const MAX_READINGS = 100_000;
 
 export const maxReadingsOf = ({ options }: CheckTask): number =>
   options.verifyReductions === true ? Infinity : MAX_READINGS;

@@ -98,6 +98,16 @@ export class Monitor {
     });
   }
 
+  /** Adds the liveness properties that a status shows to be triggered. */
+  countTriggers({ obligations }: Status, triggered: Set<string>): void {
+    for (let at = 0; at < obligations.length; at++) {
+      const obligation = obligations[at]!;
+      const { name } = this.#liveness[at]!.property;
+      if (obligation instanceof FormulaMonitor) obligation.countTriggers(name, triggered);
+      else if (obligation) triggered.add(name);
+    }
+  }
+
   /**
    * Checks the state that a run has entered.
    * @param before the run before its last step; null in an initial state.
@@ -122,7 +132,11 @@ export class Monitor {
       if (now === then) return false;
       const key = now.id + (isOfSteps && then ? SIGHTS * (then.id + 1) : 0);
       const evaluate = () =>
-        settles(snapshot, property, before ? interpreter.snapshot(before.position.world) : undefined);
+        settles(
+          snapshot,
+          property,
+          before ? interpreter.snapshot(before.position.world) : undefined,
+        );
       return getOrCreate(memo, key, () => Number(evaluate())) === 1;
     };
 

@@ -82,7 +82,9 @@ export class BulkSearch {
   play(): ViolatingBulkRun | null {
     const dice = this.#dice;
     const branch = this.#branch;
-    const run = branch?.run ?? new BulkRun(this.#stage.memos, dice, this.#stage.drawStart(dice), this.#maxLength);
+    const run =
+      branch?.run ??
+      new BulkRun(this.#stage.memos, dice, this.#stage.drawStart(dice), this.#maxLength);
     const style = drawStyle(dice, branch ? [branch.target] : run.memos.monitor.targets);
     const finishes = run.memos.monitor.needsEnd || dice.chance(FINISHING_SHARE);
     this.#run = run;
@@ -97,18 +99,26 @@ export class BulkSearch {
       if (--branch.runsLeft === 0) this.#branch = null;
     }
 
-    const violated = run.point.status.violated ?? (finishes ? violationAtEnd(run, this.counts) : null);
+    const violated =
+      run.point.status.violated ?? (finishes ? violationAtEnd(run, this.counts) : null);
     this.#countRun(run);
     return violated && { property: violated.name, path: pathTextOf(run.memos.machine, run.path) };
   }
 
-  #playPhases(run: BulkRun, style: Style, finishes: boolean, firstSends: readonly (readonly number[])[]): void {
+  #playPhases(
+    run: BulkRun,
+    style: Style,
+    finishes: boolean,
+    firstSends: readonly (readonly number[])[],
+  ): void {
     const dice = this.#dice;
     const environment = new Environment(run, dice);
     // Time stands still while a message is overdue, and only a final phase surely delivers it.
     const isTimed = run.memos.machine.instance.time !== null;
     const maxIdle = finishes || isTimed ? FINAL_IDLE : FINAL_IDLE - 1;
     const onStep = (step: Step): void => this.#countStep(run, step);
+
+    run.memos.monitor.countTriggers(run.point.status, this.counts.triggered);
 
     let partition: ReadonlySet<number> | null = null;
     for (let count = 0, idle = 0; count < MAX_PHASES && idle <= maxIdle && !run.isOver; count++) {
@@ -121,7 +131,13 @@ export class BulkSearch {
       else if (idle < FINAL_IDLE || isTimed) idle = 0;
 
       if (phase.hasHit && !run.isOver)
-        this.#branch ??= { run, point: run.point, actors: copiesOf(run.actors), target: style.target, runsLeft: BRANCHES };
+        this.#branch ??= {
+          run,
+          point: run.point,
+          actors: copiesOf(run.actors),
+          target: style.target,
+          runsLeft: BRANCHES,
+        };
     }
   }
 
@@ -132,8 +148,10 @@ export class BulkSearch {
     // What a twin sends is what a loyal node could have sent, and so is no lie.
     if (isFault(action) || letter?.from === LIE) counts.faultsAndLies++;
     for (const pool of point.spends) raiseSpending(counts.spending, pool, 1);
+    memos.monitor.countTriggers(point.status, counts.triggered);
     // `firedBy` decodes the message, which is too slow for the most common step.
-    const rule = action.kind === "deliver" ? machine.envelopes.type(action.subject) : firedBy(machine, action);
+    const rule =
+      action.kind === "deliver" ? machine.envelopes.type(action.subject) : firedBy(machine, action);
     if (rule !== null) increase(counts.rules, rule.name);
     this.#countState(point);
   }

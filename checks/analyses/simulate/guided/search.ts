@@ -250,6 +250,11 @@ export class GuidedSearch {
       increase(counts.witnesses, property.name);
     }
 
+    for (let at = 0; at < run.obligations.length; at++)
+      if (run.pending[at]) counts.triggered.add(run.obligations[at]!.property.name);
+    for (let at = 0; at < run.formulas.length; at++)
+      run.monitors[at]!.countTriggers(run.formulas[at]!.property.name, counts.triggered);
+
     for (const obligation of run.violation === null ? run.obligations : []) {
       const { name } = obligation.property;
       if (!counts.decided.has(name) && run.decides(obligation)) counts.decided.add(name);
