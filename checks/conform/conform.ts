@@ -149,7 +149,10 @@ export const conform = async (
     }
 
     const isOver = (): boolean => deadline.isPast || options.signal?.aborted === true;
-    const unchecked = uncheckedBy(instance, adapter, options.random !== undefined);
+    const unchecked = [
+      ...(result.unchecked ?? []),
+      ...uncheckedBy(instance, adapter, options.random !== undefined),
+    ];
     return { ...result, unchecked, ...refusalsOfTest(instance, result, isOver) };
   };
 

@@ -35,7 +35,7 @@ import {
 } from "./test-cases.ts";
 import { TimeWalk } from "./time-walk.ts";
 import { TurnsWalk } from "./turns-walk.ts";
-import { unexercisedByTest, unfiredRulesOf } from "./unexercised.ts";
+import { unexercisedByTest, gapsOfSearch } from "./unexercised.ts";
 
 /**
  * Explores the model's state space, then tests the implementation in each state found. Stops at the
@@ -163,7 +163,7 @@ export const compareExhaustively = async (
     difference,
     ...(comparer.untaken.size > 0 && { untaken: untakenOutcomes(comparer) }),
     ...(isPass && unexercisedByTest(instance, adapter, comparedNodes, unspent)),
-    ...(isPass && unfiredRulesOf(search, adapter)),
+    ...(isPass && gapsOfSearch(search, adapter)),
     memoryLimit: memoryLimitOf(limits, stopped),
   };
 };

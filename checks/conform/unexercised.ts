@@ -1,6 +1,7 @@
 /** Finds the roles, rules and fault budgets that a conformance test has not exercised. */
 import type { Adapter } from "../../impl/adapter.ts";
 import { rulesOf } from "../analyses/check/coverage.ts";
+import { waitingMessages } from "../analyses/check/unexercised/waiting.ts";
 import { unspentBudgetText } from "../analyses/simulate/spending.ts";
 import type { Search } from "../engine/search/search.ts";
 import type { Instance } from "../model/instance.ts";
@@ -28,15 +29,22 @@ export const unexercisedByTest = (
   return unexercised.length > 0 ? { unexercised } : {};
 };
 
-/** Lists the rules of implemented roles that a complete search has never fired. */
-export const unfiredRulesOf = (
+/**
+ * Lists the rules of implemented roles that a complete search has never fired, and the early messages
+ * that the test delivers again, although a real network would not.
+ */
+export const gapsOfSearch = (
   search: Search,
   adapter: Adapter,
-): Pick<ConformResult, "unfired"> => {
-  const unfired = rulesOf(search)
+): Pick<ConformResult, "unfired" | "unchecked"> => {
+  const rules = rulesOf(search);
+  const unchecked = waitingMessages(search, rules)
+    .filter(({ of }) => implementationOf(adapter, of!) !== null)
+    .map(({ name, of }) => `whether ${of} buffers an early ${name}, as the model assumes`);
+  const unfired = rules
     .filter(({ rule, fired }) => !fired && implementationOf(adapter, rule.split(".")[0]!) !== null)
     .map(({ rule }) => rule);
-  return unfired.length > 0 ? { unfired } : {};
+  return { ...(unfired.length > 0 && { unfired }), ...(unchecked.length > 0 && { unchecked }) };
 };
 
 /**

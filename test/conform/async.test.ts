@@ -256,7 +256,7 @@ describe("a third parameter of a synchronous adapter", () => {
       const node: RunningNode = {
         take: () => (host!.fireTimer(), []),
         state: () => ({ holder: null }),
-        restarted: () => node,
+        restarted: () => ({ ...node }),
       };
       return node;
     };

@@ -44,16 +44,21 @@ describe.each([
     expect([result.verdict, result.untaken]).toEqual([passes, undefined]);
   });
 
-  it("allows another outcome, but is not exhaustive then, and names the one not compared", async () => {
+  it("leaves the test open if the code never takes an outcome, unless that is accepted", async () => {
     const result = await conform(checkout, generous, options);
     expect([result.verdict, result.untaken]).toEqual([
       "no-difference-found",
       ["bank.Charge:declined"],
     ]);
-    expect(conformEnding("m", [result])).toMatchObject({
-      kind: "sample",
-      warnings: [expect.stringContaining("bank.Charge:declined was not compared")],
-    });
+    expect(result.refused).toMatchObject([{ kind: "untaken-outcome", conclusion: "incomplete" }]);
+    expect(conformEnding("m", [result]).result).toContain("bank.Charge:declined was not compared");
+
+    const scenarios = { lucky: { ...checkout.scenarios["lucky"], accepts: ["untaken-outcome"] } };
+    const accepted = await conform({ ...checkout, scenarios }, generous, options);
+    expect(accepted.refused).toBeUndefined();
+    expect(conformEnding("m", [accepted]).notCovered).toContain(
+      "what follows bank.Charge:declined, which the code never took",
+    );
   });
 
   it("shows all outcomes if the implementation matches none", async () => {
