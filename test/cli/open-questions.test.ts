@@ -45,7 +45,7 @@ const highest = (resetAt: number, more: Partial<Model> = {}): Model => ({
     rules: {
       client: {},
       server: counting.rules.server({
-        Raise: ({ count }, { to }) => become({ count: Math.max(count, to) }),
+        Raise: ({ count }, { to }) => (to > count ? become({ count: to }) : null),
         Reset: ({ count }) => (count === resetAt ? become({ count: 3 }) : null),
       }),
     },
