@@ -1,5 +1,5 @@
 /** Refuses the name of a catalogue model if the project has a model of the same name. */
-import { relative, sep } from "node:path";
+import { relative, resolve, sep } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { folderWith, packageRoot } from "../../base/host/paths.ts";
 import { catalogueNames } from "./catalogue.ts";
@@ -12,7 +12,7 @@ export const refuseShadowedNames = async (operands: readonly unknown[]): Promise
   const words = operands.filter(
     (operand) => typeof operand === "string" && /^[\w-]+$/.test(operand),
   );
-  const root = folderWith("package.json", process.cwd());
+  const root = folderWith("package.json", resolve(""));
   if (words.length === 0 || root === undefined || root === packageRoot) return;
   const names = (await catalogueNames()).filter((name) => words.includes(name));
   if (names.length === 0) return;

@@ -1,5 +1,5 @@
 /**
- * Tests whether a safety property can fail at all. An invariant is meant to be false in some states
+ * Tests whether a property can fail at all. An invariant is meant to be false in some states
  * that the protocol avoids, so an invariant that is true even in made-up states checks nothing.
  * Typical mistakes are `a !== b` on records, which compares identities, or `phase !== "Granted"`
  * where the phase is spelt `"granted"`.
@@ -7,9 +7,9 @@
  * Each node gets a pool of local states. They are states that the search has reached, with some
  * fields replaced by random values of their schemas. A made-up global state takes one local state
  * from each pool. The history variable has a pool of its own. Properties over facts are tested in
- * `made-up-facts.ts`.
+ * `made-up-facts.ts`. A liveness property can fail if some run through the made-up states violates it.
  */
-import { range } from "../../../base/collections.ts";
+import { getOrCreate, range } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
 import { orNull } from "../../../base/values.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
@@ -22,6 +22,8 @@ import { type ObserveFunction, runObservation } from "../../../model/observed.ts
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
 import { isStabilising } from "../../../model/faults/budgets.ts";
 import { isNetworkTimely } from "../../../model/standings.ts";
+import { letterOf, propertyPredicatesOf } from "../../../model/temporal/property.ts";
+import { canViolate } from "./letters.ts";
 import { canBreakClaim } from "./made-up-facts.ts";
 import { madeUpHistories, madeUpState } from "./made-up.ts";
 import { mergingDrawer } from "./merged-values.ts";
@@ -40,14 +42,17 @@ const ROUNDS = [
 /** A further attempt for a property over the history, whose violations may need many matching records. */
 const ROUND_OF_HISTORY = { locals: 1_024, states: 4_096 };
 
+/** A last attempt, in which all nodes of a role have one state, as in "every philosopher holds a fork". */
+const ROUND_OF_EQUALS = { locals: 2_048, states: 512 };
+
 /**
- * Whether a safety property is never false on randomly generated states. It may throw on some of
+ * Whether a property is never false on randomly generated states. It may throw on some of
  * them, but must return true on more than half.
  */
 export const seemsAlwaysTrue = (tables: Tables, property: CheckedProperty): boolean =>
   probe(tables, property) === "always-true";
 
-/** Whether a safety property is false on some randomly generated state. */
+/** Whether a property is false on some randomly generated state. */
 export const isFalsified = (tables: Tables, property: CheckedProperty): boolean =>
   probe(tables, property) === "falsified";
 
@@ -57,7 +62,12 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
   const { claim } = model.properties[declaredName(model, name)] ?? {};
   const functions = claim
     ? [claim.conflict, claim.unique, claim.never, ...Object.values(claim.facts.observation)]
-    : [Reflect.get(definition, "holds"), ...Object.values(definition.observation)];
+    : [
+        Reflect.get(definition, "holds"),
+        Reflect.get(definition, "due"),
+        ...Object.values(definition.kind === "temporal" ? definition.predicates : {}),
+        ...Object.values(definition.observation),
+      ];
   // Made-up states would mislead whoever reads what such a function logs or collects.
   if (functions.some((part) => typeof part === "function" && seemsToHaveSideEffects(part)))
     return null;
@@ -74,6 +84,7 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
   const nodes = tables.instance.nodes.filter(
     ({ role, index }) => roles.includes(role) && tables.steps.localCount(index) > 0,
   );
+  const predicates = propertyPredicatesOf(property);
   const arity = propertyScope(property) === "step" ? 2 : 1;
 
   const drawTimely = (): boolean =>
@@ -99,26 +110,32 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
     sources.push({ role: "history", draw: () => [drawHistory(), tables.instance.setting] });
   }
 
-  for (const { locals, states } of readsHistory ? [...ROUNDS, ROUND_OF_HISTORY] : ROUNDS) {
+  for (const round of [...ROUNDS, ...(readsHistory ? [ROUND_OF_HISTORY] : []), ROUND_OF_EQUALS]) {
+    const { locals, states } = round;
+    const areEqual = round === ROUND_OF_EQUALS;
     const size = Math.max(2, Math.ceil(locals / sources.length));
-    const pools = observedPools(property, sources, size);
+    const pools = observedPools(property, sources, size, areEqual);
     if (pools === null) return null;
 
-    const drawValues = (role: string) =>
-      pools
+    const drawValues = (role: string) => {
+      const common = areEqual ? random.below(size) : null;
+      return pools
         .filter((_, at) => sources[at]!.role === role)
-        .map((pool) => pool[random.below(pool.length)]);
+        .map((pool) => pool[common === null ? random.below(pool.length) : common % pool.length]);
+    };
     const drawHistory = readsHistory ? mergingDrawer(pools.at(-1)!, random) : null;
     const drawState = (): object =>
       Object.fromEntries(
         roles.map((role) => [role, role === "history" ? drawHistory!() : drawValues(role)]),
       );
     const inputs = range(states).map(() => range(arity).map(drawState));
-    const results = callAllInTime(`property ${name}`, inputs, (seen) => definition.holds(...seen));
+    const results = callAllInTime(`property ${name}`, inputs, (seen) =>
+      letterOf(predicates.map(({ holds }) => holds(...seen))),
+    );
 
     const returned = results?.filter((result) => result !== null) ?? [];
-    if (!returned.every(Boolean)) return "falsified";
-    if (returned.length <= states / 2) return null;
+    if (canViolate(definition, returned)) return "falsified";
+    if (returned.length <= states / 2 && !areEqual) return null;
   }
   return "always-true";
 };
@@ -133,17 +150,21 @@ interface Source {
  * Generates `size` random states for each source, and returns the values that a property reads
  * from these states, canonicalised as in the search. Returns null if reading takes too long, or
  * throws on all states of some source.
+ * @param areEqual whether the sources of a role get the same states, in the same order.
  */
 const observedPools = (
   { definition, name }: CheckedProperty,
   sources: readonly Source[],
   size: number,
+  areEqual: boolean,
 ): readonly (readonly unknown[])[] | null => {
+  const common = new Map<string, object>();
   const inputs = sources.flatMap(({ role, draw }) =>
-    range(size).map(() => ({
-      look: definition.observation[role] as ObserveFunction,
-      given: draw(),
-    })),
+    range(size).map((at) => {
+      const given = draw();
+      if (areEqual) given[0] = getOrCreate(common, `${role} ${at}`, () => given[0]);
+      return { look: definition.observation[role] as ObserveFunction, given };
+    }),
   );
   // Each observed value is wrapped in a list, since a bare null stands for a call that has thrown.
   const results = callAllInTime(`property ${name}`, inputs, ({ look, given }) => [look(...given)]);
