@@ -1,6 +1,7 @@
 /** `cover` for programs: finds the runs that cover a model, and renders them as ITF files. */
 import type { Model } from "../models/language/protocol.ts";
 import { type CoverOptions, findCover } from "./analyses/cover/find-cover.ts";
+import { refuseDeadRules } from "./analyses/suite/whole-model.ts";
 import { instanceTitle } from "./reports/check/titles.ts";
 import { itfText } from "./reports/trace/itf.ts";
 import type { CoverReport } from "./results/cover-report.ts";
@@ -31,7 +32,9 @@ export interface CoverResult extends CoverReport {
  * @category Traces
  */
 export const cover = async (model: Model, options: CoverOptions = {}): Promise<CoverResult> => {
-  const { report, traces } = await findCover(model, options);
+  const { report, traces } = await findCover(model, options, (checked) =>
+    refuseDeadRules(model, options, [checked]),
+  );
   const files = traces.map(({ instance, trace }, at) => {
     const description = `${instanceTitle(instance)}: run ${at + 1} of ${traces.length}`;
     return [

@@ -3,7 +3,7 @@ import { simulationCaveatsOf } from "../analyses/simulate/warnings.ts";
 import type { Instance } from "../model/instance.ts";
 import type { ConformResult } from "../results/conform-report.ts";
 import { refusalsInScenario } from "../results/model-caveats.ts";
-import { findingOf } from "../results/model-findings.ts";
+import { caveatOfFinding } from "../results/model-findings.ts";
 import { caveatOfWarning } from "../results/warnings.ts";
 
 /** The size of the simulation whose extra runs look for mistakes in the model. */
@@ -23,6 +23,6 @@ export const refusalsOfTest = (
   const { warnings } = simulationCaveatsOf(instance, SAMPLE, true, () => isTooLarge || isOver());
   return refusalsInScenario(instance.model, instance.scenarioName, [
     ...warnings.map(caveatOfWarning).filter((caveat) => caveat.class === "mistake"),
-    ...(untaken === undefined ? [] : [findingOf("untaken-outcome", untaken)]),
+    ...(untaken === undefined ? [] : [caveatOfFinding("untaken-outcome", untaken)]),
   ]);
 };

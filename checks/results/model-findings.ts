@@ -41,7 +41,10 @@ const FINDINGS = {
   CaveatKind<(names: readonly string[]) => Pick<Caveat, "text" | "remedy">>
 >;
 
-export const findingOf = (kind: keyof typeof FINDINGS, names: readonly string[] = []): Caveat => ({
+export const caveatOfFinding = (
+  kind: keyof typeof FINDINGS,
+  names: readonly string[] = [],
+): Caveat => ({
   kind,
   class: FINDINGS[kind].class,
   ...FINDINGS[kind].word(names),
@@ -113,9 +116,9 @@ export const acceptedFindingsOf = (report: ModelFindings): readonly Caveat[] =>
 
 /** A formula with two readings is harmless only if both are known to give the same result. */
 const caveatsOfReadings = ({ exact, integer }: Readings): readonly Caveat[] => {
-  if (integer.verdict === "unknown") return [findingOf("rounding")];
+  if (integer.verdict === "unknown") return [caveatOfFinding("rounding")];
   const agree = integer.verdict === exact.verdict && integer.bound === exact.bound;
-  return agree ? [] : [findingOf("ambiguous-formula")];
+  return agree ? [] : [caveatOfFinding("ambiguous-formula")];
 };
 
 /** Returns the caveats of schedules that have missed a witness, a property or a budget. */
@@ -130,8 +133,8 @@ export const caveatsOfSchedules = (report: ModelFindings & Schedules): readonly 
   );
   const unused = (report.unspent ?? []).flatMap(({ name, most }) => (most > 0 ? [] : name));
   return [
-    ...(unmet.length > 0 ? [findingOf("unmet-witness", unmet)] : []),
-    ...(untested.length > 0 ? [findingOf("unsampled-property", untested)] : []),
-    ...(unused.length > 0 ? [findingOf("unsampled-fault", unused)] : []),
+    ...(unmet.length > 0 ? [caveatOfFinding("unmet-witness", unmet)] : []),
+    ...(untested.length > 0 ? [caveatOfFinding("unsampled-property", untested)] : []),
+    ...(unused.length > 0 ? [caveatOfFinding("unsampled-fault", unused)] : []),
   ];
 };
