@@ -67,7 +67,7 @@ export const reachableKinds = (model: Model, scenario: string): readonly string[
 
 /** The kinds of the steps in the runs of `cover`, each replayed from its recorded trace. */
 export const coveredKinds = async (model: Model, scenario: string): Promise<readonly string[]> => {
-  const { traces } = await findCover(model, { scenario });
+  const { traces } = await findCover(model, { scenario }, async (checked) => checked);
   const kinds = traces.flatMap(({ instance, trace }) => {
     const interpreter = new Interpreter(instance, false);
     const path = endOf(interpreter, trace);
