@@ -98,6 +98,16 @@ export class BulkMonitor {
     });
   }
 
+  /** Adds the liveness properties that a status shows to be triggered. */
+  countTriggers({ obligations }: Status, triggered: Set<string>): void {
+    for (let at = 0; at < obligations.length; at++) {
+      const obligation = obligations[at]!;
+      const { name } = this.#liveness[at]!.property;
+      if (obligation instanceof FormulaMonitor) obligation.countTriggers(name, triggered);
+      else if (obligation) triggered.add(name);
+    }
+  }
+
   /**
    * Checks the state that a run has entered.
    * @param before the run before its last step; null in an initial state.

@@ -118,6 +118,8 @@ export class BulkSearch {
     const maxIdle = finishes || isTimed ? FINAL_IDLE : FINAL_IDLE - 1;
     const onStep = (step: BulkStep): void => this.#countStep(run, step);
 
+    run.memos.monitor.countTriggers(run.point.status, this.counts.triggered);
+
     let partition: ReadonlySet<number> | null = null;
     for (let count = 0, idle = 0; count < MAX_PHASES && idle <= maxIdle && !run.isOver; count++) {
       const isSplit = idle < FINAL_IDLE && dice.chance(style.splits);
@@ -146,6 +148,7 @@ export class BulkSearch {
     // What a twin sends is what a loyal node could have sent, and so is no lie.
     if (isFault(action) || letter?.from === LIE) counts.faultsAndLies++;
     for (const pool of point.spends) raiseSpending(counts.spending, pool, 1);
+    memos.monitor.countTriggers(point.status, counts.triggered);
     // `firedBy` decodes the message, which is too slow for the most common step.
     const rule =
       action.kind === "deliver" ? machine.envelopes.type(action.subject) : firedBy(machine, action);
