@@ -74,6 +74,7 @@ const WRONG_PASSES = [
   "test/cli/junit.test.ts",
   "test/cli/linearize.full.test.ts",
   "test/cli/model-errors.full.test.ts",
+  "test/cli/open-questions.test.ts",
   "test/cli/own-comparisons.full.test.ts",
   "test/cli/project.full.test.ts",
   "test/cli/replay-limits.full.test.ts",
