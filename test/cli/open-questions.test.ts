@@ -81,7 +81,7 @@ const voting = vocabulary({
 const picks = voting.observe({ follower: ({ pick }) => pick });
 
 /** Followers pick the least proposer or, by mistake, the first that they read. */
-const election = (isFirst: boolean, scenario: Model["scenarios"][string]): Model => ({
+const election = (isFirst: boolean, scenario: { inboxOrder?: "fixed" | "any" }): Model => ({
   ...voting.model({
     name: "election",
     population: () => ({ proposer: 2, follower: 2 }),
@@ -102,7 +102,7 @@ const election = (isFirst: boolean, scenario: Model["scenarios"][string]): Model
     },
     scenarios: { only: {} },
   }),
-  scenarios: { only: scenario },
+  scenarios: { only: { parameters: {}, ...scenario } },
 });
 
 describe.each([true, false])("a simulation with guided: %s", (guided) => {
@@ -173,7 +173,7 @@ it("a rule that the only scenario never fires refuses the pass of bounds and cov
 });
 
 it("a prediction that reads an unknown parameter is an error", async () => {
-  const predicts = (parameters: object) => (Object(parameters).faulty > 0 ? "violated" : "holds");
+  const predicts = (parameters: unknown) => (Object(parameters).faulty > 0 ? "violated" : "holds");
   await expect(bounds(highest(2, { predicts }), { axes: { top: "1..2" } })).rejects.toThrow(
     "faulty",
   );

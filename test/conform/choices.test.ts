@@ -53,7 +53,7 @@ describe.each([
     expect(result.refused).toMatchObject([{ kind: "untaken-outcome", conclusion: "incomplete" }]);
     expect(conformEnding("m", [result]).result).toContain("bank.Charge:declined was not compared");
 
-    const scenarios = { lucky: { ...checkout.scenarios["lucky"], accepts: ["untaken-outcome"] } };
+    const scenarios = { lucky: { ...checkout.scenarios["lucky"]!, accepts: ["untaken-outcome"] } };
     const accepted = await conform({ ...checkout, scenarios }, generous, options);
     expect(accepted.refused).toBeUndefined();
     expect(conformEnding("m", [accepted]).notCovered).toContain(

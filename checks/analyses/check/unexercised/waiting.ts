@@ -2,7 +2,7 @@
  * Finds the messages that a rule declines with `null`, and accepts after its node has changed. Such
  * a message waits in the network, so the model has a buffer that the real code may lack.
  */
-import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
+import type { Search } from "../../../engine/search/search.ts";
 import { successors } from "../../../engine/states/successors.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import type { RuleReport, Unexercised } from "../../../results/report.ts";
@@ -19,7 +19,7 @@ const MAX_FOLLOWED = 500;
  * @param search a complete search that has skipped no step.
  */
 export const waitingMessages = (
-  search: CheckingSearch,
+  search: Search,
   rules: readonly RuleReport[],
 ): readonly Unexercised[] => {
   const { instance } = search.tables;
@@ -43,7 +43,7 @@ export const waitingMessages = (
 };
 
 const waitingTagsAt = (
-  { tables, found }: CheckingSearch,
+  { tables, found }: Search,
   node: number,
   candidates: ReadonlySet<string>,
 ): ReadonlySet<string> => {

@@ -99,7 +99,7 @@ export class BulkMonitor {
   }
 
   /** Adds the liveness properties that a status shows to be triggered. */
-  countTriggers({ obligations }: Status, triggered: Set<string>): void {
+  countTriggers({ obligations }: PropertyStatuses, triggered: Set<string>): void {
     for (let at = 0; at < obligations.length; at++) {
       const obligation = obligations[at]!;
       const { name } = this.#liveness[at]!.property;
