@@ -60,6 +60,6 @@ it("prints each table of a benchmark before it measures the next", async () => {
     const writes = recordWrites();
     const baseline = () => Promise.resolve(null);
     printTable(await measureSimulation({ build, baseline, smoke: true, rounds: 1, runs: 1 }));
-    expect(writes.map(([stream]) => stream).join(" ")).toBe("stderr stdout ".repeat(5).trim());
+    expect(writes.map(([stream]) => stream).join(" ")).toBe("stderr stdout ".repeat(6).trim());
   });
 });

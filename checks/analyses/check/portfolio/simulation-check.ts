@@ -84,7 +84,11 @@ class SimulationCheck {
 
         const property = sought.find(({ name }) => name === found.property)!;
         if (!isRefutableByBulkRun(instance, property, search.hasSeenInbox)) continue;
-        return this.#resultWith(this.#whileInTime(() => schedulers.explain(found)), [], []);
+        return this.#resultWith(
+          this.#whileInTime(() => schedulers.explain(found)),
+          [],
+          [],
+        );
       }
     }
     return null;
