@@ -8,7 +8,12 @@ import { and, isTrue } from "../proofs/solver/formula.ts";
 import type { BoundsReport, Cell } from "../results/bounds-report.ts";
 import { type Caveat, refusalsOf } from "../results/caveats.ts";
 import type { CheckOptions } from "../results/check-options.ts";
-import { caveatsOfReport, hasOneCheck, refusalsInScenario } from "../results/model-caveats.ts";
+import {
+  caveatsOfReport,
+  hasOneCheck,
+  mustFire,
+  refusalsInScenario,
+} from "../results/model-caveats.ts";
 import { caveatOfDeadRules } from "../results/model-findings.ts";
 import type { CheckReport } from "../results/report.ts";
 import type { GridOptions } from "./ranges.ts";
@@ -28,7 +33,7 @@ export const caveatsOfGrid = (
   cells: readonly Cell[],
   reports: readonly CheckReport[],
 ): Pick<BoundsReport, "unfired" | "refused"> => {
-  const unfired = unfiredRulesOf(reports);
+  const unfired = unfiredRulesOf(reports).filter((rule) => mustFire(model, rule));
   const isDead = unfired.length > 0 && hasOneCheck(model);
   const { refused: certain = [] } = refusalsOf([
     ...contradictionsOfResilience(model, options, cells),

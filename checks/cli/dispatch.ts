@@ -52,9 +52,11 @@ const dispatchCheck = async (names: readonly string[], flags: Flags<"check">): P
   const model = await singleModelOf(names, flags);
   if (model === null) return (await import("./actions/check-all.ts")).runCheckAll(names, flags);
 
+  // A sampled scenario takes `--jobs` too, which only its model can tell.
+  const { jobs: _, ...optionsOfSuites } = CHECK_ALL_OPTIONS;
   refuseOptions(
     flags,
-    CHECK_ALL_OPTIONS,
+    optionsOfSuites,
     (option) => `${option} is for a check of all scenarios; add --all`,
   );
   const { format = "text" } = flags;

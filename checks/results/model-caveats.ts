@@ -91,8 +91,14 @@ export const caveatsOfReport = (
 export const hasOneCheck = ({ scenarios, bugs }: Model): boolean =>
   Object.keys(scenarios).length + Object.keys(bugs).length === 1;
 
+/** Whether a rule is dead if it never fires. Every role in rounds needs a `Round`, even an idle one. */
+export const mustFire = ({ vocabulary }: Model, rule: string): boolean =>
+  !(vocabulary.synchronous === true && rule.endsWith(".Round"));
+
 const caveatsOfUnfired = (model: Model, { coverage }: SimulateReport): readonly Caveat[] => {
-  const unfired = coverage.rules.flatMap(({ rule, times }) => (times > 0 ? [] : rule));
+  const unfired = coverage.rules.flatMap(({ rule, times }) =>
+    times === 0 && mustFire(model, rule) ? rule : [],
+  );
   return unfired.length > 0 && hasOneCheck(model)
     ? [caveatOfPossiblyDeadRules(unfired, false)]
     : [];

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import type { CheckAllReport, CheckReport } from "../../checks/index.ts";
+import { unwrapped } from "../support/unwrapped.ts";
 import { reported, root, strategos, strategosHere, temporaryFolder } from "./strategos.ts";
 
 const sourceWith = (scenario: string): string => `
@@ -46,6 +47,7 @@ beforeAll(() => {
   cwd = temporaryFolder();
   writeFileSync(join(cwd, "sampled.mjs"), sourceWith('method: "simulation", runs: 300'));
   writeFileSync(join(cwd, "long.mjs"), sourceWith('method: "simulation", runs: 20_001, steps: 8'));
+  writeFileSync(join(cwd, "short.mjs"), sourceWith('method: "simulation", runs: 5, steps: 2'));
   writeFileSync(join(cwd, "searched.mjs"), sourceWith(""));
 });
 const run = (line: string) => strategosHere(line.split(" "), { cwd });
@@ -82,6 +84,33 @@ it("a sample is the same for any number of threads", async () => {
   const alone = await schedulesWith("1");
   expect(alone?.random.done).toBe(20_001);
   expect(await schedulesWith("2")).toEqual(alone);
+});
+
+it("one scenario takes --jobs only if it is sampled", async () => {
+  expect((await run("check sampled.mjs --scenario three --jobs 1")).status).toBe(0);
+  expect(await run("check searched.mjs --scenario three --jobs 1")).toMatchObject({
+    status: 2,
+    err: expect.stringContaining("--jobs is for a sampled scenario"),
+  });
+});
+
+it.for(["check", "simulate"])("%s says that the sample has missed a bug", async (command) => {
+  const { status, out } = await run(`${command} short.mjs --bug crowded`);
+  expect(status).toBe(1);
+  expect(unwrapped(out)).toMatch(/FAIL .*: the sample did not find the bug crowded no violation/);
+});
+
+it("simulate advises check only for a scenario that check searches", async () => {
+  const adviceFor = async (file: string) =>
+    unwrapped((await run(`simulate ${file} --runs 300`)).out);
+  expect(await adviceFor("sampled.mjs")).toContain("--runs 3000, or with another --seed");
+  expect(await adviceFor("searched.mjs")).toContain("--runs 3000, or use check");
+});
+
+it("simulate says whether a schedule has reached the limit of steps", async () => {
+  const reportOf = async (file: string) => unwrapped((await run(`simulate ${file} --verbose`)).out);
+  expect(await reportOf("sampled.mjs")).toContain("none reached the limit of 1,000 steps");
+  expect(await reportOf("short.mjs")).toContain("by the scheduler or after 2 steps");
 });
 
 it("shards of samples merge into a pass", async () => {

@@ -94,12 +94,12 @@ describe("simulate", () => {
     expect(out).toMatch(/^ {2}npx strategos replay .* --property atomicity$/m);
   });
 
-  it("exits with 1 if a known bug is not found, and names the expected violation", async () => {
+  it("exits with 1 if a known bug is not found, and says that the sample has missed it", async () => {
     const args = ["three-phase-commit", "--bug", "heeds-a-former-leader", "--runs", "5"];
     const { status, out } = await strategos(["simulate", ...args]);
     expect(status).toBe(1);
     expect(unwrapped(out)).toMatch(
-      /FAIL .*not as expected .* property: expected atomicity, actual none/,
+      /FAIL .*: the sample did not find the bug heeds-a-former-leader no violation/,
     );
   });
 

@@ -1,7 +1,7 @@
 /** Tests synchronous rounds without traitors: when messages are delivered, and in which order. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { check } from "../../checks/index.ts";
+import { assertHolds, check, checkAll, simulate } from "../../checks/index.ts";
 import {
   always,
   become,
@@ -148,5 +148,38 @@ describe("a synchronous model", () => {
     const model = odd({});
     const report = await check({ ...model, rules: { node: {} } });
     expect(report.problem).toMatchObject({ message: "it has no rule", rule: "node.Round" });
+    expect(JSON.stringify(report.problem)).toContain("Round: () => null ignores the event");
+  });
+
+  it("may have a role that does nothing at the end of a round", async () => {
+    const { model, observe, to } = vocabulary({
+      parameters: S.Struct({}),
+      synchronous: true,
+      roles: {
+        caller: { state: S.Struct({}) },
+        listener: { state: S.Struct({ calls: int(0, 2) }), receives: { Call: {} } },
+      },
+    });
+    const counts = observe({ listener: (node) => node.calls });
+    const idle = model({
+      name: "idle",
+      source: "nobody",
+      population: () => ({ caller: 1, listener: 1 }),
+      initial: { caller: () => [become({})], listener: () => [become({ calls: 0 })] },
+      rules: {
+        caller: {
+          Round: (node, { round }, { nodes }) =>
+            round === 1 ? become(node, to(nodes.listener, "Call")) : null,
+        },
+        listener: { Call: (node) => become({ calls: node.calls + 1 }), Round: () => null },
+      },
+      properties: { once: always(counts, ({ listener }) => listener[0]! < 2) },
+      scenarios: { only: { parameters: {} } },
+    });
+
+    await assertHolds(idle);
+    expect((await checkAll([idle])).results).toMatchObject([{ ok: true }]);
+    const sample = await simulate(idle, { runs: 10 });
+    expect([sample.verdict, sample.refused]).toEqual(["nothing-found", undefined]);
   });
 });

@@ -9,6 +9,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { picked } from "../../base/values.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
+import { mustFire } from "../../results/model-caveats.ts";
 import { check } from "../check/check.ts";
 import { simulate } from "../simulate/simulate.ts";
 import type { ShardChoice } from "./shards.ts";
@@ -116,7 +117,7 @@ const simulateRules = async (
   });
   const unfired = { fired: false, times: 0, depth: null, declined: 0 };
   return coverage.rules
-    .filter(({ times }) => times > 0 || isWonByRival(result))
+    .filter(({ rule, times }) => times > 0 || (isWonByRival(result) && mustFire(model, rule)))
     .map(({ rule, times }) => ({
       rule,
       ...unfired,

@@ -6,6 +6,7 @@ import { refusalsOf } from "../../results/caveats.ts";
 import type { SilentRule } from "../../results/check-all-report.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import { isPassVerdict } from "../../results/conclusion.ts";
+import { mustFire } from "../../results/model-caveats.ts";
 import { caveatOfDeadRules } from "../../results/model-findings.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { checkSubjects } from "./check-all.ts";
@@ -43,7 +44,7 @@ export const refuseDeadRules = async (
 
   const rules = reports.flatMap((report) => report.rules);
   const fired = new Set(rules.flatMap((entry) => (entry.fired ? entry.rule : [])));
-  if (rules.every(({ rule }) => fired.has(rule))) return last;
+  if (rules.every(({ rule }) => fired.has(rule) || !mustFire(model, rule))) return last;
 
   const reusePasses: CheckRunner = async function* (checks, signal) {
     for (const check of checks) {

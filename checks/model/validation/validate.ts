@@ -46,7 +46,8 @@ export const validateModel = (model: Model): void => {
           {
             advice: {
               summary: `${role} has no rule for ${tag}`,
-              remedy: `add one to the rules of ${role}; ${tag}: (node) => become(node) ignores the event`,
+              // A `Round` that always fires would let no run end.
+              remedy: `add one to the rules of ${role}; ${tag}: ${roundRules.includes(tag) ? "() => null" : "(node) => become(node)"} ignores the event`,
             },
           },
         );

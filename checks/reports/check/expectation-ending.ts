@@ -7,6 +7,8 @@ export interface StatedExpectation {
   readonly of: string;
   /** How the result differs from the expected one; empty if it does not. */
   readonly differences: readonly string[];
+  /** The declared bug that random runs have not found, if that is the difference. */
+  readonly missedBug?: string | null;
   /** What to do about the differences, if that is not the usual next step for this verdict. */
   readonly remedy?: NextStep | undefined;
 }
@@ -18,7 +20,7 @@ export const withExpectation = (
 ): Ending => {
   if (expected === undefined) return ending;
 
-  const { of, differences, remedy } = expected;
+  const { of, differences, missedBug = null, remedy } = expected;
   const isPass = conclusionOf(verdict) === "passed";
   if (differences.length === 0) {
     const details = [`This is as expected${of}, so the exit status is 0.`];
@@ -27,8 +29,16 @@ export const withExpectation = (
       : extendEnding(ending, { kind: "expected", details });
   }
 
-  const mismatch = `not as expected${of}`;
   const { result, details = [] } = ending;
+  const next = remedy ?? ending.next;
+  if (missedBug !== null) {
+    const miss = `did not find the bug ${missedBug}`;
+    return isPass
+      ? { ...ending, result: `the sample ${miss}`, details: [result, ...details], next }
+      : { ...ending, details: [...details, `The sample ${miss}.`], next };
+  }
+
+  const mismatch = `not as expected${of}`;
   // "FAIL: no violation" would puzzle, so an unexpected pass begins with the mismatch.
   return {
     ...ending,
@@ -37,6 +47,6 @@ export const withExpectation = (
       ...(isPass ? [result, ...details] : [...details, `This is ${mismatch}:`]),
       ...differences,
     ],
-    next: remedy ?? ending.next,
+    next,
   };
 };

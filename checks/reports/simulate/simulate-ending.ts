@@ -29,7 +29,7 @@ export const simulateEnding = (report: SimulateReport, options: SimulateTextOpti
     { notes: unspentNotes(report), assumed },
     warningParts(rest.warnings),
     unexercisedParts({ ...rest, adversary: null }),
-    { next: { text: moreSchedulesText(report) } },
+    { next: { text: moreSchedulesText(report, options) } },
     options.beyondPass ?? {},
   );
   const expectation = expectationOf(report, options);
@@ -38,10 +38,14 @@ export const simulateEnding = (report: SimulateReport, options: SimulateTextOpti
   return withRefusals(withExpectation(ending, report.verdict, expectation), refused);
 };
 
-const moreSchedulesText = ({ random: { guided, runs } }: SimulateReport): string =>
-  guided
-    ? `run it again with --runs ${10 * runs}, or use check, which tries all schedules`
-    : "run it again without --no-guided, since guided schedules find deeper bugs";
+const moreSchedulesText = (
+  { random: { guided, runs } }: SimulateReport,
+  { isSampled }: SimulateTextOptions,
+): string => {
+  if (!guided) return "run it again without --no-guided, since guided schedules find deeper bugs";
+  const otherwise = isSampled ? "with another --seed" : "use check, which tries all schedules";
+  return `run it again with --runs ${10 * runs}, or ${otherwise}`;
+};
 
 const verdictEnding = (report: SimulateReport, options: SimulateTextOptions): Ending => {
   const { verdict, property, counterexample, stopped, notChecked } = report;
@@ -86,5 +90,6 @@ const expectationOf = (
     differences: isNamed(property, expected)
       ? []
       : [`property: expected ${expected}, actual ${property ?? "none"}`],
+    missedBug: property === null ? bug : null,
   };
 };

@@ -17,6 +17,8 @@ import { traceText } from "../trace/counterexample-text.ts";
 export interface SimulateTextOptions extends ReportContext {
   /** Whether the scenario has a state constraint (`within`) at which schedules can end. */
   readonly isBounded: boolean;
+  /** Whether `check` too would only take a sample of the scenario. */
+  readonly isSampled: boolean;
   /** The property that the scenario or bug is expected to violate, if any. */
   readonly expected: string | null;
 }
@@ -83,13 +85,17 @@ const endsOf = (
   const { ended, longest } = coverage;
   const quiescent = `${grouped(ended)} quiescent`;
   if (ended === random.done) return quiescent;
-  if (random.guided) return `${quiescent}, the others cut short`;
+  const limit = counted(random.steps, "step");
+  if (random.guided)
+    return longest < random.steps
+      ? `${quiescent}, the others ended by the scheduler; none reached the limit of ${limit}`
+      : `${quiescent}, the others ended by the scheduler or after ${limit}`;
 
   const others = [
     ...(isBounded ? ["at a bound of the scenario"] : []),
     ...(verdict === "violated" ? ["with the violation"] : []),
   ];
   const reachedStepLimit = longest >= random.steps || others.length === 0;
-  const ends = [...(reachedStepLimit ? [`after ${counted(random.steps, "step")}`] : []), ...others];
+  const ends = [...(reachedStepLimit ? [`after ${limit}`] : []), ...others];
   return `${quiescent}, the others ${ends.join(" or ")}`;
 };
