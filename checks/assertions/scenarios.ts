@@ -40,8 +40,8 @@ export const leftOutTexts = (model: Model, options: CheckOptions): readonly stri
   if ((options.scenario ?? options.bug ?? options.from) !== undefined) return [];
 
   const [first] = Object.keys(model.scenarios);
-  const checked = selectionsOf(model, options, false).map(({ scenario = first }) => scenario);
-  const others = Object.entries(model.scenarios).filter(([name]) => !checked.includes(name));
+  const checked = new Set(selectionsOf(model, options, false).map(({ scenario = first }) => scenario));
+  const others = Object.entries(model.scenarios).filter(([name]) => !checked.has(name));
   const nightly = others.flatMap(([name, scenario]) => (scenario.nightly ? name : []));
   return [
     ...(nightly.length > 0 ? [`not checked, since nightly: ${listed(nightly)}`] : []),

@@ -78,7 +78,7 @@ export const visibleDurableFields = ({ model }: Instance, role: string): readonl
 
 /** A role's `Restart` rule; undefined for the default: keep the durable fields and send nothing. */
 const restartRuleOf = ({ model }: Instance, role: string): AnyRule | undefined =>
-  (model.rules[role] as Readonly<Record<string, AnyRule>> | undefined)?.["Restart"];
+  model.rules[role]?.["Restart"];
 
 /**
  * Returns a node's possible restarts; empty if it has neither a `Restart` rule nor a restart

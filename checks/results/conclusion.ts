@@ -27,7 +27,6 @@ export type Conclusion = (typeof CONCLUSIONS)[number];
 /** The verdicts of all reports. */
 export type AnyVerdict =
   | Verdict
-  | SimulateReport["verdict"]
   | WorldReport["verdict"]
   | ConformResult["verdict"]
   | CoverReport["verdict"]

@@ -91,9 +91,14 @@ export const caveatsOfReport = (
 export const hasOneCheck = ({ scenarios, bugs }: Model): boolean =>
   Object.keys(scenarios).length + Object.keys(bugs).length === 1;
 
-/** Whether a rule is dead if it never fires. Every role in rounds needs a `Round`, even an idle one. */
-export const mustFire = ({ vocabulary }: Model, rule: string): boolean =>
-  !(vocabulary.synchronous === true && rule.endsWith(".Round"));
+/**
+ * Whether a rule is dead if it never fires. Every role in rounds needs a `Round`, so one without
+ * parameters, such as `() => null`, is idle by design.
+ */
+export const mustFire = ({ vocabulary, rules }: Model, rule: string): boolean => {
+  const [role, tag] = rule.split(".");
+  return !(vocabulary.synchronous === true && tag === "Round" && rules[role!]?.[tag]?.length === 0);
+};
 
 const caveatsOfUnfired = (model: Model, { coverage }: SimulateReport): readonly Caveat[] => {
   const unfired = coverage.rules.flatMap(({ rule, times }) =>

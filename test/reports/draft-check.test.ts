@@ -24,7 +24,8 @@ const replacing = (name: string, old: string, replacement = "") => {
   return checkEditedText(name, editorTextOf(name).replace(old, replacement));
 };
 
-const twoBallots = paxos.scenarios["two-ballots"]!;
+/** This scenario has no learner, so as the only one it leaves a property that cannot fail. */
+const twoBallots = { ...paxos.scenarios["two-ballots"]!, accepts: ["always-true"] };
 const small = { ...paxos, scenarios: { "two-ballots": twoBallots }, bugs: {} };
 
 describe("a hint that does not fit the rules", () => {

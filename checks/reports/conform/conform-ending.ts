@@ -62,7 +62,7 @@ const partsOf = (results: Results, context: ConformContext): Parts => {
     .slice(0, 1)
     .map(({ scenario, difference }) => `in ${scenario}, ${differenceSentence(difference!)}`);
 
-  switch (conclusionOfConformance(results.map(({ refused: _, ...result }) => result))) {
+  switch (conclusionOfConformance(results.map((result) => ({ ...result, refused: [] })))) {
     case "passed":
       return passParts(results, context);
     case "failed": {

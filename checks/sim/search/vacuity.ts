@@ -72,8 +72,8 @@ export const runningHostAssumptions = (
   { started, finished, finishedLate }: RunCounts,
   baseline: RunResult,
 ): readonly WorldAssumption[] => {
-  const running = [...finishedLate, ...workersIn(baseline)];
-  const hosts = [...started].filter((host) => !finished.has(host) && running.includes(host));
+  const running = new Set([...finishedLate, ...workersIn(baseline)]);
+  const hosts = [...started].filter((host) => !finished.has(host) && running.has(host));
   return hosts.length === 0 ? [] : [{ kind: "running-hosts", hosts }];
 };
 

@@ -89,7 +89,7 @@ export class Liar {
     )
       payload = unlessThrows(OutsideSchema, () => canonicalCopy(type.payload, payload));
     if (payload === undefined || payload === null) return null;
-    return { signer, role: receiver!.role, tag: type.tag, payload: deepFreeze(payload as object) };
+    return { signer, role: receiver!.role, tag: type.tag, payload: deepFreeze(payload) };
   }
 
   /** Whether some loyal node would act on a draft. A rule that fails on it counts too. */
