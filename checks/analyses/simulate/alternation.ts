@@ -5,13 +5,15 @@
 import { Random } from "../../base/random.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isBeforeMessageHook } from "../../model/instance/before-message.ts";
-import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { type CheckedProperty, readsHistory } from "../../model/properties/checked-property.ts";
+import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import { runOfPathText } from "../../semantics/traces/path-text.ts";
 import { unfiredRules } from "../check/coverage.ts";
 import { Dice } from "./bulk/dice.ts";
-import { explainBulkRun } from "./bulk/explain.ts";
 import { BulkSearch, type ViolatingBulkRun } from "./bulk/search.ts";
 import { BulkStage } from "./bulk/stage.ts";
 import { addCounts, type ExplainedViolation, noCounts, type ScheduleCounts } from "./coverage.ts";
+import { explainActions } from "./explain-run.ts";
 import { type FailingSchedule, pathOfNumbers } from "./failing-schedule.ts";
 import { explainViolatingPath } from "./guided/counterexample.ts";
 import { Explorer } from "./guided/explorer.ts";
@@ -63,9 +65,18 @@ export class Schedulers {
 
   /** Shrinks and replays a violation. */
   explain(found: FoundRun): ExplainedViolation {
-    return "path" in found
-      ? explainBulkRun(this.stage.instance, this.properties, found)
-      : explainViolatingPath(this.explorer, found);
+    if (!("path" in found)) return explainViolatingPath(this.explorer, found);
+
+    const { instance } = this.stage;
+    const { properties } = this;
+    const interpreter = new Interpreter(instance, readsHistory(instance, properties));
+    const property = properties.find(({ name }) => name === found.property)!;
+    return explainActions(
+      interpreter,
+      properties,
+      property,
+      runOfPathText(interpreter, found.path),
+    );
   }
 }
 
