@@ -49,16 +49,17 @@ export const shrinkRun = (
   selection: PropertySelection,
   run: PlainPath,
   isReal: (run: PlainPath) => boolean = () => true,
-): PlainPath => {
-  const shrinker = new RunShrinker(interpreter, selection, run, isReal);
-  shrinker.shorten();
+): PlainPath =>
+  interpreter.rules.memoising(() => {
+    const shrinker = new RunShrinker(interpreter, selection, run, isReal);
+    shrinker.shorten();
 
-  // A true message must stay as it is, so find the lies before changing any message.
-  const labelled = withFewestLies(interpreter, shrinker.run);
-  if (!shrinker.simplifyLies(labelled)) return labelled;
-  shrinker.shorten();
-  return withFewestLies(interpreter, shrinker.run);
-};
+    // A true message must stay as it is, so find the lies before changing any message.
+    const labelled = withFewestLies(interpreter, shrinker.run);
+    if (!shrinker.simplifyLies(labelled)) return labelled;
+    shrinker.shorten();
+    return withFewestLies(interpreter, shrinker.run);
+  });
 
 function* chain<T>(first: Iterable<T>, second: Iterable<T>): Generator<T> {
   yield* first;

@@ -2,7 +2,6 @@
  * Runs a model's rules for the reference interpreter. It validates and canonicalises the states
  * that they return, interns their messages, and updates the history variable.
  */
-import type { Alternative } from "../../../models/language/one-of.ts";
 import { ClientEventsId, equal, type Outcome } from "../../../models/language/protocol.ts";
 import { getOrCreate } from "../../base/collections.ts";
 import type { DefectLocation } from "../../base/errors.ts";
@@ -40,6 +39,19 @@ export interface Fired {
   readonly choice?: string | undefined;
 }
 
+/** One outcome of a rule, validated, with its messages interned. */
+interface LocalEffect {
+  readonly choice: string | undefined;
+  readonly after: object;
+  readonly sends: readonly number[];
+}
+
+interface RuleCall {
+  readonly handler: Handler;
+  readonly event: object;
+  readonly effects: readonly LocalEffect[];
+}
+
 export class RuleRunner {
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
@@ -49,11 +61,26 @@ export class RuleRunner {
    * action names its crash by index, so executing each crash needs the whole list again.
    */
   readonly #fileCrashes = new WeakMap<object, Map<string, readonly FileCrash[]>>();
+  /** The calls of rules on each state object, which belongs to one node; null outside `memoising`. */
+  #calls: WeakMap<object, RuleCall[]> | null = null;
 
   constructor(instance: Instance, envelopes: EnvelopeTable) {
     this.#instance = instance;
     this.#envelopes = envelopes;
     this.#voteGroups = new VoteGroups(instance, envelopes);
+  }
+
+  /**
+   * Runs a function that plays many variants of one run, in which most nodes repeat their steps.
+   * Meanwhile a rule is called only once for each state object and event.
+   */
+  memoising<T>(play: () => T): T {
+    this.#calls = new WeakMap();
+    try {
+      return play();
+    } finally {
+      this.#calls = null;
+    }
   }
 
   /** Whether a node's rule is enabled for an event: a message, or a timer, request or restart. */
@@ -100,10 +127,27 @@ export class RuleRunner {
   }
 
   #fireAll(world: GlobalState, node: Node, handler: Handler, event: object): readonly Fired[] {
-    const { rule, name } = handler;
-    return outcomesOfRule(rule, world.states[node.index]!, event, node.context, { rule: name }).map(
-      (alternative) => this.#apply(world, node, handler, event, alternative),
+    return this.#effectsOf(node, world.states[node.index]!, handler, event).map((effect) =>
+      this.#apply(world, node, handler, event, effect),
     );
+  }
+
+  #effectsOf(node: Node, state: object, handler: Handler, event: object): readonly LocalEffect[] {
+    const calls = this.#calls && getOrCreate(this.#calls, state, () => []);
+    const known = calls?.find((call) => call.event === event && call.handler === handler);
+    if (known !== undefined) return known.effects;
+
+    const place = { rule: handler.name };
+    const effects = outcomesOfRule(handler.rule, state, event, node.context, place).map(
+      // The engine also validates the state first, so both meet the same error if there are two.
+      ({ label, outcome }): LocalEffect => ({
+        choice: label,
+        after: checkedState(node, outcome.state, place),
+        sends: this.sends(node.index, outcome, place),
+      }),
+    );
+    calls?.push({ handler, event, effects });
+    return effects;
   }
 
   #apply(
@@ -111,14 +155,9 @@ export class RuleRunner {
     node: Node,
     { name, tag }: Handler,
     event: object,
-    { label: choice, outcome }: Alternative,
+    { choice, after, sends }: LocalEffect,
   ): Fired {
     const before = world.states[node.index]!;
-    const place = { rule: name };
-    // The engine also validates the state first, so both meet the same error if there are two.
-    const after = checkedState(node, outcome.state, place);
-    const sends = this.sends(node.index, outcome, place);
-
     const recorder = recorderOf(this.#instance.model, node.role, tag);
     const history =
       recorder === undefined || world.history === undefined
