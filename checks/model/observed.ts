@@ -100,9 +100,11 @@ const textsOf = (parts: readonly { readonly text: string }[]): string =>
 
 /** Sorts values by their canonical string and removes duplicates. */
 const sortDistinct = <T extends { readonly text: string }>(parts: readonly T[]): readonly T[] =>
-  [...new Map(parts.map((part) => [part.text, part])).values()].toSorted((a, b) =>
-    a.text < b.text ? -1 : 1,
-  );
+  parts.every(({ text }, at) => at === 0 || parts[at - 1]!.text < text)
+    ? parts
+    : [...new Map(parts.map((part) => [part.text, part])).values()].toSorted((a, b) =>
+        a.text < b.text ? -1 : 1,
+      );
 
 const isPlain = (value: object): boolean => {
   const prototype: object | null = Object.getPrototypeOf(value);

@@ -36,8 +36,8 @@ export const SAMPLING: readonly Mutant[] = [
     name: "bulk-runs-observe-stale-values",
     class: "distinct cases merged",
     file: "checks/analyses/simulate/bulk/observer.ts",
-    find: "inherited && agreeOn(inherited.reads, origin, local)",
-    replace: "inherited",
+    find: "reads.some((part) => !this.#reads.includes(part))",
+    replace: "false",
     tests: BULK_STEPS,
   },
   {

@@ -27,9 +27,9 @@ export const SEARCH_SIZE = 10_000;
 const SHORT_RUNS = { runs: GUIDED_BUDGET.runs, searchSize: SEARCH_SIZE };
 /** A bulk run takes about ten times the steps of a run of the search by novelty. */
 const LONG_RUNS = { runs: 10_000, searchSize: 500 };
-/** The search by novelty lists what traitors can forge, so it is left out if that is more. */
+/** The search by novelty lists the messages that traitors can forge, so it is left out if there are more. */
 const MAX_FORGERIES = 100_000;
-/** Each this many forgeries make a state of that search so costly that bulk runs get a further step. */
+/** Listing forgeries slows the search by novelty, so `bulkShare` grows by 1 for each this many. */
 const FORGERIES_PER_STEP = 250;
 /** Single steps seldom complete the quorums of more nodes than this. */
 const FEW_NODES = 4;

@@ -40,9 +40,9 @@ interface SimulationCaveats {
 }
 
 /**
- * Returns warnings about likely mistakes in the rules, and further assumptions, by observing them in a few extra random
- * runs. The simulation's own runs cannot be used: they may have run in other processes, and a seed
- * must give the same report on any number of cores.
+ * Observes the rules in a few extra random runs, and returns warnings about likely mistakes in them,
+ * and further assumptions. The simulation's own runs cannot be used: they may have run in other
+ * processes, and a seed must give the same report on any number of cores.
  * @param isOver returns whether the simulation is out of time, or interrupted.
  */
 export const simulationCaveatsOf = (

@@ -42,13 +42,11 @@ export const factReaderOf = (name: string, role: Role, observe: ObserveFunction)
   // The given context is new for each step, but its list of peers identifies the node.
   const contexts = new WeakMap<object, object>();
   return (state, { nodes, everyone, quorum, parameters, self, peers }) => {
-    const context =
-      contexts.get(peers) ??
-      Object.defineProperties(
-        guardedContext({ nodes, everyone, quorum, parameters, self, peers }),
-        inContext,
-      );
-    contexts.set(peers, context);
+    let context = contexts.get(peers);
+    if (context === undefined) {
+      context = guardedContext({ nodes, everyone, quorum, parameters, self, peers });
+      contexts.set(peers, Object.defineProperties(context, inContext));
+    }
     const stable = unstable.length === 0 ? state : Object.defineProperties({ ...state }, inState);
     return asFacts(
       callModel(() => observe(stable, context), place),

@@ -68,7 +68,7 @@ const signedPartsOf = ({ instance, envelopes }: Interned, envelope: number): Sig
   return getOrCreate(cache, envelope, () => {
     const all = instance.signatures.within(
       envelopes.type(envelope).shape,
-      envelopes.payload(envelope),
+      envelopes.event(envelope),
     );
     return { all, malformed: all.find((signed) => !isWellFormed(instance, signed)) };
   });

@@ -1,4 +1,5 @@
 /** Adversary knowledge: every signature of a loyal node that was ever sent to a traitor. */
+import { getOrCreate } from "../../base/collections.ts";
 import { CannotHappen } from "../../base/errors.ts";
 import type { Signatures, SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -13,19 +14,38 @@ export type Knowledge = ReadonlyMap<string, SignedValue>;
  * themselves.
  */
 export const learntFrom = (
-  { instance, envelopes }: Interned,
+  interned: Interned,
   traitors: ReadonlySet<number>,
   sent: number,
 ): readonly SignedValue[] => {
-  const { nodes, indexOf, signatures } = instance;
-  const receiver = envelopes.receiver(sent);
+  const { indexOf, signatures } = interned.instance;
+  const receiver = interned.envelopes.receiver(sent);
   const isTraitor = (id: string): boolean => traitors.has(indexOf.get(id)!);
   if (signatures.isEmpty || !traitors.has(receiver)) return [];
 
-  const { shape } = nodes[receiver]!.receives[envelopes.tag(sent)]!;
-  return derivableFrom(signatures, signatures.within(shape, envelopes.payload(sent))).filter(
+  return revealedBy(interned, sent).filter(
     (signed) => !signatures.canMake(signed, isTraitor, () => false),
   );
+};
+
+/** The most lists of signed values that `revealedBy` caches for one table. */
+const MAX_CACHED = 1 << 14;
+const REVEALED = new WeakMap<EnvelopeTable, Map<string, readonly SignedValue[]>>();
+
+/**
+ * Returns the signed values that the receiver of a message can present afterwards. The cache is by
+ * the message's signed parts, since many nodes relay the same certificate.
+ */
+export const revealedBy = (
+  { instance, envelopes }: Interned,
+  sent: number,
+): readonly SignedValue[] => {
+  const { signatures } = instance;
+  const within = signatures.within(envelopes.type(sent).shape, envelopes.event(sent));
+  const cache = getOrCreate(REVEALED, envelopes, () => new Map());
+  if (cache.size === MAX_CACHED) cache.clear();
+  const key = within.map(signatures.keyOf).join(";");
+  return getOrCreate(cache, key, () => derivableFrom(signatures, within));
 };
 
 /** Returns the given signed values, and those that can be built by reusing their signatures. */

@@ -14,13 +14,18 @@ export type Envelopes = Pick<EnvelopeTable, "compare" | "sender" | "receiver" | 
   Pick<EnvelopeTable, "isLossy" | "hasNotices" | "notice" | "late" | "isAwaited" | "endOf">;
 
 export type Inbox = readonly number[] | Int32Array;
+/** An inbox that is changed in place. New ones are plain arrays, since typed arrays are slow to allocate. */
+type InboxBuffer = number[] | Int32Array;
+
+const truncated = (list: number[], length: number): Inbox => {
+  while (list.length > length) list.pop();
+  return list;
+};
 
 /** Returns the inbox after a message is sent to it. */
 export const withMessage = (inbox: Inbox, envelope: number, envelopes: Envelopes): Inbox => {
-  const buffer = new Int32Array(inbox.length + 1);
-  buffer.set(inbox);
-  const length = insertMessageInPlace(buffer, inbox.length, envelope, envelopes);
-  return length === buffer.length ? buffer : buffer.slice(0, length);
+  const list = (Array.isArray(inbox) ? inbox : [...inbox]).toSpliced(inbox.length, 0, envelope);
+  return truncated(list, insertMessageInPlace(list, inbox.length, envelope, envelopes));
 };
 
 /**
@@ -28,7 +33,7 @@ export const withMessage = (inbox: Inbox, envelope: number, envelopes: Envelopes
  * `length` entries of a buffer that has room for one more entry.
  */
 export const insertMessageInPlace = (
-  inbox: Int32Array,
+  inbox: InboxBuffer,
   length: number,
   envelope: number,
   envelopes: Envelopes,
@@ -50,7 +55,7 @@ export const insertMessageInPlace = (
  * message.
  */
 const indexOfReplaced = (
-  inbox: Int32Array,
+  inbox: InboxBuffer,
   length: number,
   sent: number,
   envelopes: Envelopes,
@@ -70,7 +75,7 @@ const isAfter = (other: number, sent: number, envelopes: Envelopes): boolean => 
 };
 
 /** Removes the messages `from..to - 1` in place, and returns the new length. */
-const removeRange = (inbox: Int32Array, length: number, from: number, to: number): number => {
+const removeRange = (inbox: InboxBuffer, length: number, from: number, to: number): number => {
   for (let at = to; at < length; at++) inbox[from + at - to] = inbox[at]!;
   return length - (to - from);
 };
@@ -174,8 +179,8 @@ export const discardsDeclined = (kind: NetworkKind): boolean => kind === "fifo";
 
 /** Returns the inbox after a delivery. A `set` network keeps delivered messages for redelivery. */
 export const withoutDelivered = (inbox: Inbox, at: number, envelopes: Envelopes): Inbox => {
-  const buffer = new Int32Array(inbox);
-  return buffer.slice(0, removeDeliveredInPlace(buffer, buffer.length, at, envelopes));
+  const list = [...inbox];
+  return truncated(list, removeDeliveredInPlace(list, list.length, at, envelopes));
 };
 
 /**
@@ -184,7 +189,7 @@ export const withoutDelivered = (inbox: Inbox, at: number, envelopes: Envelopes)
  * drops the messages that were ahead of it.
  */
 export const removeDeliveredInPlace = (
-  inbox: Int32Array,
+  inbox: InboxBuffer,
   length: number,
   at: number,
   envelopes: Envelopes,
@@ -200,7 +205,7 @@ export const removeDeliveredInPlace = (
 
 /** Returns the inbox after a message is lost. */
 export const withoutMessageAt = (inbox: Inbox, at: number): Inbox =>
-  Int32Array.from(inbox).filter((_, index) => index !== at);
+  [...inbox].filter((_, index) => index !== at);
 
 /**
  * Whether two lists have the same sent messages, and have them in the same order wherever the order

@@ -58,7 +58,7 @@ export const duplicateOf = (envelope: number, envelopes: EnvelopeTable): number 
 export const withDuplicateAt = (inbox: Inbox, at: number, envelopes: EnvelopeTable): Inbox => {
   const copy = duplicateOf(inbox[at]!, envelopes);
   return copy === inbox[at] || isInOrder(envelopes.kind(copy))
-    ? Int32Array.from([...inbox].toSpliced(at, 0, copy))
+    ? [...inbox].toSpliced(at, 0, copy)
     : withMessage(inbox, copy, envelopes);
 };
 

@@ -5,7 +5,7 @@
 import { getOrCreate } from "../../../base/collections.ts";
 import type { SignedValue } from "../../../model/byzantine/signatures.ts";
 import { canForge } from "../../../semantics/adversary/forgeable.ts";
-import { derivableFrom, type Knowledge } from "../../../semantics/adversary/knowledge.ts";
+import { type Knowledge, revealedBy } from "../../../semantics/adversary/knowledge.ts";
 import type { Interned } from "../../../semantics/network/envelopes.ts";
 
 /** The messages that loyal nodes have sent to traitors, as a linked list from the latest back. */
@@ -16,10 +16,11 @@ export interface Overheard {
 
 export class Collection {
   readonly #interned: Interned;
-  /** The memo of what can be learnt from the event of a message, with the keys of these values. */
-  readonly #lessons = new WeakMap<object, readonly (readonly [string, SignedValue])[]>();
+  /** The memo of `revealedBy`, by message. */
+  readonly #revealed = new Map<number, readonly SignedValue[]>();
   #known = new Map<string, SignedValue>();
   #bySchema: object[][] = [];
+  /** The messages from which `#known` and `#bySchema` have been collected. */
   #read: Overheard | null = null;
   /** The events of the messages that `#traitors` can make from `#known`. A broadcast has one event. */
   #forgeable = new WeakSet<object>();
@@ -29,7 +30,7 @@ export class Collection {
     this.#interned = interned;
   }
 
-  /** The result is valid until the next call with other messages. */
+  /** Returns the signed values in some messages. The result is valid until a call with other ones. */
   knowledgeOf(overheard: Overheard | null): Knowledge {
     const unread: number[] = [];
     let link = overheard;
@@ -41,8 +42,10 @@ export class Collection {
     }
     this.#read = overheard;
 
+    const { keyOf } = this.#interned.instance.signatures;
     for (const envelope of unread.toReversed())
-      for (const [key, signed] of this.#lessonsOf(envelope)) {
+      for (const signed of this.#revealedBy(envelope)) {
+        const key = keyOf(signed);
         if (this.#known.has(key)) continue;
         this.#known.set(key, signed);
         (this.#bySchema[signed.schema] ??= []).push(signed.value as object);
@@ -68,15 +71,7 @@ export class Collection {
     return true;
   }
 
-  #lessonsOf(envelope: number) {
-    const { instance, envelopes } = this.#interned;
-    const { signatures } = instance;
-    const event = envelopes.event(envelope);
-    return getOrCreate(this.#lessons, event, () => {
-      const within = signatures.within(envelopes.type(envelope).shape, event);
-      return derivableFrom(signatures, within).map(
-        (signed) => [signatures.keyOf(signed), signed] as const,
-      );
-    });
+  #revealedBy(envelope: number): readonly SignedValue[] {
+    return getOrCreate(this.#revealed, envelope, () => revealedBy(this.#interned, envelope));
   }
 }

@@ -3,6 +3,7 @@ import type { Dice } from "./dice.ts";
 import { type BulkActor, type BulkRun, type Letter, LIE } from "./run.ts";
 import type { RunStyle } from "./style.ts";
 
+/** The state of the network in one phase. */
 interface Weather {
   /** Whether every kind of message reaches every loyal node. */
   readonly isCalm: boolean;
@@ -10,7 +11,11 @@ interface Weather {
   readonly side: ReadonlySet<number> | null;
 }
 
-/** Senders with a lower rank are heard first. That of a loyal node lies between 0 and 1. */
+/**
+ * Senders with a lower rank are heard first. A loyal node's rank lies between 0 and 1. These are the
+ * rank of lies that come first, the offsets from which a twin's is drawn, and the further offset of
+ * the twin that a receiver hears last.
+ */
 const RANKS = { firstLie: -3, twins: [-2, -1, -1, 1], otherCamp: 8 } as const;
 
 export class Hearing {

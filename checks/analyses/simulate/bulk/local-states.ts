@@ -1,5 +1,5 @@
 /**
- * Interns the states of one node, or the values of the history variable. A step seldom changes more
+ * Interns the states of the nodes of one role, or the values of the history variable. A step seldom changes more
  * than two fields, so only the fields that it has replaced are validated and made canonical again.
  */
 import { OutsideSchema, unlessThrows } from "../../../base/errors.ts";
@@ -20,11 +20,10 @@ export interface InternedState {
   readonly value: object;
   /** The value of each field; a single one for the whole state if that is no plain record. */
   readonly parts: readonly Part[];
-  /** The state from which this one was first reached. */
-  readonly origin: InternedState | null;
 }
 
 interface Part {
+  /** Numbers the values of one field from 0. */
   readonly id: number;
   readonly hash: number;
   readonly value: unknown;
@@ -50,7 +49,10 @@ export class InternedStates {
     return this.#states.length;
   }
 
-  /** @throws OutsideSchema */
+  /**
+   * @param before an interned state, whose fields need no validation where `state` has kept them.
+   * @throws OutsideSchema
+   */
   intern(state: object, before: InternedState | null): InternedState {
     if (state === before?.value) return before;
     // The codec of the whole state words the error, with the path of the field.
@@ -64,7 +66,6 @@ export class InternedStates {
       hash: parts.reduce((hash, part) => fmix32(hash + part.hash) | 0, 1),
       value: this.#valueOf(parts),
       parts,
-      origin: before,
     });
   }
 

@@ -4,10 +4,13 @@
  * state. Every other action goes to `Interpreter.take`, so that faults and time exist only there.
  */
 import type { Outcome } from "../../../../models/language/protocol.ts";
+import { cached } from "../../../base/collections.ts";
 import { attempt, InvalidModel } from "../../../base/errors.ts";
+import { PairMap } from "../../../base/memory/pair-map.ts";
 import { callModel, type Handler, outcomesOfRule, withSchemaErrors } from "../../../model/apply.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
 import { bindRecorder, recorderOf } from "../../../model/recorders.ts";
+import type { Codec } from "../../../model/schema/codec.ts";
 import { envelopesOf, type InternEnvelope } from "../../../model/sends.ts";
 import type { Action } from "../../../semantics/actions.ts";
 import { Interpreter } from "../../../semantics/interpreter/interpreter.ts";
@@ -37,8 +40,9 @@ export interface Effect {
   readonly choice: string | undefined;
   readonly next: InternedState;
   readonly sends: readonly number[];
-  /** The step's update of the history variable, once it is needed. */
-  record?: (history: object) => object;
+  /** The history variable before and after the step, when it was last taken. */
+  historyBefore: InternedState | null;
+  historyAfter: InternedState | null;
 }
 
 export interface BulkMove {
@@ -56,10 +60,12 @@ export class FastInterpreter {
   readonly instance: Instance;
   readonly interpreter: Interpreter;
   readonly envelopes: EnvelopeTable;
+  /** The table of each node's states, which the nodes of a role share. */
   readonly #locals: readonly InternedStates[];
   readonly #histories: InternedStates | null;
-  /** The memo of rules, by node, id of the local state and event. */
-  readonly #effects: readonly Map<number, readonly Effect[]>[][];
+  /** The memo of each node's rules, from the id of a local state and an event to an index in `#effects`. */
+  readonly #calls: readonly PairMap[];
+  readonly #effects = [DECLINED];
   readonly #hasObsolete: readonly boolean[];
 
   /** @param instance must deliver votes singly, without `countsVotes`. */
@@ -68,15 +74,16 @@ export class FastInterpreter {
     this.instance = instance;
     this.interpreter = new Interpreter(instance, keepsHistory);
     this.envelopes = this.interpreter.envelopes;
-    this.#locals = nodes.map(({ state }) => new InternedStates(state));
+    const tableOf = cached((codec: Codec) => new InternedStates(codec));
+    this.#locals = nodes.map(({ state }) => tableOf(state));
     this.#histories = keepsHistory ? new InternedStates(history!) : null;
-    this.#effects = nodes.map(() => []);
+    this.#calls = nodes.map(() => new PairMap());
     this.#hasObsolete = nodes.map(({ receives }) => receives.some((type) => type.obsolete));
   }
 
   /** The number of interned local states, values of the history variable and messages. */
   get size(): number {
-    const states = this.#locals.reduce((sum, { size }) => sum + size, 0);
+    const states = [...new Set(this.#locals)].reduce((sum, { size }) => sum + size, 0);
     return states + (this.#histories?.size ?? 0) + this.envelopes.size;
   }
 
@@ -91,9 +98,12 @@ export class FastInterpreter {
 
   /** Lists the outcomes of a node's rule for an event. @throws InvalidModel */
   effectsOf(node: Node, local: InternedState, event: number): readonly Effect[] {
-    const memo = (this.#effects[node.index]![local.id] ??= new Map());
-    let effects = memo.get(event);
-    if (effects === undefined) memo.set(event, (effects = this.#callRule(node, local, event)));
+    const calls = this.#calls[node.index]!;
+    const known = calls.get(local.id, event);
+    if (known >= 0) return this.#effects[known]!;
+
+    const effects = this.#callRule(node, local, event);
+    calls.set(local.id, event, effects === DECLINED ? 0 : this.#effects.push(effects) - 1);
     return effects;
   }
 
@@ -191,15 +201,9 @@ export class FastInterpreter {
 
     const budget = isMessage ? -1 : node.inputs[subject]!.budget;
     const left = budget < 0 ? world.left : world.left.with(budget, world.left[budget]! - 1);
-    return {
-      position: {
-        world: { ...world, states, inboxes, left, history: nextHistory?.value },
-        locals: next === local ? locals : locals.with(index, next),
-        history: nextHistory,
-      },
-      sends,
-      spends: NONE,
-    };
+    const nextLocals = next === local ? locals : locals.with(index, next);
+    const position = bulkStateOf(world, { states, inboxes, left }, nextLocals, nextHistory);
+    return { position, sends, spends: NONE };
   }
 
   #withoutObsolete(index: number, state: object, inbox: Inbox): Inbox {
@@ -228,7 +232,15 @@ export class FastInterpreter {
     if (outcomes.length === 0) return DECLINED;
     return outcomes.map(({ label, outcome }) => {
       const { next, sends } = this.#intern(node.index, outcome, local, name);
-      return { handler, event, choice: label, next, sends };
+      return {
+        handler,
+        event,
+        choice: label,
+        next,
+        sends,
+        historyBefore: null,
+        historyAfter: null,
+      };
     });
   }
 
@@ -236,6 +248,7 @@ export class FastInterpreter {
     const place = { rule };
     const internState = () => this.#locals[node]!.intern(outcome.state, before);
     const next = withSchemaErrors("state", place, internState);
+    if (outcome.sends.length === 0) return { next, sends: NONE };
     return {
       next,
       sends: envelopesOf(this.instance, this.#internerOfSends(), node, outcome, place),
@@ -256,6 +269,7 @@ export class FastInterpreter {
   }
 
   #record(history: InternedState, node: Node, local: InternedState, effect: Effect): InternedState {
+    if (effect.historyBefore === history) return effect.historyAfter!;
     const { handler, event, choice, next } = effect;
     const { tag, name } = handler;
     const recorder = recorderOf(this.instance.model, node.role, tag);
@@ -263,9 +277,14 @@ export class FastInterpreter {
 
     const place = { rule: `history.${name}` };
     const step = { node, tag, event, before: local.value, after: next.value, choice };
-    const record = (effect.record ??= bindRecorder(recorder, step));
+    const record = bindRecorder(recorder, step);
     const recorded = callModel(() => record(history.value), place);
-    return withSchemaErrors("history", place, () => this.#histories!.intern(recorded, history));
+    const after = withSchemaErrors("history", place, () =>
+      this.#histories!.intern(recorded, history),
+    );
+    effect.historyBefore = history;
+    effect.historyAfter = after;
+    return after;
   }
 
   #positionOf(world: GlobalState, before: BulkState | null): BulkState {
@@ -274,9 +293,21 @@ export class FastInterpreter {
     );
     const history = this.#histories?.intern(world.history!, before?.history ?? null) ?? null;
     const states = locals.map(({ value }) => value);
-    return { world: { ...world, states, history: history?.value }, locals, history };
+    return bulkStateOf(world, { ...world, states }, locals, history);
   }
 }
+
+/** The fields are listed, since spreads would give states many hidden classes in V8, which is slow. */
+const bulkStateOf = (
+  { up, cut, paused, traitors, known }: GlobalState,
+  { states, inboxes, left }: Pick<GlobalState, "states" | "inboxes" | "left">,
+  locals: readonly InternedState[],
+  history: InternedState | null,
+): BulkState => ({
+  world: { states, up, inboxes, left, cut, paused, history: history?.value, traitors, known },
+  locals,
+  history,
+});
 
 /** Whether a node is up and not paused. */
 export const isRunning = ({ up, paused }: GlobalState, node: number): boolean =>

@@ -110,7 +110,7 @@ export class BulkMonitor {
     const earlier = before?.status;
     let sights = earlier?.sights ?? [];
     for (let at = 0; at < this.#observers.length; at++) {
-      const sight = this.#observers[at]!.sightOf(position, earlier?.sights[at]);
+      const sight = this.#observers[at]!.sightOf(position, before?.position, earlier?.sights[at]);
       if (sight !== sights[at]) sights = sights.toSpliced(at, 1, sight);
     }
     const isOutside = this.#isOutside(position, sights);

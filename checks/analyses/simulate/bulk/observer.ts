@@ -1,13 +1,13 @@
 /**
  * Tells cheaply whether a step has changed what an observation sees. The observed value of a node is
- * memoised by local state, and passes to the next state if no field that it has read differs there.
+ * memoised by the fields of its state that the observation reads, since most steps change only others.
  */
 import type { Observation } from "../../../../models/language/protocol.ts";
 import { getOrCreate } from "../../../base/collections.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
-import type { Fields } from "../../../base/values.ts";
 import { textOf } from "../../../model/observed.ts";
 import { observedValues } from "../../../model/properties/evaluate.ts";
+import { structFields } from "../../../model/schema/shape.ts";
 import type { InternedState } from "./local-states.ts";
 import type { FastInterpreter, BulkState } from "./machine.ts";
 
@@ -16,12 +16,6 @@ export interface Sight {
   readonly id: number;
   /** The value of each node, and then of the history variable; `UNSEEN` if it is not observed. */
   readonly values: readonly number[];
-}
-
-interface View {
-  readonly value: number;
-  /** The fields of the state that the observation has read; null if it may depend on all. */
-  readonly reads: readonly string[] | null;
 }
 
 const UNSEEN = -1;
@@ -33,57 +27,69 @@ export class SightTracker {
   readonly #observation: Observation;
   /** The name under which the observation reads each node and the history variable, if it does. */
   readonly #names: readonly (string | null)[];
-  /** The memo, by node, standing (see `#standingOf`) and id of the local state. */
-  readonly #views: readonly (readonly Map<number, View>[])[];
+  /** The names of the fields of each node's state, and of the history variable. */
+  readonly #fields: readonly (readonly string[])[];
+  /** The memos, by node and by `#statusOf`. */
+  readonly #memos: readonly (readonly ValueMemo[])[];
   readonly #values = new Map<string, number>();
   readonly #sights = new ListInterner();
 
   constructor(machine: FastInterpreter, observation: Observation) {
-    const names = [...machine.instance.nodes.map(({ role }) => role), "history"];
+    const { nodes, history } = machine.instance;
+    const names = [...nodes.map(({ role }) => role), "history"];
     this.#machine = machine;
     this.#observation = observation;
     this.#names = names.map((name) => (observation[name] === undefined ? null : name));
-    this.#views = names.map(() => Array.from({ length: 4 }, () => new Map()));
+    this.#fields = [...nodes.map(({ state }) => state), history].map((codec) =>
+      codec ? structFields(codec.shape).map(({ name }) => name) : [],
+    );
+    this.#memos = names.map(() => Array.from({ length: 4 }, () => new ValueMemo()));
   }
 
-  /** Returns `before` itself if nothing observed has changed. @throws InvalidModel */
-  sightOf(position: BulkState, before: Sight | undefined): Sight {
+  /**
+   * Returns `seen` itself if nothing observed has changed.
+   * @param before the previous state, in which the observation has `seen`; absent in an initial state.
+   * @throws InvalidModel
+   */
+  sightOf(position: BulkState, before?: BulkState, seen?: Sight): Sight {
     let values: number[] | null = null;
     for (let at = 0; at < this.#names.length; at++) {
+      if (before !== undefined && this.#looksAlike(before, position, at)) continue;
       const isSeen = this.#names[at] !== null && !position.world.traitors.includes(at);
       const value = isSeen ? this.#valueOf(position, at) : UNSEEN;
-      if (value !== before?.values[at]) (values ??= [...(before?.values ?? [])])[at] = value;
+      if (value !== seen?.values[at]) (values ??= [...(seen?.values ?? [])])[at] = value;
     }
-    return values === null ? before! : { id: this.#sights.intern(values), values };
+    return values === null ? seen! : { id: this.#sights.intern(values), values };
+  }
+
+  #looksAlike(one: BulkState, other: BulkState, at: number): boolean {
+    return (
+      localOf(one, at) === localOf(other, at) &&
+      this.#statusOf(one, at) === this.#statusOf(other, at) &&
+      !this.hasSeenInbox
+    );
   }
 
   #valueOf(position: BulkState, at: number): number {
-    const local = position.locals[at] ?? position.history!;
-    const memo = this.#views[at]![this.#standingOf(position, at)]!;
-    const known = memo.get(local.id);
-    if (known !== undefined) return known.value;
+    const local = localOf(position, at);
+    const memo = this.#memos[at]![this.#statusOf(position, at)]!;
+    const known = memo.get(local);
+    if (known !== undefined) return known;
 
-    const { origin } = local;
-    const inherited = origin && memo.get(origin.id);
-    if (inherited && agreeOn(inherited.reads, origin, local)) {
-      memo.set(local.id, inherited);
-      return inherited.value;
-    }
-
-    const { view, looksAtInbox } = this.#observe(position, at, local);
+    const { value, reads, looksAtInbox } = this.#observe(position, at, local);
     if (looksAtInbox) this.hasSeenInbox = true;
-    else memo.set(local.id, view);
-    return view.value;
+    else memo.set(local, reads, value);
+    return value;
   }
 
   /** Encodes whether a node is up, and whether the network has stabilised. */
-  #standingOf({ world }: BulkState, at: number): number {
+  #statusOf({ world }: BulkState, at: number): number {
     const { ofStabilising } = this.#machine.instance.budgets;
     return Number(world.up[at] ?? true) + (ofStabilising < 0 ? 0 : 2 * world.left[ofStabilising]!);
   }
 
   #observe({ world }: BulkState, at: number, local: InternedState) {
-    const { watched, reads } = watchFields(local.value);
+    const { watched, isRead } = watchFields(local.value);
     const name = this.#names[at]!;
     const snapshot = this.#machine.interpreter.snapshot(
       at < world.states.length
@@ -95,13 +101,39 @@ export class SightTracker {
       { [name]: this.#observation[name]! },
     )[0]!;
     const number = getOrCreate(this.#values, textOf(value), () => this.#values.size);
-    return { view: { value: number, reads: reads() }, looksAtInbox };
+    const reads = [...local.parts.keys()].filter((part) => isRead(this.#fields[at]![part]));
+    return { value: number, reads, looksAtInbox };
   }
 }
 
-/** Whether two states have the same values in some fields. Interned fields compare by identity. */
-const agreeOn = (fields: View["reads"], one: InternedState, other: InternedState): boolean =>
-  fields?.every((name) => (one.value as Fields)[name] === (other.value as Fields)[name]) ?? false;
+/** Returns the state of a node or, for the index after the last node, the history variable. */
+const localOf = ({ locals, history }: BulkState, at: number): InternedState =>
+  at < locals.length ? locals[at]! : history!;
+
+/** The memo of an observed value, by the parts of a state that any call of the observation has read. */
+class ValueMemo {
+  #reads: readonly number[] = [];
+  #keys = new ListInterner();
+  #values = new Map<number, number>();
+
+  get(local: InternedState): number | undefined {
+    return this.#values.get(this.#keyOf(local));
+  }
+
+  /** @param reads the indices of the parts on which the value depends. */
+  set(local: InternedState, reads: readonly number[], value: number): void {
+    if (reads.some((part) => !this.#reads.includes(part))) {
+      this.#reads = [...new Set([...this.#reads, ...reads])];
+      this.#keys = new ListInterner();
+      this.#values = new Map();
+    }
+    this.#values.set(this.#keyOf(local), value);
+  }
+
+  #keyOf({ parts }: InternedState): number {
+    return this.#keys.intern(this.#reads.map((part) => parts[part]!.id));
+  }
+}
 
 /** Wraps a state, to learn which of its fields are read. */
 const watchFields = (value: object) => {
@@ -125,5 +157,8 @@ const watchFields = (value: object) => {
       return Reflect.getOwnPropertyDescriptor(state, name);
     },
   });
-  return { watched, reads: (): View["reads"] => (readsAll ? null : names) };
+  // A state that is no plain record has a single part, without a name.
+  const isRead = (name: string | undefined): boolean =>
+    readsAll || name === undefined || names.includes(name);
+  return { watched, isRead };
 };

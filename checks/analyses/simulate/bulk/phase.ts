@@ -100,6 +100,7 @@ export class BulkPhase implements StepListener {
       this.#holdBack();
   }
 
+  /** Refuses the steps that `RunStyle.dissents` rules out. */
   allows({ node }: BulkActor, { status }: BulkPoint): boolean {
     const { target, dissents } = this.#style;
     const values = status.sights[target]?.values;
@@ -180,7 +181,7 @@ export class BulkPhase implements StepListener {
     environment.passTime(this);
   }
 
-  /** Returns false if the actor can do nothing. */
+  /** Lets an actor take one random step, and returns false if it has none. */
   #takeSingleStep(actor: BulkActor, rates: Map<string, number>): boolean {
     const dice = this.#dice;
     const groups = eventGroupsOf(actor.node);

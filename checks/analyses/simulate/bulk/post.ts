@@ -21,7 +21,9 @@ export class Post {
   readonly #lieChance: number;
   /** The forged messages that are out. The twins of a traitor mostly send the same. */
   readonly #told: Set<number> | null;
+  /** For each kind of message, whether the traitors lie about it in this phase. */
   readonly #liesAbout = new Map<string, boolean>();
+  /** For each kind of message, how often a lie about it has been due. */
   readonly #twists = new Map<string, number>();
   /** For each kind of message that awaits a lie, a real one, and those of twins that are withheld. */
   readonly #pending = new Map<string, { readonly model: number; readonly withheld: Letter[] }>();

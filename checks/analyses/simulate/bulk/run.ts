@@ -319,8 +319,18 @@ export class BulkRun {
   }
 }
 
+/** The fields are listed, since spreads would give actors many hidden classes in V8, which is slow. */
 export const copiesOf = (actors: readonly BulkActor[]): BulkActor[] =>
-  actors.map((actor) => ({ ...actor, inbox: [...actor.inbox] }));
+  actors.map(({ index, node, twin, local, inbox, held, steps, isCutOff }) => ({
+    index,
+    node,
+    twin,
+    local,
+    inbox: [...inbox],
+    held,
+    steps,
+    isCutOff,
+  }));
 
 const changesActor = (local: InternedState, { next, sends }: Effect): boolean =>
   next !== local || sends.length > 0;

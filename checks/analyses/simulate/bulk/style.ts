@@ -9,7 +9,7 @@ export interface RunStyle {
   readonly target: number;
   /** That a phase ends at a step that changes the target. */
   readonly aims: number;
-  /** Whether no node comes to a value of the target that another shows, such as its decision. */
+  /** Whether a step is refused if it gives its node an observed value, such as a decision, that another has. */
   readonly dissents: boolean;
   /** That a kind of message does not reach all nodes in a phase. */
   readonly trouble: number;
