@@ -3,6 +3,7 @@
  * a pass, and might exit before the search has found anything.
  */
 import { UsageError } from "../base/errors.ts";
+import { failOnEarlyExit } from "../base/host/early-exit.ts";
 import { jestState } from "../base/host/jest-state.ts";
 import { latestTest, type VitestTask } from "../base/host/vitest-task.ts";
 import { orNull } from "../base/values.ts";
@@ -43,32 +44,12 @@ const inJest =
     };
   };
 
-/** The errors of the assertions that are pending under any other runner. */
-const pending = new Set<() => Error>();
-
-const failOnExit = (status: number): void => {
-  if (status !== 0) return;
-  for (const error of pending) process.stderr.write(`${error().message}\n`);
-  process.exitCode = 1;
-};
-
-/**
- * Other runners, such as `node:test`, fail on the unhandled rejection of a failed assertion, unless
- * they are told to exit first, as by `--test-force-exit`.
- */
-const onExit: Watch = (error) => {
-  if (pending.size === 0) process.on("exit", failOnExit);
-  pending.add(error);
-  return () => {
-    pending.delete(error);
-    if (pending.size === 0) process.off("exit", failOnExit);
-  };
-};
-
 const watchOf = (caller: VitestTask | undefined): Watch | undefined => {
   if (caller !== undefined) return inVitest(caller);
   const jest = jestState();
-  if (jest === undefined) return globalThis.process?.on === undefined ? undefined : onExit;
+  // Other runners, such as `node:test`, fail on the unhandled rejection of a failed assertion,
+  // unless they are told to exit first, as by `--test-force-exit`.
+  if (jest === undefined) return failOnEarlyExit;
   // Among concurrent tests, another one could end first, and would get the error.
   return jest.currentConcurrentTestName?.() === undefined
     ? inJest(jest.suppressedErrors)

@@ -40,7 +40,9 @@ export const leftOutTexts = (model: Model, options: CheckOptions): readonly stri
   if ((options.scenario ?? options.bug ?? options.from) !== undefined) return [];
 
   const [first] = Object.keys(model.scenarios);
-  const checked = new Set(selectionsOf(model, options, false).map(({ scenario = first }) => scenario));
+  const checked = new Set(
+    selectionsOf(model, options, false).map(({ scenario = first }) => scenario),
+  );
   const others = Object.entries(model.scenarios).filter(([name]) => !checked.has(name));
   const nightly = others.flatMap(([name, scenario]) => (scenario.nightly ? name : []));
   return [

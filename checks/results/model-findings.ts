@@ -58,9 +58,11 @@ export const caveatOfDeadRules = (rules: readonly string[]): Caveat => ({
   remedy: "add a scenario in which that rule fires, or correct its guard",
 });
 
+const POSSIBLY_DEAD = "possibly-dead-rule";
+
 /** @param isSearch whether a search has ended early; otherwise only samples may have missed the rules. */
 export const caveatOfPossiblyDeadRules = (rules: readonly string[], isSearch: boolean): Caveat => ({
-  kind: "possibly-dead-rule",
+  kind: POSSIBLY_DEAD,
   class: "open",
   text: `${listed(rules, "and")} may never fire`,
   remedy: isSearch
@@ -73,6 +75,7 @@ export const ACCEPTABLE_FINDINGS: readonly string[] = [
   ...new Set([
     ...ACCEPTABLE_WARNINGS,
     ...ACCEPTABLE_NOTES,
+    POSSIBLY_DEAD,
     ...Object.entries(FINDINGS).flatMap(([kind, entry]) => (entry.class === "mistake" ? [] : kind)),
   ]),
 ];

@@ -113,6 +113,9 @@ function forbidden(from: string, to: string, node: BabelNode): string | null {
     return null;
   // Nor how the catalogue restates thresholds as defaults, and properties over facts.
   if (to.startsWith("models/language/restated-") && folder !== "impl") return null;
+  // Nor how a history variable records the calls of clients.
+  if (/^models\/language\/(?:client-events|linearizable)\.ts$/.test(to) && folder === "checks")
+    return null;
   // Nor how the checker represents a mixed certificate.
   if (/^models\/language\/(?:counted|merged)-votes\.ts$/.test(to) && folder === "checks")
     return null;

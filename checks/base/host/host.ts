@@ -3,7 +3,7 @@
  * with `browser/host.ts`, so that the playground can run `check`.
  */
 export { closedOver, globalScope } from "./closures.ts";
-export { parseDate } from "./dates.ts";
+export { isDate, parseDate } from "./dates.ts";
 export { captureCallee, locateRules, locateWithin } from "./locate.ts";
 export { collectGarbage, digestOf, host, type Platform } from "./machine.ts";
 export { fileOf, inheritFile, locateProperty } from "./locate-model.ts";

@@ -72,7 +72,7 @@ export const parseTime = (value: Json | undefined): Time | undefined => {
  * The field `time` of a record; undefined if it has none.
  * @throws UsageError if it cannot be read, since it might contradict the order of the lines.
  */
-export const timeIn = ({ fields: { time = null }, line }: HistoryEntry): Time | undefined => {
+export const timeOfEntry = ({ fields: { time = null }, line }: HistoryEntry): Time | undefined => {
   const parsed = parseTime(time);
   if (parsed !== undefined || time === null) return parsed;
   throw formatError(line, 'a number or an ISO date as "time"', time);

@@ -28,7 +28,7 @@ import {
   type Timed,
   type Span,
   sortSpans,
-  timeIn,
+  timeOfEntry,
   TimeWatch,
 } from "./order.ts";
 import type { HistoryLayout, Pass, Purpose } from "./reading.ts";
@@ -172,7 +172,7 @@ function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> 
     const isIndexed = reader instanceof JepsenReader && trackIndex(entry);
     const event = reader.eventOf(entry);
     if (event === null) continue;
-    const time = isIndexed ? undefined : timeIn(entry);
+    const time = isIndexed ? undefined : timeOfEntry(entry);
     times.see(event, time);
     if (layout.order !== "time") yield event;
     else if (time === undefined) throw formatError(entry.line, "a time", entry.written);

@@ -1,6 +1,6 @@
 /** Reads the timestamps of log lines, and converts them to the units of a model's countdowns. */
 import { UsageError } from "../../base/errors.ts";
-import { parseDate } from "../../base/host/host.ts";
+import { isDate, parseDate } from "../../base/host/host.ts";
 import { nanosecondsOf } from "../../base/timestamps.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Time } from "../../model/instance/time.ts";
@@ -61,7 +61,7 @@ export const timeInUnits = ({ unit }: LogTime, at: unknown): number => {
 
 /** Reads a number, or a date as milliseconds. Returns undefined for anything else. */
 export const parseTimestamp = (value: unknown): number | undefined => {
-  if (value instanceof Date || typeof value === "bigint") return parseTimestamp(Number(value));
+  if (isDate(value) || typeof value === "bigint") return parseTimestamp(Number(value));
   if (typeof value !== "string") return Number.isFinite(value) ? (value as number) : undefined;
   const nanoseconds = nanosecondsOf(value);
   if (nanoseconds !== undefined) return Number(nanoseconds) / 1e6;

@@ -38,7 +38,7 @@ export const runAtMost: typeof node.runAtMost = (_, run) => {
 export const runLimitedIfPossible: typeof node.runLimitedIfPossible = (_, run) => run();
 export const throwLocation: typeof node.throwLocation = locateByStack;
 
-export { parseDate } from "../dates.ts";
+export { isDate, parseDate } from "../dates.ts";
 
 export const GRACE_SECONDS = 0;
 export const beginCall: typeof node.beginCall = () => {};

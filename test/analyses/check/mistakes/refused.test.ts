@@ -247,10 +247,12 @@ it("a property that declares several variables at once is probed too", async () 
 
 it("a sample that misses a witness is no pass, until it is larger or accepted", async () => {
   const model = await modelOf(WEBHOOK);
-  const { refused } = await simulate(model, { runs: 1, steps: 1 });
-  expect(refused).toMatchObject([{ kind: "unmet-witness", conclusion: "incomplete" }]);
+  const { refused = [] } = await simulate(model, { runs: 1, steps: 1 });
+  expect(refused[0]).toMatchObject({ kind: "unmet-witness", conclusion: "incomplete" });
   expect(conclusionOfReport(await simulate(model, { runs: 100 }))).toBe("passed");
 
-  const accepted = await modelOf(edited(WEBHOOK, accepting("unmet-witness")));
+  // One step also leaves faults and rules untried.
+  const kinds = refused.map(({ kind }) => kind).join('", "');
+  const accepted = await modelOf(edited(WEBHOOK, accepting(kinds)));
   expect(conclusionOfReport(await simulate(accepted, { runs: 1, steps: 1 }))).toBe("passed");
 });
