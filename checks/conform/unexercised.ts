@@ -2,11 +2,11 @@
 import type { Adapter } from "../../impl/adapter.ts";
 import { rulesOf } from "../analyses/check/coverage.ts";
 import { waitingMessages } from "../analyses/check/unexercised/waiting.ts";
-import { unspentBudgetText } from "../analyses/simulate/spending.ts";
 import type { Search } from "../engine/search/search.ts";
 import type { Instance } from "../model/instance.ts";
 import type { ConformResult } from "../results/conform-report.ts";
 import type { UnspentBudget } from "../results/schedules-report.ts";
+import { unspentBudgetText } from "../results/unspent-text.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { implementationOf } from "./implementation-calls.ts";
 

@@ -163,7 +163,7 @@ describe("check of a project", () => {
     });
   });
 
-  it("ends with its warnings, and with the models that it has left out", async () => {
+  it("ends with what was accepted, and with the models that it has left out", async () => {
     const trivial = counter({ bugs: "" })
       .join("\n")
       .replace("states: 5", "states: 4")
@@ -174,7 +174,7 @@ describe("check of a project", () => {
     const { status, ending } = await checkIn(cwd);
     expect(status).toBe(3);
     expect(ending).toMatch(
-      /^INCOMPLETE, 2 warnings 2 models: .*named.ts may hold.*low may be unable to fail/,
+      /^INCOMPLETE 2 models: .*named.ts may hold.*low may be unable to fail/,
     );
   });
 

@@ -1,5 +1,4 @@
 /** Compares a scenario's fault budgets with what random runs have spent of them. */
-import { grouped } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { UnspentBudget } from "../../results/schedules-report.ts";
 import { requiredBudgets } from "../check/evidence/obligations.ts";
@@ -44,7 +43,3 @@ export const unusedLimitsOf = (instance: Instance, spending: Spending): readonly
   requiredBudgets(instance)
     .filter(({ isLimit, amount, pool }) => isLimit && amount > 0 && !spending.has(pool))
     .map(({ name, amount }) => ({ name, budget: amount === Infinity ? null : amount, most: 0 }));
-
-/** Names the part of a budget that was not tried, as in `the budget of crash beyond 4 of 20`. */
-export const unspentBudgetText = ({ name, budget, most }: UnspentBudget): string =>
-  most === 0 ? name : `${name} beyond ${grouped(most)} of ${grouped(budget!)}`;

@@ -1,9 +1,9 @@
 /** Words what the random runs of a model have covered, for `simulate` and for a sampled check. */
-import { unspentBudgetText } from "../../analyses/simulate/spending.ts";
 import { counted, grouped, listed, nonEmptyTexts } from "../../base/text.ts";
 import { NOT_CHECKED_REASONS } from "../../results/constants.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { NotChecked, Schedules } from "../../results/schedules-report.ts";
+import { unspentBudgetText } from "../../results/unspent-text.ts";
 
 type Sampled = Schedules & Pick<CheckReport, "property" | "refused">;
 

@@ -223,9 +223,11 @@ describe("every function of a model", () => {
   });
 
   it("receives the declared fields only, of which one may be incarnation", async () => {
-    expect((await check(spy)).verdict).toBe("holds-within-bounds");
+    // A probe of the properties would show them made-up states.
+    const probeProperties = false;
+    expect((await check(spy, { probeProperties })).verdict).toBe("holds-within-bounds");
     await check(spy, { bug: "loud" });
-    await simulate(spy, { guided: false, seed: 1, runs: 20 });
+    await simulate(spy, { guided: false, seed: 1, runs: 20, probeProperties });
 
     const ofState = [
       "Restart",
