@@ -226,7 +226,7 @@ describe("every function of a model", () => {
     // A probe of the properties would show them made-up states.
     const probeProperties = false;
     expect((await check(spy, { probeProperties })).verdict).toBe("holds-within-bounds");
-    await check(spy, { bug: "loud" });
+    await check(spy, { bug: "loud", probeProperties });
     await simulate(spy, { guided: false, seed: 1, runs: 20, probeProperties });
 
     const ofState = [
