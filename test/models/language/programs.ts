@@ -71,7 +71,9 @@ export const crashStatesOf = async (
 ): Promise<readonly string[]> => {
   const found = new Set<string>();
   const look = (left: string): boolean => found.add(left).size > 0;
-  const { verdict, problem } = await check(programOf(files, rules, { [fault]: 1 }, look));
+  // The property collects the states that it sees, so it must not be probed on made-up ones.
+  const program = programOf(files, rules, { [fault]: 1 }, look);
+  const { verdict, problem } = await check(program, { probeProperties: false });
   if (verdict !== "holds-within-bounds") throw new Error(problem?.message ?? verdict);
   return [...found].toSorted();
 };

@@ -288,12 +288,13 @@ describe("a result that rests on a sample", () => {
     const scenarios = Object.fromEntries(
       Object.entries(model.scenarios).map(([name, scenario]) => [
         name,
-        { ...scenario, accepts: ["sampled-sizes"] },
+        // The property can fail only with twelve nodes, which is more than its probe tries.
+        { ...scenario, accepts: ["sampled-sizes", "always-true"] },
       ]),
     );
 
     const [open, accepted] = [await prove(model), await prove({ ...model, scenarios })];
-    expect(open.refused).toMatchObject([{ kind: "sampled-sizes" }]);
+    expect(open.refused!.map(({ kind }) => kind)).toContain("sampled-sizes");
     expect(accepted).toMatchObject({ verdict: "proved", sampled: [{ property: "loop" }] });
     expect(accepted.refused).toBeUndefined();
   });
