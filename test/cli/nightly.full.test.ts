@@ -37,7 +37,8 @@ const DEFAULT_RUN = [
   "",
   "PASS  night: 1 check, all as expected; 2 nightly checks skipped",
   "  covered      no violation in 1 scenario (night few)",
-  "  not covered  the slow checks marked nightly; sizes and faults that no scenario has",
+  "  not covered  the slow checks marked nightly; one.Clear, which no check that ran has fired; sizes",
+  "               and faults that no scenario has",
   "  next         add --nightly to include the slow checks",
   "",
 ];
