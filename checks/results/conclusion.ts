@@ -17,7 +17,6 @@ import type { SimulateReport } from "./simulate-report.ts";
 import type { SynthesizeReport } from "./synthesize-report.ts";
 import type { TransactionsReport } from "./transactions-report.ts";
 import type { ValidateVerdict } from "./validate-report.ts";
-import type { WorldReport } from "./world-report.ts";
 
 /** The outcomes to which every verdict is reduced, ordered from the most to the least severe. */
 export const CONCLUSIONS = ["invalid", "failed", "vacuous", "incomplete", "passed"] as const;
@@ -27,7 +26,6 @@ export type Conclusion = (typeof CONCLUSIONS)[number];
 /** The verdicts of all reports. */
 export type AnyVerdict =
   | Verdict
-  | WorldReport["verdict"]
   | ConformResult["verdict"]
   | CoverReport["verdict"]
   | ValidateVerdict

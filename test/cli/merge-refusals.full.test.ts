@@ -94,6 +94,10 @@ describe("merge rejects, with a one-line error that names the file,", () => {
     expect(await refused(one, other)).toBe(
       `other.json: counter has different source code than in ${one}`,
     );
+
+    const shard = { ...fileOf(two).shard, sources: ["other"] };
+    const imports = change("imports.json", { ...fileOf(two), shard });
+    expect(await refused(one, imports)).toMatch(/^imports.json: counter .*different/);
   });
 
   it("JSON that is not a report of check --all", async () => {

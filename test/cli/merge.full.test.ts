@@ -39,13 +39,21 @@ describe("shards of one run", () => {
         document.results.map(({ scenario, bug }) => bug ?? scenario);
       const labels = ["counter few", "counter three", "counter many", "counter --bug leaps"];
       const parts = (await shardsOf("counter", count)).map(fileOf);
+      const sources = [expect.stringMatching(/.+/)];
       expect(parts.map(named)).toEqual(
         parts.map((_, at) =>
           ["few", "three", "many", "leaps"].filter((_, place) => place % count === at),
         ),
       );
       expect(parts.map(({ shard }) => shard)).toEqual(
-        parts.map((_, at) => ({ index: at + 1, count, checks: 4, models: ["counter"], labels })),
+        parts.map((_, at) => ({
+          index: at + 1,
+          count,
+          checks: 4,
+          models: ["counter"],
+          labels,
+          sources,
+        })),
       );
     },
   );
