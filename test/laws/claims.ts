@@ -119,7 +119,9 @@ export const lostAssumptions = (result: Claims, other: Claims): readonly string[
   const needsFairness = claimed.some(({ kind }) => isLiveness(kind));
   // A smaller search may complete a verification that the limit on states has cut short.
   const expected = assumptionsOf(other).filter((text) => !text.includes("(partly verified, in "));
-  return missingFrom(named.map(gistOf), expected.map(gistOf))
+  // It may also reach a finer step of drift.
+  const kindOf = (text: string): string => gistOf(text).replace(/(drift in steps) of .*/, "$1");
+  return missingFrom(named.map(kindOf), expected.map(kindOf))
     .filter((text) => needsFairness || !text.startsWith("fairness"))
     .map((text) => `lost assumption: ${text}`);
 };
