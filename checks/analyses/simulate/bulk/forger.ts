@@ -18,7 +18,9 @@ import {
   isSignedShape,
   type Shape,
   type SignedShape,
+  structFields,
 } from "../../../model/schema/shape.ts";
+import type { Bias } from "./bias.ts";
 import type { Dice } from "./dice.ts";
 
 /** What the traitors have to make a lie from. */
@@ -28,12 +30,17 @@ interface Means {
   readonly traitors: readonly string[];
   /** Lists the collected values of one schema of `Signatures`, oldest first. */
   readonly held: (schema: number) => readonly object[];
+  readonly bias: Bias | null;
 }
 
 /** A range of integers up to this size is drawn uniformly. */
 const SMALL_RANGE = 16;
 /** A drawn collection has at most this many items more than its schema's minimum. */
 const MAX_ITEMS = 2;
+/** The probability that a choice follows the bias of the phase. */
+const BIASED_SHARE = 0.7;
+/** The most changes of one field that `purged` tries. */
+const PURGES = 3;
 
 /** For each union, the function that finds the index of a value's member. */
 const CHOOSERS = new WeakMap<Shape, (value: unknown) => number>();
@@ -54,6 +61,8 @@ export class Forger {
     const dice = this.#dice;
     if (isSignedShape(shape))
       return isCertificate(shape) ? this.#certificate(shape) : this.#vote(shape);
+    const { bias } = this.#means;
+    if (bias?.candidates.areValuesOf(shape) && dice.chance(BIASED_SHARE)) return bias.favourite;
 
     switch (shape.kind) {
       case "struct":
@@ -127,8 +136,21 @@ export class Forger {
     return this.anyValue(shape);
   }
 
+  /** Tries to change each field of a message that speaks for a rival, until it no longer does. */
+  purged(shape: Shape, message: unknown): unknown {
+    const { bias } = this.#means;
+    const record = { ...(message as Fields) };
+    for (const { name, shape: part } of structFields(shape))
+      for (let tries = 0; tries < PURGES && bias?.stanceOf(record[name], name) === -1; tries++) {
+        const changed = this.changed(part, record[name]);
+        if (changed !== undefined) record[name] = changed;
+      }
+    return record;
+  }
+
   #changedRecord(shape: Shape & { kind: "struct" }, record: Fields): unknown {
-    const field = this.#dice.pick(isSignedShape(shape) ? signedFieldsOf(shape) : shape.fields);
+    const fields = isSignedShape(shape) ? signedFieldsOf(shape) : shape.fields;
+    const field = this.#pick(fields, (bias, { name }) => -bias.stanceOf(record[name], name));
     if (field === undefined) return record;
 
     const { [field.name]: old, ...others } = record;
@@ -141,7 +163,7 @@ export class Forger {
   #changedItems(item: Shape, items: readonly unknown[]): readonly unknown[] | undefined {
     const dice = this.#dice;
     if (items.length === 0 || dice.chance(0.2)) return whole([...items, this.anyValue(item)]);
-    const at = dice.below(items.length);
+    const at = this.#pick([...items.keys()], (bias, index) => -bias.stanceOf(items[index]))!;
     if (dice.chance(0.5)) return items.toSpliced(at, 1);
     return whole(items.with(at, this.changed(item, items[at])));
   }
@@ -188,10 +210,10 @@ export class Forger {
   #certificate(shape: SignedShape): unknown {
     const { signatures } = this.#instance;
     const held = shape.needed === undefined ? [] : this.#means.held(signatures.schemaOf(shape));
-    if (held.length > 0 && this.#dice.chance(0.4)) return this.#dice.pick(held);
+    if (held.length > 0 && this.#dice.chance(0.4)) return this.#pick(held, stanceOf);
     const built =
       shape.kind === "set" ? this.#mixedCertificate(shape) : this.#uniformCertificate(shape);
-    return built ?? this.#dice.pick(held);
+    return built ?? this.#pick(held, stanceOf);
   }
 
   /** Builds a certificate whose signers have all signed the same content. */
@@ -208,7 +230,10 @@ export class Forger {
       else quorum.by.add(by);
     }
 
-    const chosen = this.#dice.pick(quorums.filter(({ by }) => by.size >= needed));
+    const chosen = this.#pick(
+      quorums.filter(({ by }) => by.size >= needed),
+      (bias, { content }) => bias.stanceOf(content),
+    );
     if (chosen === undefined || shape.needed !== undefined) return chosen?.content;
     return { ...chosen.content, by: chosen.by };
   }
@@ -234,8 +259,10 @@ export class Forger {
       const own = dice.chance(0.5) ? undefined : this.#ownContent(shape);
       votes.set(by, { ...(own && name in pivot ? { ...own, [name]: pivot[name] } : pivot), by });
     }
-    for (const vote of dice.shuffled(held.filter((other) => equal(other[name], pivot[name]))))
-      if (!votes.has(vote["by"])) votes.set(vote["by"], vote);
+    const similar = dice.shuffled(held.filter((other) => equal(other[name], pivot[name])));
+    const { bias } = this.#means;
+    if (bias !== null) similar.sort((a, b) => bias.stanceOf(b) - bias.stanceOf(a));
+    for (const vote of similar) if (!votes.has(vote["by"])) votes.set(vote["by"], vote);
     return [...votes.values()];
   }
 
@@ -248,10 +275,21 @@ export class Forger {
     return this.#means.held(this.#instance.signatures.schemasOf(shape).at(-1)!) as Fields[];
   }
 
+  /** Picks an item. With a bias, it is mostly one of those with the highest score. */
+  #pick<T>(items: readonly T[], scoreOf: (bias: Bias, item: T) => number): T | undefined {
+    const { bias } = this.#means;
+    if (bias === null || !this.#dice.chance(BIASED_SHARE)) return this.#dice.pick(items);
+    const scores = items.map((item) => scoreOf(bias, item));
+    const best = Math.max(...scores);
+    return this.#dice.pick(items.filter((_, at) => scores[at] === best));
+  }
+
   #recent(votes: readonly Fields[]): Fields | undefined {
     return votes[Math.max(this.#dice.below(votes.length), this.#dice.below(votes.length))];
   }
 }
+
+const stanceOf = (bias: Bias, value: unknown): number => bias.stanceOf(value);
 
 const contentOf = (vote: Fields): Fields => {
   const { by: _, ...content } = vote;

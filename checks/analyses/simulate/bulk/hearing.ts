@@ -1,4 +1,5 @@
 /** Draws which actors hear which messages in one phase, and in which order. */
+import type { Bias } from "./bias.ts";
 import type { Dice } from "./dice.ts";
 import { type BulkActor, type BulkRun, type Letter, LIE } from "./run.ts";
 import type { RunStyle } from "./style.ts";
@@ -9,6 +10,7 @@ interface Weather {
   readonly isCalm: boolean;
   /** The indices of the actors on one side of a partition; null without one. */
   readonly side: ReadonlySet<number> | null;
+  readonly bias: Bias | null;
 }
 
 /**
@@ -51,36 +53,59 @@ export class Hearing {
     const otherCamp = this.#otherCamps?.[index];
     const rankOf = ({ from }: Letter): number =>
       ranks.at(from)! + (from !== LIE && actors[from]!.twin === otherCamp ? RANKS.otherCamp : 0);
-    return arrivals.toSorted((a, b) => rankOf(a) - rankOf(b));
+    return arrivals.toSorted(
+      (a, b) => this.#stanceOf(b) - this.#stanceOf(a) || rankOf(a) - rankOf(b),
+    );
   }
 
-  #passes({ envelope, from, to }: Letter): boolean {
-    const { actors, memos } = this.#run;
+  #stanceOf({ mentions }: Letter): number {
+    return this.#weather.bias?.stanceOfMentions(mentions) ?? 0;
+  }
+
+  #passes(letter: Letter): boolean {
+    const { tag, from, to } = letter;
+    const { actors } = this.#run;
     const { side } = this.#weather;
     if (from !== LIE && from !== to) {
-      if (actors[from]!.isCutOff) return false;
+      if (actors[from]!.isCutOff || this.#isDeaf(actors[to]!)) return false;
       if (side !== null && side.has(from) !== side.has(to)) return false;
     }
-    const { tag } = memos.machine.envelopes.type(envelope);
-    return (this.#hearers.get(tag) ?? this.#drawHearers(tag))[to]!;
+    if (this.#style.goal === "overturn" && this.#stanceOf(letter) > 0) return true;
+    return (this.#hearers.get(tag) ?? this.#drawHearers(letter))[to]!;
   }
 
-  #drawHearers(tag: string): readonly boolean[] {
+  #isDeaf({ isCutOff }: BulkActor): boolean {
+    return isCutOff && this.#style.goal === "overturn";
+  }
+
+  /** @param first the first letter of its kind in the phase. */
+  #drawHearers(first: Letter): readonly boolean[] {
+    const { tag } = first;
     const dice = this.#dice;
     const { actors, loyal } = this.#run;
-    const { deafness, trouble } = this.#style;
+    const { deafness, goal } = this.#style;
     const twinHears = [true, !dice.chance(deafness / 2), !dice.chance(deafness)];
     const hears = actors.map(({ twin }) => twinHears[twin]!);
 
-    if (!this.#weather.isCalm && dice.chance(trouble)) {
-      const receivers = loyal.filter(({ node }) => node.tagNumber.has(tag));
+    if (!this.#weather.isCalm && dice.chance(this.#troubleOf(first))) {
+      const receivers = loyal.filter(
+        (actor) => actor.node.tagNumber.has(tag) && !this.#isDeaf(actor),
+      );
       const most = receivers.length - 1;
       const some = 2 + dice.below(Math.max(0, most - 2));
-      const count = Math.min(most, dice.pick([0, 1, most, some, some]));
+      const count =
+        goal === null ? Math.min(most, dice.pick([0, 1, most, some, some])) : dice.below(most + 1);
       for (const { index } of dice.shuffled(receivers).slice(count)) hears[index] = false;
     }
     this.#hearers.set(tag, hears);
     return hears;
+  }
+
+  /** A fork needs proposals and votes that reach only some nodes. Losing the rest mostly wastes a view. */
+  #troubleOf({ mentions, cause }: Letter): number {
+    const { goal, trouble } = this.#style;
+    const hasNoValue = mentions === 0 && this.#run.memos.candidates.values.length > 0;
+    return goal !== null && (hasNoValue || cause?.action.kind === "timer") ? trouble / 4 : trouble;
   }
 
   /** Traitors and lagging nodes often come first, so that a quorum knows as little as it can. */

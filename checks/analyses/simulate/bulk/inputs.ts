@@ -1,7 +1,9 @@
 /** Fires the timers and requests of one phase. Restarts and failure detectors belong to the environment. */
 import { getOrCreate, groupedBy } from "../../../base/collections.ts";
 import type { Node } from "../../../model/instance.ts";
+import type { Bias } from "./bias.ts";
 import type { Dice } from "./dice.ts";
+import type { InternedState } from "./local-states.ts";
 import type { BulkActor, BulkRun, StepListener } from "./run.ts";
 
 /** The payloads of one timer or request, as indices into a node's `inputs`. */
@@ -16,15 +18,19 @@ interface EventGroup {
 export class Inputs {
   readonly #run: BulkRun;
   readonly #dice: Dice;
+  readonly #bias: Bias | null;
   readonly #listener: StepListener;
   /** Whether each request, or timer with a limit, is still to happen in this phase. */
   readonly #wanted = new Map<string, boolean>();
   /** For each timer or request of a traitor, the order in which its first twin tries the payloads. */
   readonly #orders = new Map<string, readonly number[]>();
+  /** The state in which each actor has last tried its requests. */
+  readonly #tried: InternedState[] = [];
 
-  constructor(run: BulkRun, dice: Dice, listener: StepListener) {
+  constructor(run: BulkRun, dice: Dice, listener: StepListener, bias: Bias | null) {
     this.#run = run;
     this.#dice = dice;
+    this.#bias = bias;
     this.#listener = listener;
   }
 
@@ -44,6 +50,9 @@ export class Inputs {
    * limit happens at a single node.
    */
   request(actor: BulkActor, chances: Readonly<Record<"limited" | "other", number>>): void {
+    const local = this.#run.localOf(actor);
+    if (this.#tried[actor.index] === local) return;
+    this.#tried[actor.index] = local;
     for (const group of eventGroupsOf(actor.node)) {
       if (group.isPeriodic) continue;
       const name = group.isLimited ? group.tag : `${group.tag} ${actor.index}`;
@@ -61,6 +70,13 @@ export class Inputs {
 
     const { node, twin } = actor;
     const shuffle = () => this.#dice.shuffled(inputs);
+    const bias = this.#bias;
+    if (bias !== null) {
+      const stanceOf = (input: number): number => bias.stanceOfEvent(node.inputs[input]!.payload);
+      return shuffle()
+        .toSorted((a, b) => stanceOf(b) - stanceOf(a))
+        .some(fire);
+    }
     if (twin === 0) return shuffle().some(fire);
     // The twins of a traitor try the payloads in opposite orders, so that they equivocate.
     const order = getOrCreate(this.#orders, `${tag} ${node.index}`, shuffle);

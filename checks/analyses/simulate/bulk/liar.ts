@@ -11,6 +11,7 @@ import { canonicalCopy, deepFreeze } from "../../../model/freeze.ts";
 import type { Node } from "../../../model/instance.ts";
 import { holdsMixedCertificate } from "../../../model/schema/counted-certificates.ts";
 import { isPlainObject } from "../../../model/schema/shape.ts";
+import type { Bias } from "./bias.ts";
 import type { Dice } from "./dice.ts";
 import { Forger } from "./forger.ts";
 import type { BulkRun } from "./run.ts";
@@ -31,26 +32,36 @@ const DRAFT_COST = 16;
 export class Liar {
   readonly #run: BulkRun;
   readonly #dice: Dice;
+  readonly #bias: Bias | null;
   readonly #traitors: readonly Node[];
 
-  constructor(run: BulkRun, dice: Dice) {
+  constructor(run: BulkRun, dice: Dice, bias: Bias | null) {
     const { nodes } = run.memos.machine.instance;
     this.#run = run;
     this.#dice = dice;
+    this.#bias = bias;
     this.#traitors = [...run.traitors].map((index) => nodes[index]!);
   }
 
   /**
    * Returns the copies of one lie that the traitors can make; none if no draft has an effect.
+   * With a bias, the lie wins support for the favourite if a draft does, and otherwise helps no rival.
    * @param drawModel returns a real message to change, or null to draw one from the schema.
    * @param mustAnswer whether the lie must make a node send, and not only change its state.
    */
   lie(drawModel: () => number | null, mustAnswer: boolean): readonly number[] {
+    const neutral: Draft[] = [];
     for (let tries = 0; tries < DRAFTS; tries++) {
       charge(DRAFT_COST);
       const draft = this.#draw(drawModel());
-      if (draft === null || !this.#isHeard(draft, mustAnswer)) continue;
-      const copies = this.#traitors.flatMap((traitor) => this.#copiesOf(draft, traitor));
+      if (draft === null) continue;
+      const merit = this.#meritOf(draft, mustAnswer);
+      if (merit === 0) neutral.push(draft);
+      const copies = merit > 0 ? this.#allCopiesOf(draft) : [];
+      if (copies.length > 0) return copies;
+    }
+    for (const draft of neutral) {
+      const copies = this.#allCopiesOf(draft);
       if (copies.length > 0) return copies;
     }
     return [];
@@ -66,6 +77,7 @@ export class Liar {
       self: signer.id,
       traitors: this.#traitors.map(({ id }) => id),
       held: (schema) => collection.valuesOf(run.point.overheard, schema),
+      bias: this.#bias,
     });
 
     const receiver =
@@ -78,7 +90,9 @@ export class Liar {
     else {
       const sender = instance.nodes[envelopes.sender(model)]!;
       const { from: _, ...real } = envelopes.event(model) as Fields;
-      payload = forger.changed(type.shape, resigned(real, sender, signer));
+      const own = resigned(real, sender, signer);
+      const purges = this.#bias !== null && dice.chance(0.4);
+      payload = purges ? forger.purged(type.shape, own) : forger.changed(type.shape, own);
       if (payload !== undefined && dice.chance(0.4)) payload = forger.changed(type.shape, payload);
     }
     // Only a decoded certificate knows how many votes it has merged.
@@ -92,27 +106,38 @@ export class Liar {
     return { signer, role: receiver!.role, tag: type.tag, payload: deepFreeze(payload) };
   }
 
-  /** Whether some loyal node would act on a draft. A rule that fails on it counts too. */
-  #isHeard({ signer, role, tag, payload }: Draft, mustAnswer: boolean): boolean {
+  /**
+   * Returns -1 if no loyal node would act on a draft, and 1 if a rule fails on it or there is no bias.
+   * Otherwise returns the stance of the first response or, if that is neutral, of the draft.
+   */
+  #meritOf({ signer, role, tag, payload }: Draft, mustAnswer: boolean): number {
     const run = this.#run;
-    return this.#traitors.some((traitor) => {
+    const bias = this.#bias;
+    for (const traitor of this.#traitors) {
       const event = Object.freeze({
         ...(resigned(payload, signer, traitor) as object),
         from: traitor.id,
       });
-      return run.loyal.some((actor) => {
+      for (const actor of run.loyal) {
         const { node } = actor;
-        if (node.role !== role) return false;
+        if (node.role !== role) continue;
         const { rule, name } = node.receives[node.tagNumber.get(tag)!]!;
         const { value } = run.localOf(actor);
         const result = attempt(() =>
           callRule(uncheckedOf(rule), value, event, node.context, { rule: name }),
         );
-        if (result === null) return false;
-        if (result instanceof InvalidModel || isChoice(result)) return true;
-        return result.sends.length > 0 || (!mustAnswer && result.state !== value);
-      });
-    });
+        if (result === null) continue;
+        if (result instanceof InvalidModel || isChoice(result)) return 1;
+        if (result.sends.length === 0 && (mustAnswer || result.state === value)) continue;
+        if (bias === null) return 1;
+        return bias.stanceOf(result.sends.map((send) => send.payload)) || bias.stanceOf(payload);
+      }
+    }
+    return -1;
+  }
+
+  #allCopiesOf(draft: Draft): readonly number[] {
+    return this.#traitors.flatMap((traitor) => this.#copiesOf(draft, traitor));
   }
 
   /** Interns a draft from one traitor to every node of its role, if the traitors can make it. */

@@ -107,9 +107,24 @@ export class FastInterpreter {
     return effects;
   }
 
-  /** Whether the history variable has a recorder for a step. */
-  records({ role }: Node, { handler }: Effect): boolean {
-    return recorderOf(this.instance.model, role, handler.tag) !== undefined;
+  /** Returns the history variable after a step from the state `local`. @throws InvalidModel */
+  record(history: InternedState, node: Node, local: InternedState, effect: Effect): InternedState {
+    if (effect.historyBefore === history) return effect.historyAfter!;
+    const { handler, event, choice, next } = effect;
+    const { tag, name } = handler;
+    const recorder = recorderOf(this.instance.model, node.role, tag);
+    if (recorder === undefined) return history;
+
+    const place = { rule: `history.${name}` };
+    const step = { node, tag, event, before: local.value, after: next.value, choice };
+    const record = bindRecorder(recorder, step);
+    const recorded = callModel(() => record(history.value), place);
+    const after = withSchemaErrors("history", place, () =>
+      this.#histories!.intern(recorded, history),
+    );
+    effect.historyBefore = history;
+    effect.historyAfter = after;
+    return after;
   }
 
   /** Whether a loyal node may receive a message now, perhaps later, or never since it is gone. */
@@ -176,7 +191,7 @@ export class FastInterpreter {
     ).find((offered) => offered.choice === choice);
     const next = effect?.next ?? local;
     const sends = effect?.sends ?? NONE;
-    const nextHistory = history && effect ? this.#record(history, node, local, effect) : history;
+    const nextHistory = history && effect ? this.record(history, node, local, effect) : history;
 
     const states = next === local ? world.states : world.states.with(index, next.value);
     const inboxes = [...world.inboxes];
@@ -266,25 +281,6 @@ export class FastInterpreter {
       last = { payload, role, id: envelopes.intern(sender, receiver, tag, payload) };
       return last.id;
     };
-  }
-
-  #record(history: InternedState, node: Node, local: InternedState, effect: Effect): InternedState {
-    if (effect.historyBefore === history) return effect.historyAfter!;
-    const { handler, event, choice, next } = effect;
-    const { tag, name } = handler;
-    const recorder = recorderOf(this.instance.model, node.role, tag);
-    if (recorder === undefined) return history;
-
-    const place = { rule: `history.${name}` };
-    const step = { node, tag, event, before: local.value, after: next.value, choice };
-    const record = bindRecorder(recorder, step);
-    const recorded = callModel(() => record(history.value), place);
-    const after = withSchemaErrors("history", place, () =>
-      this.#histories!.intern(recorded, history),
-    );
-    effect.historyBefore = history;
-    effect.historyAfter = after;
-    return after;
   }
 
   #positionOf(world: GlobalState, before: BulkState | null): BulkState {

@@ -4,11 +4,12 @@
  * draws decide what takes a hundred choices if messages are picked one at a time.
  */
 import { getOrCreate } from "../../../base/collections.ts";
-import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import { drawRate, drawSpeed } from "../guided/phase.ts";
+import type { Bias } from "./bias.ts";
 import type { Dice } from "./dice.ts";
 import type { BulkEnvironment } from "./environment.ts";
 import { Hearing } from "./hearing.ts";
+import { holdBack, releaseHeld } from "./holding.ts";
 import { eventGroupsOf, Inputs } from "./inputs.ts";
 import { Post } from "./post.ts";
 import { rewind } from "./rewind.ts";
@@ -32,6 +33,9 @@ interface PhaseSetting {
   readonly idle: number;
   /** The indices of the actors on one side of a partition; null without one. */
   readonly side: ReadonlySet<number> | null;
+  readonly bias: Bias | null;
+  /** Whether the phase fires no timers, and so goes on with the view of the one before. */
+  readonly resumes: boolean;
   /** Is called for each step of the global state, when `run.point` is just after it. */
   readonly onStep: (step: BulkStep) => void;
 }
@@ -44,7 +48,10 @@ const MAX_STEPS = 600;
 const SINGLE_STEPS = 50;
 
 export class BulkPhase implements StepListener {
-  /** Whether a step of a loyal node has had an effect. */
+  /**
+   * Whether the run has made progress. Before the final phases, a step is none if its node is cut off
+   * or keeps its state, as when it answers a repeated request.
+   */
   hasMoved = false;
   /** Whether the phase has ended at a step that changes the run's target. */
   hasHit = false;
@@ -59,14 +66,19 @@ export class BulkPhase implements StepListener {
   #maxSteps = MAX_STEPS;
 
   constructor(setting: PhaseSetting) {
-    const { run, dice, style, idle, side } = setting;
+    const { run, dice, style, idle, side, bias } = setting;
     this.#setting = setting;
     this.#run = run;
     this.#dice = dice;
     this.#style = style;
     this.#isFinal = idle >= FINAL_IDLE;
-    this.#post = new Post(run, dice, this.#isFinal ? 0 : style.lies, side !== null);
-    this.#inputs = new Inputs(run, dice, this);
+    this.#post = new Post(run, dice, {
+      lies: this.#isFinal ? 0 : style.lies,
+      isSplit: side !== null,
+      bias,
+      delaysLoyal: style.goal === "decide" && !this.#isFinal,
+    });
+    this.#inputs = new Inputs(run, dice, this, bias);
   }
 
   get isOver(): boolean {
@@ -78,7 +90,7 @@ export class BulkPhase implements StepListener {
     const run = this.#run;
     const dice = this.#dice;
     const style = this.#style;
-    const { environment, idle } = this.#setting;
+    const { environment, idle, resumes } = this.#setting;
     for (const [index, sends] of firstSends.entries()) this.#send(sends, index, null);
     this.#post.twist();
     this.#release();
@@ -87,17 +99,18 @@ export class BulkPhase implements StepListener {
     environment.doChores(idle > 0 ? 1 : 0.4, this);
     if (idle === 0 && dice.chance(style.singleSteps)) return this.#takeSingleSteps();
 
-    if (idle > 0 || dice.chance(run.point.length > 0 ? style.timers : 0.3))
+    if (!resumes && (idle > 0 || dice.chance(run.point.length > 0 ? style.timers : 0.3)))
       this.#inputs.fireTimers(this.#isFinal ? 0 : style.ragged);
     const fixed = this.#steps.length;
     this.#flow();
 
-    if (this.hasHit && !run.isOver) {
-      rewind(run, { ...before, steps: this.#steps, letters: this.#post.letters, fixed });
-      this.#cutOff(this.#steps.at(-1)!);
-    } else environment.passTime(this);
-    if ((idle === 0 || this.hasMoved) && dice.chance(this.hasHit ? 0.9 : style.loss))
-      this.#holdBack();
+    this.#post.flush();
+    if (this.hasHit && !run.isOver)
+      return rewind(run, { ...before, steps: this.#steps, letters: this.#post.letters, fixed });
+
+    environment.passTime(this);
+    this.#post.flush();
+    if ((idle === 0 || this.hasMoved) && dice.chance(style.loss)) holdBack(run);
   }
 
   /** Refuses the steps that `RunStyle.dissents` rules out. */
@@ -119,7 +132,11 @@ export class BulkPhase implements StepListener {
     if (point === before) return;
 
     this.#setting.onStep(step);
-    this.hasMoved ||= step.hasEffect;
+    this.hasMoved ||=
+      this.#isFinal || step.actor === null
+        ? step.hasEffect
+        : point.position.locals !== before.position.locals &&
+          !this.#run.actors[step.actor]!.isCutOff;
     const { target, aims } = this.#style;
     const isSeen = point.status.sights[target] !== before.status.sights[target];
     this.hasHit ||= isSeen && step.actor !== null && !this.#isFinal && this.#dice.chance(aims);
@@ -131,9 +148,9 @@ export class BulkPhase implements StepListener {
     const dice = this.#dice;
     const post = this.#post;
     const style = this.#style;
-    const { idle, side, environment } = this.#setting;
-    const isCalm = dice.chance(idle / FINAL_IDLE);
-    const hearing = new Hearing(run, dice, style, { isCalm, side });
+    const { idle, side, bias, environment } = this.#setting;
+    const isCalm = dice.chance(Math.max(style.calm, idle / FINAL_IDLE));
+    const hearing = new Hearing(run, dice, style, { isCalm, side, bias });
     const chances = this.#isFinal
       ? { limited: 1, other: 1 }
       : { limited: 0.6, other: style.requests };
@@ -146,7 +163,8 @@ export class BulkPhase implements StepListener {
       if (!isCalm && dice.chance(style.faults)) environment.injectFault(this);
       const actors = dice.shuffled(run.actors);
       for (const actor of actors) this.#inputs.request(actor, chances);
-      if (post.awake.size === 0 && !post.awaitsLies && !(inventions-- > 0 && post.invent())) return;
+      const isQuiet = post.awake.size === 0 && !post.awaitsLies && !post.relent();
+      if (isQuiet && !(inventions-- > 0 && post.invent())) return;
 
       for (const actor of actors) {
         if (this.isOver) return;
@@ -177,8 +195,10 @@ export class BulkPhase implements StepListener {
       const actor = run.actors[dice.weighted(weights)]!;
       if (!this.#takeSingleStep(actor, rates)) post.awake.delete(actor.index);
       post.twist();
+      post.flush();
     }
     environment.passTime(this);
+    post.flush();
   }
 
   /** Lets an actor take one random step, and returns false if it has none. */
@@ -220,32 +240,11 @@ export class BulkPhase implements StepListener {
   /** Views are bounded, so a run that is stuck gets the messages that were held back. */
   #release(): void {
     const { idle } = this.#setting;
-    const releases = this.#dice.chance(idle / 2);
-    for (const actor of this.#run.actors) {
-      if (this.#isFinal || this.#dice.chance(idle / 4)) actor.isCutOff = false;
-      if (!releases) continue;
-      actor.inbox = [...actor.held, ...actor.inbox];
-      actor.held = [];
-    }
+    if (this.#dice.chance(idle / 2)) releaseHeld(this.#run);
+    const reconnects = this.#style.goal === "overturn" ? 0 : idle / 4;
+    for (const actor of this.#run.actors)
+      if (this.#isFinal || this.#dice.chance(reconnects)) actor.isCutOff = false;
     if (this.#isFinal) this.#post.recallAll();
     this.#wakeAll();
-  }
-
-  /** Sets aside what has not arrived. A reliable queue cannot skip a message, so it keeps its own. */
-  #holdBack(): void {
-    const { envelopes } = this.#run.memos.machine;
-    const isQueued = ({ envelope }: Letter): boolean =>
-      !envelopes.isLossy && isInOrder(envelopes.kind(envelope));
-    for (const actor of this.#run.actors) {
-      actor.held = actor.inbox.filter((letter) => !isQueued(letter));
-      actor.inbox = actor.inbox.filter(isQueued);
-    }
-  }
-
-  /** Often isolates the node that has just decided, which would otherwise tell the others. */
-  #cutOff({ actor }: BulkStep): void {
-    const { actors } = this.#run;
-    if (actor === null || this.#dice.chance(0.4) || actors.some(({ isCutOff }) => isCutOff)) return;
-    actors[actor]!.isCutOff = true;
   }
 }

@@ -2,13 +2,29 @@
  * Routes the messages of one phase to the actors. The traitors choose for each kind of message whether
  * their twins' messages go out, or are replaced by a lie that is made from a message of that kind.
  */
-import { getOrCreate, increase } from "../../../base/collections.ts";
+import { getOrCreate, groupedBy, increase } from "../../../base/collections.ts";
+import type { Bias } from "./bias.ts";
+import { Delays } from "./delays.ts";
 import type { Dice } from "./dice.ts";
 import { Liar } from "./liar.ts";
 import { type BulkActor, type BulkRun, type Letter, LIE, type BulkStep } from "./run.ts";
 
 /** The most lies that the traitors make from one kind of message in a phase. */
 const MAX_TWISTS = 2;
+/** The probability that the traitors replace a twin's message for a rival of the favourite by a lie. */
+const LIES_AGAINST_RIVALS = 0.9;
+/** The fraction of phases that delay letters, if their bias or their goal calls for it. */
+const DELAYING_SHARE = 0.8;
+
+interface PostSetting {
+  /** The probability that the traitors lie about a kind of message. */
+  readonly lies: number;
+  /** Whether the twins of a traitor are heard by different nodes. */
+  readonly isSplit: boolean;
+  readonly bias: Bias | null;
+  /** Whether the letters of loyal nodes arrive only when nothing else moves. */
+  readonly delaysLoyal: boolean;
+}
 
 export class Post {
   /** Every letter of the phase, in order. */
@@ -18,6 +34,8 @@ export class Post {
   readonly #run: BulkRun;
   readonly #dice: Dice;
   readonly #liar: Liar;
+  readonly #bias: Bias | null;
+  readonly #delays: Delays | null;
   readonly #lieChance: number;
   /** The forged messages that are out. The twins of a traitor mostly send the same. */
   readonly #told: Set<number> | null;
@@ -29,12 +47,14 @@ export class Post {
   readonly #pending = new Map<string, { readonly model: number; readonly withheld: Letter[] }>();
   #latest: BulkStep | null = null;
 
-  /** @param isSplit whether the twins of a traitor are heard by different nodes. */
-  constructor(run: BulkRun, dice: Dice, lieChance: number, isSplit: boolean) {
+  constructor(run: BulkRun, dice: Dice, { lies, isSplit, bias, delaysLoyal }: PostSetting) {
     this.#run = run;
     this.#dice = dice;
-    this.#liar = new Liar(run, dice);
-    this.#lieChance = run.traitors.size === 0 ? 0 : lieChance;
+    this.#liar = new Liar(run, dice, bias);
+    this.#bias = bias;
+    const hasDelays = (bias !== null || delaysLoyal) && dice.chance(DELAYING_SHARE);
+    this.#delays = hasDelays ? new Delays(run, dice, bias, delaysLoyal) : null;
+    this.#lieChance = run.traitors.size === 0 ? 0 : lies;
     this.#told = isSplit ? null : new Set();
   }
 
@@ -50,19 +70,32 @@ export class Post {
     for (const envelope of sends) {
       const sender = envelopes.sender(envelope);
       const author = twin ?? run.loyal.find(({ node }) => node.index === sender);
-      const pending = author?.isCutOff ? undefined : this.#pendingFor(envelope, twin !== null);
+      const message = this.#messageOf(envelope);
+      const pending = author?.isCutOff ? undefined : this.#pendingFor(message, twin !== null);
       const receiver = envelopes.receiver(envelope);
       if (twin !== null && receiver !== sender && this.#told?.has(envelope)) continue;
 
       for (const { index, node } of run.actors) {
         if (node.index !== receiver) continue;
         if (twin !== null && receiver === sender && index !== twin.index) continue;
-        const letter = { envelope, to: index, from: author?.index ?? index, cause };
+        const letter = letterOf(message, author?.index ?? index, index, cause);
         if (twin !== null && receiver !== sender && pending) pending.withheld.push(letter);
         else this.#deliver(letter);
       }
       if (twin !== null) this.#told?.add(envelope);
     }
+  }
+
+  /** Lets the delayed letters of one step arrive, and returns false if there are none. */
+  relent(): boolean {
+    const letters = this.#delays?.next() ?? [];
+    for (const letter of letters) this.#arrive(letter);
+    return letters.length > 0;
+  }
+
+  /** Lets all delayed letters arrive. */
+  flush(): void {
+    while (this.relent());
   }
 
   /** Replaces the inboxes of the loyal nodes by all that loyal nodes have in flight to them. */
@@ -72,7 +105,7 @@ export class Post {
       actor.inbox = [...point.position.world.inboxes[actor.node.index]!].flatMap((envelope) => {
         const sender = memos.machine.envelopes.sender(envelope);
         const from = loyal.findIndex(({ node }) => node.index === sender);
-        return from < 0 ? [] : [{ envelope, to: actor.index, from, cause: null }];
+        return from < 0 ? [] : [letterOf(this.#messageOf(envelope), from, actor.index, null)];
       });
   }
 
@@ -90,11 +123,24 @@ export class Post {
   /** Tells a lie that is made from any earlier message, or from none. Returns whether it has. */
   invent(): boolean {
     const dice = this.#dice;
-    const sent: (readonly number[])[] = [];
-    for (let point = this.#run.point; point.before !== null; point = point.before)
-      if (point.sends.length > 0) sent.push(point.sends);
-    const drawModel = () => (dice.chance(0.3) ? null : (dice.pick(dice.pick(sent) ?? []) ?? null));
+    const kinds = this.#pastMessages();
+    // The kind is drawn first, since votes far outnumber proposals.
+    const drawModel = (): number | null => {
+      const past = dice.chance(0.3) ? undefined : dice.pick(kinds);
+      return (past && (dice.chance(0.5) ? past[0] : dice.pick(past))) ?? null;
+    };
     return this.#tell(drawModel, dice.chance(0.7));
+  }
+
+  /** Lists the messages of the run by their kind, the latest first, with one for each step. */
+  #pastMessages(): readonly (readonly number[])[] {
+    const { envelopes } = this.#run.memos.machine;
+    const past: number[] = [];
+    for (let point = this.#run.point; point.before !== null; point = point.before) {
+      const envelope = point.action!.said === "lie" ? point.action!.subject : point.sends[0];
+      if (envelope !== undefined) past.push(envelope);
+    }
+    return [...groupedBy(past, (envelope) => envelopes.type(envelope).tag).values()];
   }
 
   #tell(drawModel: () => number | null, mustAnswer: boolean): boolean {
@@ -103,22 +149,45 @@ export class Post {
     for (const envelope of copies)
       for (const { index, node } of actors)
         if (node.index === memos.machine.envelopes.receiver(envelope))
-          this.#deliver({ envelope, to: index, from: LIE, cause: this.#latest });
+          this.#deliver(letterOf(this.#messageOf(envelope), LIE, index, this.#latest));
     return copies.length > 0;
   }
 
-  #pendingFor(envelope: number, isOfTwin: boolean) {
+  #pendingFor({ envelope, tag, mentions }: Message, isOfTwin: boolean) {
     if (this.#lieChance === 0) return undefined;
-    const { tag } = this.#run.memos.machine.envelopes.type(envelope);
+    const stance = this.#bias?.stanceOfMentions(mentions) ?? 0;
+    if (stance > 0) return undefined;
+
+    const helpsRival = stance < 0 && isOfTwin;
     // A kind that a twin sends first may be one that only the traitor may send, as a leader.
-    const chance = this.#lieChance * (isOfTwin ? 2 : 1 / 2);
-    if (!getOrCreate(this.#liesAbout, tag, () => this.#dice.chance(chance))) return undefined;
+    const chance = helpsRival ? LIES_AGAINST_RIVALS : this.#lieChance * (isOfTwin ? 2 : 1 / 2);
+    const kind = helpsRival ? `${tag} for a rival` : tag;
+    if (!getOrCreate(this.#liesAbout, kind, () => this.#dice.chance(chance))) return undefined;
     return getOrCreate(this.#pending, tag, () => ({ model: envelope, withheld: [] }));
   }
 
+  #messageOf(envelope: number): Message {
+    const { machine, candidates } = this.#run.memos;
+    const mentions = candidates.mentionedInEvent(machine.envelopes.event(envelope));
+    return { envelope, tag: machine.envelopes.type(envelope).tag, mentions };
+  }
+
   #deliver(letter: Letter): void {
-    this.#run.actors[letter.to]!.inbox.push(letter);
     this.letters.push(letter);
+    if (this.#delays?.keep(letter) !== true) this.#arrive(letter);
+  }
+
+  #arrive(letter: Letter): void {
+    this.#run.actors[letter.to]!.inbox.push(letter);
     this.awake.add(letter.to);
   }
 }
+
+type Message = Pick<Letter, "envelope" | "tag" | "mentions">;
+
+const letterOf = (
+  { envelope, tag, mentions }: Message,
+  from: number,
+  to: number,
+  cause: BulkStep | null,
+): Letter => ({ envelope, tag, mentions, from, to, cause });

@@ -13,6 +13,7 @@ import { type Action, withChoice } from "../../../semantics/actions.ts";
 import { inputEvent, messageEvent } from "../../../semantics/network/events.ts";
 import { discardsDeclined } from "../../../semantics/network/inbox.ts";
 import type { PlainPath } from "../../../semantics/traces/counterexample.ts";
+import type { Candidates } from "./candidates.ts";
 import type { Collection, Overheard } from "./collection.ts";
 import type { Dice } from "./dice.ts";
 import type { InternedState } from "./local-states.ts";
@@ -24,6 +25,7 @@ export interface Memos {
   readonly machine: FastInterpreter;
   readonly monitor: BulkMonitor;
   readonly collection: Collection;
+  readonly candidates: Candidates;
 }
 
 /** A run up to some step. It is immutable, and links back towards the initial state. */
@@ -55,6 +57,9 @@ export interface BulkActor {
 /** A message on its way to an actor. */
 export interface Letter {
   readonly envelope: number;
+  readonly tag: string;
+  /** A bit for each of the `Candidates` in the message. */
+  readonly mentions: number;
   readonly to: number;
   /** The index of the actor that has sent it, or `LIE`. */
   readonly from: number;
@@ -280,7 +285,10 @@ export class BulkRun {
   #matters(actor: BulkActor, effect: Effect): boolean {
     if (changesActor(this.localOf(actor), effect)) return true;
     const { history } = this.point.position;
-    return actor.twin === 0 && history !== null && this.memos.machine.records(actor.node, effect);
+    if (actor.twin > 0 || history === null) return false;
+    const { machine } = this.memos;
+    // A recorder's error is reported when the step is taken.
+    return attempt(() => machine.record(history, actor.node, effect.next, effect)) !== history;
   }
 
   #step(

@@ -6,6 +6,7 @@
  *   tell lies that are drawn one at a time (`liar.ts`).
  * - A run consists of phases, in which each kind of message reaches all, some or no nodes (`phase.ts`).
  * - A phase may end at a step that a property sees, and keep only that step's causes (`rewind.ts`).
+ * - A phase may favour a value other than the last one voted for or decided (`bias.ts`).
  *
  * For example, one node decides in the first phase and is cut off. The quorum of the next view change
  * then consists of the traitors and the nodes that know least, and may decide otherwise.
@@ -21,10 +22,12 @@ import { pathTextOf } from "../../../semantics/traces/path-text.ts";
 import { noCounts } from "../coverage.ts";
 import type { FailingSchedule } from "../failing-schedule.ts";
 import { raiseSpending, recordSpending } from "../spending.ts";
+import { drawBias } from "./bias.ts";
 import type { Dice } from "./dice.ts";
 import { violationAtEnd } from "./ending.ts";
 import { BulkEnvironment } from "./environment.ts";
 import { drawSide } from "./hearing.ts";
+import { hideDecision } from "./holding.ts";
 import { BulkPhase, FINAL_IDLE } from "./phase.ts";
 import { type BulkActor, BulkRun, copiesOf, LIE, type BulkPoint, type BulkStep } from "./run.ts";
 import type { BulkStage } from "./stage.ts";
@@ -46,9 +49,21 @@ interface Branch {
   runsLeft: number;
 }
 
+/** Where the phases of a run begin. */
+interface Start {
+  readonly style: RunStyle;
+  /** Whether the run goes on until it is quiescent. */
+  readonly finishes: boolean;
+  readonly firstSends: readonly (readonly number[])[];
+  /** The decision from which the run branches off; null in an initial state. */
+  readonly decision: BulkPoint | null;
+}
+
 const MAX_PHASES = 60;
 /** The number of runs that continue from a first decision, since what follows it is the hard part. */
 const BRANCHES = 4;
+/** The probability that runs branch off from a later decision too. */
+const LATER_BRANCHES = 0.2;
 /** The fraction of runs that go on until they are quiescent, if no property needs that. */
 const FINISHING_SHARE = 1 / 8;
 
@@ -85,17 +100,18 @@ export class BulkSearch {
     const run =
       branch?.run ??
       new BulkRun(this.#stage.memos, dice, this.#stage.drawStart(dice), this.#maxLength);
-    const style = drawStyle(dice, branch ? [branch.target] : run.memos.monitor.targets);
     const finishes = run.memos.monitor.needsEnd || dice.chance(FINISHING_SHARE);
     this.#run = run;
     if (branch === null) {
       const firstSends = run.start((node) => this.#stage.drawInitial(node, dice));
       this.#countState(run.point);
-      this.#playPhases(run, style, finishes, firstSends);
+      const style = drawStyle(dice, run.memos.monitor.targets, "decide");
+      this.#playPhases(run, { style, finishes, firstSends, decision: null });
     } else {
       run.point = branch.point;
       run.setActors(branch.actors);
-      this.#playPhases(run, style, finishes, []);
+      const style = drawStyle(dice, [branch.target], "overturn");
+      this.#playPhases(run, { style, finishes, firstSends: [], decision: branch.point });
       if (--branch.runsLeft === 0) this.#branch = null;
     }
 
@@ -105,12 +121,9 @@ export class BulkSearch {
     return violated && { property: violated.name, path: pathTextOf(run.memos.machine, run.path) };
   }
 
-  #playPhases(
-    run: BulkRun,
-    style: RunStyle,
-    finishes: boolean,
-    firstSends: readonly (readonly number[])[],
-  ): void {
+  #playPhases(run: BulkRun, start: Start): void {
+    const { finishes, firstSends } = start;
+    let { style, decision } = start;
     const dice = this.#dice;
     const environment = new BulkEnvironment(run, dice);
     // Time stands still while a message is overdue, and only a final phase surely delivers it.
@@ -120,25 +133,35 @@ export class BulkSearch {
 
     run.memos.monitor.countTriggers(run.point.status, this.counts.triggered);
 
+    let hasJustDecided = decision !== null;
     let partition: ReadonlySet<number> | null = null;
     for (let count = 0, idle = 0; count < MAX_PHASES && idle <= maxIdle && !run.isOver; count++) {
       const isSplit = idle < FINAL_IDLE && dice.chance(style.splits);
       if (isSplit && (partition === null || dice.chance(0.4))) partition = drawSide(run, dice);
       const side = isSplit ? partition : null;
-      const phase = new BulkPhase({ run, dice, style, environment, idle, side, onStep });
+      const isBiased = idle < FINAL_IDLE && dice.chance(style.bias);
+      const bias = isBiased ? drawBias(run, decision ?? run.point, dice) : null;
+      // A traitor may lead the other nodes to another value in the very view that has decided.
+      const resumes = hasJustDecided && dice.chance(0.5);
+      if (hasJustDecided) hideDecision(run, dice, style, resumes ? bias : null);
+
+      const setting = { run, dice, style, environment, idle, side, bias, resumes, onStep };
+      const phase = new BulkPhase(setting);
       phase.play(count === 0 ? firstSends : []);
-      if (!phase.hasMoved) idle++;
+      if (!phase.hasMoved) idle += resumes ? 0 : 1;
       else if (idle < FINAL_IDLE || isTimed) idle = 0;
 
-      if (phase.hasHit && !run.isOver)
-        this.#branch ??= {
-          run,
-          point: run.point,
-          actors: copiesOf(run.actors),
-          target: style.target,
-          runsLeft: BRANCHES,
-        };
+      hasJustDecided = phase.hasHit && !run.isOver;
+      if (!hasJustDecided) continue;
+      if (decision === null || dice.chance(LATER_BRANCHES)) this.#branchOff(run, style.target);
+      if (decision === null) style = drawStyle(dice, [style.target], "overturn");
+      decision = run.point;
     }
+  }
+
+  #branchOff(run: BulkRun, target: number): void {
+    const { point, actors } = run;
+    this.#branch ??= { run, point, actors: copiesOf(actors), target, runsLeft: BRANCHES };
   }
 
   #countStep({ memos, point }: BulkRun, { action, letter }: BulkStep): void {

@@ -12,6 +12,7 @@ import {
 } from "../../../model/properties/checked-property.ts";
 import { coalitionsOf } from "../../../semantics/adversary/coalitions.ts";
 import type { PlainPath } from "../../../semantics/traces/counterexample.ts";
+import { Candidates } from "./candidates.ts";
 import { Collection } from "./collection.ts";
 import type { Dice } from "./dice.ts";
 import { FastInterpreter } from "./machine.ts";
@@ -49,7 +50,8 @@ export class BulkStage {
       readsHistory(this.instance, this.#properties),
     );
     const monitor = new BulkMonitor(machine, this.#properties);
-    return (this.#memos = { machine, monitor, collection: new Collection(machine) });
+    const candidates = new Candidates(this.instance);
+    return (this.#memos = { machine, monitor, collection: new Collection(machine), candidates });
   }
 
   drawInitial({ index }: Node, dice: Dice): Outcome<object> {
