@@ -95,7 +95,7 @@ describe("merge rejects, with a one-line error that names the file,", () => {
       `other.json: counter has different source code than in ${one}`,
     );
 
-    const shard = { ...fileOf(two).shard, sources: ["other"] };
+    const shard = { ...(fileOf(two).shard as object), sources: ["other"] };
     const imports = change("imports.json", { ...fileOf(two), shard });
     expect(await refused(one, imports)).toMatch(/^imports.json: counter .*different/);
   });

@@ -12,8 +12,8 @@ export const SAMPLING: readonly Mutant[] = [
     name: "bulk-runs-tell-no-lie",
     class: "outcome dropped",
     file: "checks/analyses/simulate/bulk/liar.ts",
-    find: "if (copies.length > 0) return copies;",
-    replace: "",
+    find: "if (draft === null) continue;",
+    replace: "continue;",
     tests: BULK,
   },
   {
