@@ -84,11 +84,7 @@ export const holdsByBruteForce = (
 /** The verdict that `checkHistory` must give to a history for which the guarantee `holds` or not. */
 export const verdictOf = (all: readonly Operation[], holds: boolean): string => {
   if (!holds) return "no";
-  const answered = all.filter(({ answer }) => answer !== undefined);
-  const isUnread =
-    all.some(({ call }) => call.do === "read") &&
-    answered.every(({ call, answer }) => answer === null && ["write", "append"].includes(call.do));
-  return !isUnread && answered.some(({ answer }) => answer !== false) ? "yes" : "vacuous";
+  return all.some(({ answer }) => answer !== undefined && answer !== false) ? "yes" : "vacuous";
 };
 
 /** A history in the form that the algorithms take, and the way back for any subset of it. */
