@@ -58,6 +58,9 @@ describe("text for terminals", () => {
     expect(progressText(progress)).toBe(
       "2,000 states, 4,000 states/s, depth 3, frontier 10, 1 MiB, 0.50 s",
     );
+    expect(progressText({ ...progress, states: 0, phase: "sampling, run 7" })).toBe(
+      "sampling, run 7, 1 MiB, 0.50 s",
+    );
     expect(
       (["pinned", "about", "lower-bound"] as const).map(
         (precision) =>

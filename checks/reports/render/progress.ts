@@ -45,7 +45,15 @@ export const progressLine = (
 };
 
 export const progressText = (progress: Progress): string => {
-  const { states, estimate, depth, frontier, memory, seconds, workers } = progress;
+  const { states, estimate, depth, frontier, memory, seconds, workers, phase } = progress;
+  if (phase !== undefined)
+    return nonEmptyTexts([
+      phase,
+      states > 0 && counted(states, "state"),
+      memoryText(memory),
+      secondsText(seconds),
+    ]).join(", ");
+
   return nonEmptyTexts([
     estimate ? `${grouped(states)} of ${estimateText(estimate)}` : counted(states, "state"),
     rateText(states, seconds),

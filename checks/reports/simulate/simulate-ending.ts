@@ -1,4 +1,5 @@
 /** Words the ending of the report of `simulate` for a valid model. */
+import { grouped } from "../../base/text.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import { hasCheckedNothing } from "../../results/conclusion.ts";
 import type { SimulateReport } from "../../results/simulate-report.ts";
@@ -17,6 +18,7 @@ import { scopeParts, subjectOfCheck } from "../check/titles.ts";
 import { unexercisedParts } from "../check/unexercised-text.ts";
 import { violationEnding } from "../check/violation-ending.ts";
 import { type Ending, extendEnding } from "../render/ending.ts";
+import { secondsText } from "../render/numbers.ts";
 import { withRefusals } from "../render/refusals.ts";
 import type { SimulateTextOptions } from "./simulate-text.ts";
 
@@ -47,6 +49,12 @@ const moreSchedulesText = (
   return `run it again with --runs ${10 * runs}, or ${otherwise}`;
 };
 
+const furtherText = ({ stopped, seconds, random: { runs, done } }: SimulateReport): string =>
+  stopped === "time" && done > 0
+    ? `ask for fewer --runs, or allow more time: all ${grouped(runs)} take about ` +
+      `${secondsText((seconds * runs) / done)} at this rate`
+    : "let the simulation go further, or ask for fewer --runs";
+
 const verdictEnding = (report: SimulateReport, options: SimulateTextOptions): Ending => {
   const { verdict, property, counterexample, stopped, notChecked } = report;
   const subject = subjectOfCheck(report, options);
@@ -68,7 +76,7 @@ const verdictEnding = (report: SimulateReport, options: SimulateTextOptions): En
       result: `stopped by ${stopText({ stopped, memoryLimit: null }, options.limits)}`,
       details: [result],
       ...gaps,
-      next: { text: "let the simulation go further, or ask for fewer --runs" },
+      next: { text: furtherText(report) },
     };
 
   if (!hasCheckedNothing(report)) return { subject, kind: "sample", result, ...gaps };
