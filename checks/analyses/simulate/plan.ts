@@ -45,11 +45,10 @@ export const planOf = (instance: Instance): SimulationPlan => {
   const isLarge = nodes.length > FEW_NODES;
   if (forgeries > MAX_FORGERIES && traitors > 0)
     return { ...LONG_RUNS, bulkShare: Infinity, headStart: 0 };
-  // Large messages come with large states, on which the search by novelty is slow without a traitor too.
-  if (forgeries > MAX_FORGERIES && isLarge)
-    return { ...LONG_RUNS, bulkShare: 32, headStart: 5_000 };
 
   const ofListing = traitors > 0 ? forgeries / FORGERIES_PER_STEP : 0;
-  const ofSize = isLarge ? 2 * (1 + traitors) : 1 / 4;
-  return { ...SHORT_RUNS, bulkShare: ofSize + ofListing, headStart: 5_000 };
+  // Large messages come with large states, on which the search by novelty is slow without a traitor too.
+  if (isLarge && (traitors > 0 || forgeries > MAX_FORGERIES))
+    return { ...LONG_RUNS, bulkShare: 32 + ofListing, headStart: 5_000 };
+  return { ...SHORT_RUNS, bulkShare: (isLarge ? 2 : 1 / 4) + ofListing, headStart: 5_000 };
 };

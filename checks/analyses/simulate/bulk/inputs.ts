@@ -5,6 +5,7 @@ import type { Bias } from "./bias.ts";
 import type { Dice } from "./dice.ts";
 import type { InternedState } from "./local-states.ts";
 import type { BulkActor, BulkRun, StepListener } from "./run.ts";
+import type { RunStyle } from "./style.ts";
 
 /** The payloads of one timer or request, as indices into a node's `inputs`. */
 interface EventGroup {
@@ -34,15 +35,20 @@ export class Inputs {
     this.#listener = listener;
   }
 
-  /** @param ragged the probability that some nodes are left out, and that a kind of timer is. */
-  fireTimers(ragged: number): void {
+  /** Fires the timers without a limit, which are tried in the same order at all nodes. */
+  fireTimers({ ragged, staggersTimers }: Pick<RunStyle, "ragged" | "staggersTimers">): void {
     const dice = this.#dice;
     const share = dice.chance(ragged) ? 0.6 : 1;
     const skipped = new Map<string, boolean>();
-    for (const actor of this.#run.actors.filter(() => dice.chance(share)))
-      for (const group of eventGroupsOf(actor.node))
-        if (group.isPeriodic && !getOrCreate(skipped, group.tag, () => dice.chance(ragged)))
-          this.fire(actor, group);
+    const ranks = new Map<string, number>();
+    const rankOf = ({ tag }: EventGroup): number => getOrCreate(ranks, tag, () => dice.next());
+    const isDue = ({ tag, isPeriodic }: EventGroup): boolean =>
+      isPeriodic && !getOrCreate(skipped, tag, () => dice.chance(ragged));
+    for (const actor of this.#run.actors.filter(() => dice.chance(share))) {
+      const due = eventGroupsOf(actor.node).filter(isDue);
+      if (staggersTimers) due.sort((a, b) => rankOf(a) - rankOf(b));
+      for (const group of due) if (this.fire(actor, group) && staggersTimers) break;
+    }
   }
 
   /**

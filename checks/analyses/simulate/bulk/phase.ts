@@ -100,7 +100,7 @@ export class BulkPhase implements StepListener {
     if (idle === 0 && dice.chance(style.singleSteps)) return this.#takeSingleSteps();
 
     if (!resumes && (idle > 0 || dice.chance(run.point.length > 0 ? style.timers : 0.3)))
-      this.#inputs.fireTimers(this.#isFinal ? 0 : style.ragged);
+      this.#inputs.fireTimers(this.#isFinal ? { ragged: 0, staggersTimers: false } : style);
     const fixed = this.#steps.length;
     this.#flow();
 

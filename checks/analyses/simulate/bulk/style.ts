@@ -34,6 +34,11 @@ export interface RunStyle {
   readonly timers: number;
   /** That only some nodes, or some kinds of timer, fire then. */
   readonly ragged: number;
+  /**
+   * Whether a node fires only one timer in a phase. Where each step of a view has its own timeout, the
+   * votes of one step then arrive before the next timeout.
+   */
+  readonly staggersTimers: boolean;
   /** That a node makes a request in a phase. */
   readonly requests: number;
   /** That a phase takes single steps by random weights, in place of bulk deliveries. */
@@ -74,6 +79,7 @@ export const drawStyle = (
     splits: 0,
     timers: 1,
     ragged: 0,
+    staggersTimers: dice.chance(0.7),
     requests: 1,
     singleSteps: 0,
     deafness: dice.pick([0, 0, 0.3]),
@@ -96,6 +102,7 @@ const drawFreeStyle = (dice: Dice, targets: readonly number[]): RunStyle => ({
   camps: dice.pick([0, 0.3, 1]),
   timers: dice.pick([0.5, 1, 1]),
   ragged: dice.pick([0, 0, 0.3]),
+  staggersTimers: dice.chance(0.3),
   requests: dice.pick([0.3, 0.9, 0.9]),
   singleSteps: dice.pick([0, 0, 0, 0, 0, 0, 0, 0, 0, 0.1, 0.2, 0.7]),
   deafness: dice.pick([0, 0.3, 0.6]),
