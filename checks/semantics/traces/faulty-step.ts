@@ -5,6 +5,7 @@
  */
 import { equal } from "../../../models/language/protocol.ts";
 import { unlessThrows, UsageError } from "../../base/errors.ts";
+import { isPastDeadline } from "../../base/replay-deadline.ts";
 import { isRecord, orNull } from "../../base/values.ts";
 import type { Instance } from "../../model/instance.ts";
 import { propertiesOf } from "../../model/properties/checked-property.ts";
@@ -40,7 +41,7 @@ export const faultyStepOf = (
   return decisive ?? first;
 };
 
-/** Returns null if no single correction removes the violation. */
+/** Returns null if no single correction removes the violation, or none is found before the deadline. */
 const decisiveStepOf = (
   counterparts: Counterparts,
   trace: Counterexample,
@@ -49,7 +50,7 @@ const decisiveStepOf = (
   const correctionOf = correctorOf(counterparts, trace);
   if (!correctionOf(first.step - 1).stillViolates()) return first;
 
-  for (let at = first.step; at < trace.steps.length; at++) {
+  for (let at = first.step; at < trace.steps.length && !isPastDeadline(); at++) {
     const { effect, stillViolates } = correctionOf(at);
     const difference = differenceAt(trace, at, effect);
     if (difference !== null && !stillViolates()) return difference;

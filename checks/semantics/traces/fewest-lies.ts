@@ -6,11 +6,13 @@
  * A beam search follows the run, and keeps the states of the shadows that have needed the fewest
  * lies so far. Shadows step lazily: only when a traitor's message is due, or before a step that may
  * take an option away from them. The search is bounded, so a message that is shown as true was sent
- * by a shadow, whereas a true message that is hard to reach may be shown as a lie.
+ * by a shadow, whereas a true message that is hard to reach, or comes after the deadline, may be
+ * shown as a lie.
  */
 import { equal, type Outcome } from "../../../models/language/protocol.ts";
 import { distinctBy, getOrCreate } from "../../base/collections.ts";
 import { InvalidModel, unlessThrows } from "../../base/errors.ts";
+import { isPastDeadline } from "../../base/replay-deadline.ts";
 import { allowedStarts, initialOutcomes } from "../../model/initial.ts";
 import { isFaultOn } from "../../results/faults.ts";
 import { type Action, isSlowDrift, withChoice } from "../actions.ts";
@@ -221,7 +223,7 @@ class Labeller {
     if (isShort) shorten();
     for (const candidate of beam) visit(candidate, most - candidate.truths.length);
     for (const [candidate, cost] of queue) {
-      if (left-- === 0 || this.#steps.calls > maxCalls) break;
+      if (left-- === 0 || this.#steps.calls > maxCalls || isPastDeadline()) break;
       if (goal === null) found.push(candidate);
       for (const { after, sends } of this.#steps.from(candidate.shadows, world)) {
         const isNew = sends.some((envelope) => !sent.has(envelope));
