@@ -49,11 +49,17 @@ const moreSchedulesText = (
   return `run it again with --runs ${10 * runs}, or ${otherwise}`;
 };
 
-const furtherText = ({ stopped, seconds, random: { runs, done } }: SimulateReport): string =>
-  stopped === "time" && done > 0
-    ? `ask for fewer --runs, or allow more time: all ${grouped(runs)} take about ` +
-      `${secondsText((seconds * runs) / done)} at this rate`
-    : "let the simulation go further, or ask for fewer --runs";
+const furtherText = ({ stopped, seconds, bug, random: { runs, done } }: SimulateReport): string => {
+  const pace =
+    stopped === "time" && done > 0
+      ? ` (all ${grouped(runs)} runs take about ${secondsText((seconds * runs) / done)})`
+      : "";
+  const otherwise =
+    bug === null
+      ? "or ask for fewer --runs"
+      : "try another --seed, or write the run that you have in mind as a scripted run";
+  return `let the simulation go further${pace}, ${otherwise}`;
+};
 
 const verdictEnding = (report: SimulateReport, options: SimulateTextOptions): Ending => {
   const { verdict, property, counterexample, stopped, notChecked } = report;

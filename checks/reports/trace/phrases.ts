@@ -7,19 +7,23 @@ import { nonEmptyTexts, sanitize } from "../../base/text.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { Json, Step } from "../../results/report.ts";
 import type { ArrayKinds } from "../../results/trace.ts";
+import { nodeRanges } from "../render/node-ranges.ts";
 import { firstFew, unbrokenIfShort } from "../render/terminal.ts";
 import { type ValueDifference, valueDifferences } from "./differences.ts";
 import { messageText } from "./message-text.ts";
+
+/** More receivers than this are shown as ranges. */
+const MAX_LISTED = 5;
 
 /** Groups sends by message, so that a broadcast is shown once with all its receivers. */
 export const broadcastsOf = (
   sends: Step["sends"],
   textOf = messageText,
 ): readonly (readonly [message: string, receivers: string])[] =>
-  [...groupedBy(sends, textOf)].map(([text, group]) => [
-    text,
-    group.map(({ to }) => to).join(", "),
-  ]);
+  [...groupedBy(sends, textOf)].map(([text, group]) => {
+    const receivers = group.map(({ to }) => to);
+    return [text, receivers.length > MAX_LISTED ? nodeRanges(receivers) : receivers.join(", ")];
+  });
 
 export const sendTexts = (sends: Step["sends"], textOf = messageText): readonly string[] =>
   broadcastsOf(sends, textOf).map(([message, to]) => unbrokenIfShort(`sends ${message} to ${to}`));

@@ -86,7 +86,11 @@ export const headingOf = (
     ? [nodes]
     : nodes.length <= MAX_STAGGERED || groups.size > MAX_STAGGERED
       ? nodes.map((node, index) => [...nodes.slice(0, index).map(() => "│"), label(node)])
-      : [...staggeredPrefixes(prefixes), ...verticalNumbers(numbers)];
+      : [
+          ...staggeredPrefixes(prefixes),
+          ...verticalNumbers(numbers),
+          ...traitorMarks(nodes, traitors),
+        ];
 
   return rows.map((row) => {
     const placed = row.map((text, index) => (index < row.length - 1 ? text.padEnd(gap) : text));
@@ -102,6 +106,15 @@ const staggeredPrefixes = (prefixes: readonly string[]): readonly (readonly stri
   prefixes.flatMap((prefix, index) =>
     prefix === prefixes[index - 1] ? [] : [[...prefixes.slice(0, index).map(() => "│"), prefix]],
   );
+
+/** Builds a row that marks the lanes of traitors, and says so at its end; none without such lanes. */
+const traitorMarks = (
+  nodes: readonly string[],
+  traitors: readonly string[],
+): readonly (readonly string[])[] =>
+  nodes.some((node) => traitors.includes(node))
+    ? [[...nodes.map((node) => (traitors.includes(node) ? "T" : "│")), " T marks a traitor"]]
+    : [];
 
 /** Writes node numbers vertically, so that those of adjacent lanes never run together. */
 const verticalNumbers = (numbers: readonly string[]): readonly (readonly string[])[] => {
