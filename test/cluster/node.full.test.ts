@@ -70,7 +70,9 @@ describe.concurrent("node", () => {
     const flags = `--node-count 3 --time-limit ${runs({ usual: 8, nightly: 120 })} --nemesis partition,crash,duplicate`;
     const [model, trace] = name === "raft" ? [["--model", "raft-open"], ["--trace"]] : [[], []];
     const program = ["--bin", process.execPath, "--", main, "node", name, ...trace];
-    const args = ["test", ...flags.split(" "), "--recovery", "120", ...model, ...program];
+    // By chance, the only partition of a short run may separate nodes that have nothing to say.
+    const lenient = ["--recovery", "120", "--accepts", "ineffective-fault"];
+    const args = ["test", ...flags.split(" "), ...lenient, ...model, ...program];
     const { status, out } = await strategos(args, { cwd: temporaryFolder() });
     expect(status, out).toBe(0);
   });

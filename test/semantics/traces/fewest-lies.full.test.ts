@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { explainActions } from "../../../checks/analyses/simulate/explain-run.ts";
 import { groupedBy } from "../../../checks/base/collections.ts";
+import { withDeadline } from "../../../checks/base/replay-deadline.ts";
 import { check, follow } from "../../../checks/index.ts";
 import { allowedStarts, initialOutcomes } from "../../../checks/model/initial.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
@@ -39,11 +40,16 @@ it("finds as many lies in a minimal counterexample as the search has counted", a
     expect(liesIn(withFewestLies(interpreter, run)), `model ${number}`).toBe(trace.lies);
     if (trace.lies > 0) seen.add("lie");
     if (trace.lies < liesIn(run)) seen.add("truth");
+    const late = withDeadline(
+      () => true,
+      () => withFewestLies(interpreter, run),
+    );
+    if (liesIn(late) > trace.lies) seen.add("truth left unexplained at the deadline");
 
     const { counterexample } = explainActions(interpreter, properties, violated, run);
     expect(follow(model, counterexample.path!).trace, `model ${number}`).toEqual(counterexample);
   }
-  expect(seen).toEqual(new Set(["lie", "truth"]));
+  expect(seen).toEqual(new Set(["lie", "truth", "truth left unexplained at the deadline"]));
 });
 
 it("reads a path back as the run that it was written for", () => {
