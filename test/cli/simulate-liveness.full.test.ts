@@ -51,7 +51,7 @@ describe("simulate with a liveness property", () => {
   });
 
   it.each([
-    ["--bug loops", 1, "expected done"],
+    ["--bug loops", 1, "did not find the bug loops"],
     ["--scenario loops", 3, "no violation of a checked property"],
     ["--scenario loops", 3, "done, since no schedule became quiescent, except at a limit"],
     ["--scenario loops --property done", 1, "these schedules could check no property"],

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Step } from "../../checks/results/report.ts";
+import { headingOf } from "../../checks/reports/trace/swimlane/lanes.ts";
 import { traceText } from "../../checks/reports/trace/counterexample-text.ts";
 import { describeAction } from "../../checks/reports/trace/steps-text.ts";
 import { swimlane } from "../../checks/reports/trace/swimlane/swimlane.ts";
@@ -88,14 +89,28 @@ describe("a swimlane diagram", () => {
   });
 
   it("continues the lanes beside a wrapped sentence", () => {
-    const sends = many(12, "node").map((to) => ({ ...word(), to }));
+    const sends = many(5).map((to) => ({ ...word(), to }));
     const steps = [step("request", "a", { message: word(), sends }), received("b", "a")];
     expect(drawn(["a", "b"], steps, 80)).toEqual([
       "     a   b",
-      "  1  ●   │    a on request Word, sends Word to node1, node2, node3, node4,",
-      "     │   │      node5, node6, node7, node8, node9, node10, node11, node12",
+      "  1  ●   │    a on request Word, sends Word to lieutenant1, lieutenant2,",
+      "     │   │      lieutenant3, lieutenant4, lieutenant5",
       "  2  ○──▶●    b receives Word from a, changes nothing",
     ]);
+  });
+
+  it("abbreviates the receivers of a large broadcast", () => {
+    const sends = many(12, "node").map((to) => ({ ...word(), to }));
+    expect(drawn(["a"], [step("request", "a", { message: word(), sends })], 80)[1]).toContain(
+      "sends Word to node1 ... node12",
+    );
+  });
+
+  it("marks the traitors among many nodes", () => {
+    const nodes = many(8, "node");
+    expect(headingOf({ nodes, gap: 2, start: 0 }, ["node2"], 80).at(-1)).toBe(
+      " │ T │ │ │ │ │ │  T marks a traitor",
+    );
   });
 
   it("has no lanes for idle nodes", () => {

@@ -78,7 +78,7 @@ it.each<readonly [string, (prng: Prng) => Recipe, readonly string[]]>([
   ["time and connections", randomTimedRecipe, ["elapse", "disconnect", "timer"]],
 ])("each step of a bulk run is the interpreter's, in random models with %s", (_, draw, wanted) => {
   const kinds = new Set<string>();
-  for (let run = 1; run <= runs({ usual: 50, nightly: 2_000 }); run++) {
+  for (let run = 1; run <= runs({ usual: 120, nightly: 2_000 }); run++) {
     const instance = instanceOf(modelOf(draw(prngOf(SEED, run))), {});
     if (allowedStarts(instance, initialOutcomes(instance)).next().done === true) continue;
     for (const kind of compareRuns(instance, 4, 30)) kinds.add(kind);
