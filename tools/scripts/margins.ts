@@ -1,6 +1,7 @@
 /** Computes the margin of the playground's editor: what `--mutate` finds in each line of a showpiece. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { isTriedForHarm } from "../../checks/analyses/play/edit-harm.ts";
 import { digestOf } from "../../checks/base/host/host.ts";
 import { editorTextOf, type Margin, storedMutantsOf } from "../../checks/cli/playground/margins.ts";
 import { loadModel } from "../../checks/io/loaders/load-model.ts";
@@ -32,15 +33,17 @@ export const marginOf = async (name: string): Promise<Margin> => {
   const text = editorTextOf(name);
   const texts = mutantTextsOf(model, text);
   const mutants = mutation.mutants.flatMap((mutant) => {
-    const { id, change, outcome } = mutant;
+    const { id, change, outcome, scenario } = mutant;
     const mutated = texts.get(id);
     // The editor does not show the files that the model imports.
     if (mutated === undefined) return [];
+    const isViolated = outcome === "violated";
     return {
       id,
       line: Number.parseInt(id),
       change,
-      isViolated: outcome === "violated",
+      isViolated,
+      ...(isViolated && !isTriedForHarm(model, scenario) && { isBeyondEditor: true }),
       finding: findingOf(mutant) + (mutant.accepted === undefined ? "" : ` (${mutant.accepted})`),
       patch: patchOf(text, mutated),
     };

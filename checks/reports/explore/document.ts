@@ -57,6 +57,8 @@ export interface MutantView {
   readonly change: string;
   /** Whether the mutant violates a property in a scenario of the model. */
   readonly isViolated: boolean;
+  /** Set if the editor does not try that scenario by itself, so that its check may pass. */
+  readonly isBeyondEditor?: boolean;
   /** Its outcome in words, such as `violates agreement in two-ballots`. */
   readonly finding: string;
   /** Turns the model's text into the mutant's, which has the same lines. */

@@ -12,7 +12,7 @@ describe.for([...SHOWPIECES.keys()])("the margin of %s", (name) => {
     expect(stored, "run npm run docs -- margins").toEqual((await marginOf(name)).mutants);
   });
 
-  it.for(stored.filter(({ isViolated }) => isViolated))(
+  it.for(stored.filter(({ isViolated, isBeyondEditor }) => isViolated && !isBeyondEditor))(
     "plays a violation for the mutant $id",
     async ({ patch }) => {
       const { ending, page } = await checkEditedText(name, patched(text, patch)!);

@@ -24,6 +24,9 @@ export const MutantChoice = ({ mutants, shown, play }: ChoiceProps) => (
       pick={(picked) => mutants.filter(({ id }) => id === picked).forEach(play)}
     />
     {shown?.isViolated === false && <p>{`--mutate found that this mutant ${shown.finding}.`}</p>}
+    {shown?.isBeyondEditor && (
+      <p>{`--mutate found that this mutant ${shown.finding}, which is too large to try here.`}</p>
+    )}
   </div>
 );
 
