@@ -191,7 +191,7 @@ const replica = rules.replica({
     const view = node.view + 1;
     if (view === parameters.views) return null;
     const vote = { view, prepared: node.prepared, by: self };
-    // accepted mutant b: progress needs this vote only in `two-views`, too large for `--mutate`
+    // A replica counts its own vote, since it sends that vote only to its peers.
     const next = { ...node, ...fresh, view, changes: add(empty, vote) };
     return become(next, to(peers, "ViewChange", { vote }));
   }),
