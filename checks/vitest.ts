@@ -20,7 +20,7 @@ declare module "vitest" {
    *
    * @category Matchers
    */
-  interface Matchers<T> {
+  interface Matchers<R extends void | Promise<void> = void | Promise<void>, T = unknown> {
     /**
      * Passes if every reachable state was visited, no property is violated, and the result is not
      * vacuous. For a world: if no run violates a property, and the result is not vacuous.

@@ -1,15 +1,14 @@
 #!/usr/bin/env node
 /** Entry point of the `strategos` executable: sets up signals, streams and process exit. */
-import * as nodeModule from "node:module";
+import { enableCompileCache } from "node:module";
 import { pruneCompileCaches } from "../base/host/cache-folders.ts";
 import { cacheFolder } from "../base/host/paths.ts";
 import { watchInterrupts } from "../io/process/interrupt.ts";
 import { exitWith, reportUnexpectedExits } from "../io/process/process-exit.ts";
 
 pruneCompileCaches();
-// The compile cache exists since Node 22.1, and ignores a folder that is not writable.
-const enableCompileCache: unknown = Reflect.get(nodeModule, "enableCompileCache");
-if (typeof enableCompileCache === "function") enableCompileCache(cacheFolder);
+// The compile cache ignores a folder that is not writable.
+enableCompileCache(cacheFolder);
 
 // The import is dynamic, since a static import would load before the compile cache is enabled.
 const { run } = await import("./run.ts");

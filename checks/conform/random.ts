@@ -62,7 +62,7 @@ const runAll = async <T>(
     // A third of the candidates of shrinking repeat one that has passed, so their hashes are kept.
     // A hash collision can only leave the failing run longer, since the failure is already known.
     const passed = new Set<number>();
-    const property = fc.asyncProperty(valueOf(steps), async (value) => {
+    const property = fc.property(valueOf(steps), async (value) => {
       // When time is up, skip the run, and return whatever ends fast-check soonest. False
       // ("failed") stops it from generating runs. Once it is shrinking a failure, true ("passed")
       // makes it reject all remaining candidates.
@@ -82,7 +82,13 @@ const runAll = async <T>(
         return false;
       }
     });
-    await fc.check(property, { ...parameters, seed, unbiased: true });
+    // Without its default plugins, fast-check does not throw if the property fails.
+    await fc.assert(property, {
+      ...parameters,
+      seed,
+      noDefaultPlugins: true,
+      plugins: [fc.unbiased()],
+    });
     if (thrown !== undefined) throw thrown;
   };
 

@@ -6,8 +6,8 @@ import { SparseTable } from "../../checks/base/memory/sparse-table.ts";
 const index = fc.oneof(fc.nat(40), fc.nat(100_000));
 const entries = fc.array(fc.tuple(fc.nat(40), index, fc.nat(2 ** 31 - 2)), { maxLength: 60 });
 
-it("a sparse table agrees with a Map, and an old reader sees only values that were set", () => {
-  fc.assert(
+it("a sparse table agrees with a Map, and an old reader sees only values that were set", async () => {
+  await fc.assert(
     fc.property(entries, entries, (early, late) => {
       const [table, expected] = [new SparseTable(), new Map<string, number>()];
       const add = (some: typeof early): void => {

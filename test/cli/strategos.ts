@@ -7,7 +7,6 @@ import { fileURLToPath } from "node:url";
 import { inject, onTestFailed, vi } from "vitest";
 import { orNull } from "../../checks/base/values.ts";
 import { run } from "../../checks/cli/run.ts";
-import { OPTIMISE_LATE } from "../support/node-flags.mjs";
 import { ended, start, type Ended } from "../support/processes.ts";
 
 export const root: string = fileURLToPath(new URL("../..", import.meta.url));
@@ -30,7 +29,7 @@ export const strategos = async (
   { cwd = root, isInterrupted = false, closeOutput, freeMemory, env }: Conditions = {},
 ): Promise<Ended> => {
   const listening = isInterrupted ? LISTENING : [];
-  const command = [...OPTIMISE_LATE, ...machineOf(freeMemory), ...listening, main, ...args];
+  const command = [...machineOf(freeMemory), ...listening, main, ...args];
   const child = start(process.execPath, command, {
     cwd,
     env: { ...process.env, ...env },

@@ -50,13 +50,13 @@ describe("random runs choose from exactly the enabled actions", () => {
 });
 
 describe("a random run", () => {
-  it("picks partitions and heals about as often as the actions of a node", () => {
+  it("picks partitions and heals about as often as the actions of a node", async () => {
     const model = keepers({ faults: { partition: 50 } });
     const { arbitraryOf, play } = randomActions(
       instanceOf(model, {}),
       synchronousImplementation(keepersAdapter()),
     );
-    const values = fc.sample(arbitraryOf(60), { numRuns: 100, seed: 1 });
+    const values = await fc.sample(arbitraryOf(60), { numRuns: 100, seed: 1 });
     const slots = values.flatMap((value) => play(value).effective.choices.map(([slot]) => slot));
     const times = [0, 1, 2].map((slot) => slots.filter((one) => one === slot).length);
     expect(Math.min(...times)).toBeGreaterThan(50);

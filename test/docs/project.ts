@@ -3,7 +3,6 @@ import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "
 import { delimiter, dirname, join } from "node:path";
 import { inject } from "vitest";
 import { root, temporaryFolder } from "../cli/strategos.ts";
-import { OPTIMISE_LATE } from "../support/node-flags.mjs";
 import { ended, start } from "../support/processes.ts";
 
 export interface Printed {
@@ -54,7 +53,7 @@ export class Project {
     const file = join(this.#programs, name);
     writeFileSync(
       file,
-      `#!/bin/sh\nexec "${process.execPath}" ${OPTIMISE_LATE.join(" ")} "${module}" "$@" ${options.join(" ")}\n`,
+      `#!/bin/sh\nexec "${process.execPath}" "${module}" "$@" ${options.join(" ")}\n`,
     );
     chmodSync(file, 0o755);
   }

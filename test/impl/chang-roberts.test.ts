@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import changRoberts, { Station } from "../../impl/elections/chang-roberts.ts";
 import { Cluster } from "./cluster.ts";
@@ -54,10 +54,10 @@ describe("a ring with arbitrary ids", () => {
     return { messages, leaders: ids.filter((_, at) => cluster.node(at).core.station.isElected) };
   };
 
-  it("elects the lowest initiator in at most n(n+1)/2 messages", () => {
+  it("elects the lowest initiator in at most n(n+1)/2 messages", async () => {
     const rings = fc.uniqueArray(fc.integer({ min: 1 }), { minLength: 1, maxLength: 8 });
-    fc.assert(
-      fc.property(rings, fc.func(fc.boolean()), fc.infiniteStream(fc.nat()), (ids, who, rolls) => {
+    await fc.assert(
+      fc.property(rings, fc.func(fc.boolean()), fc.iterator(fc.nat()), (ids, who, rolls) => {
         const initiates = ids.map((id) => who(id));
         const candidates = ids.filter((_, at) => initiates[at]);
         const prng = (): number => rolls.next().value as number;

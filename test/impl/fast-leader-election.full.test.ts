@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { conform } from "../../checks/index.ts";
 import adapter from "../../impl/adapters/elections/fast-leader-election.ts";
@@ -165,13 +165,13 @@ describe("an ensemble of any size", () => {
 
   const ends = fc.record({ epoch: fc.nat(2), zxid: fc.bigInt(0n, 2n) });
 
-  it("converges on one leader whose log is as new as a quorum's, after any schedule", () => {
+  it("converges on one leader whose log is as new as a quorum's, after any schedule", async () => {
     const sizes = fc.record({
       logs: fc.array(ends, { minLength: 1, maxLength: 7 }),
       observers: fc.nat(2),
       chaos: fc.array(fc.nat(), { maxLength: 60 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, ({ logs, observers, chaos }) => {
         const quorums = voting(logs.map(() => 1));
         const all = [...logs, ...Array.from({ length: observers }, () => log)];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   ATTACK as A,
@@ -153,8 +153,8 @@ describe("the OM(m) implementation with any number of lieutenants", () => {
     lies: fc.func(fc.constantFrom(A, R, null)),
   });
 
-  it("decides like the paper's recursive algorithm, for arbitrary traitors", () => {
-    fc.assert(
+  it("decides like the paper's recursive algorithm, for arbitrary traitors", async () => {
+    await fc.assert(
       fc.property(campaigns, ({ lieutenants, relays, order, traitors, lies }) => {
         const says = liars(Object.fromEntries(traitors.map((traitor) => [traitor, lies])));
         const everyone = Array.from({ length: lieutenants }, (_, at) => at + 1);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import reliableBroadcast, {
   type Content,
@@ -85,9 +85,9 @@ describe("correct sites", () => {
     order: fc.array(fc.nat(), { minLength: 1, maxLength: 50 }),
   });
 
-  it("all deliver the same value or none, and always the value of a correct source", () => {
+  it("all deliver the same value or none, and always the value of a correct source", async () => {
     const ends = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(run, (one) => {
         const values = new Set(deliveredIn(one));
         expect(values.size).toBe(1);

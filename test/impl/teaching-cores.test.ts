@@ -1,5 +1,5 @@
 /** The smaller protocols on a cluster, driven by nothing but their own timers and requests. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Core, Protocol, Types } from "../../impl/core.ts";
 import bully from "../../impl/elections/bully.ts";
@@ -113,11 +113,11 @@ it("the highest node of a bully election leads again after its restart", () => {
 it.each<[string, Protocol]>([
   ["bully", bully()],
   ["token-ring-election", tokenRingElection()],
-])("%s elects the highest surviving node under any crash schedule", (_, protocol) => {
+])("%s elects the highest surviving node under any crash schedule", async (_, protocol) => {
   const property = fc.property(
     fc.integer({ min: 2, max: 6 }),
     fc.nat(5),
-    fc.infiniteStream(fc.nat()),
+    fc.iterator(fc.nat()),
     (size, crashes, rolls) => {
       const [cluster, roll] = [new Cluster(protocol, { size }), () => rolls.next().value as number];
       const up = [...Array(size).keys()];
@@ -132,5 +132,5 @@ it.each<[string, Protocol]>([
       expect(resultsOf(cluster, { kind: "leader" }, up)).toEqual(up.map(() => up.at(-1)));
     },
   );
-  fc.assert(property, { seed: 1982, numRuns: runs({ usual: 40, nightly: 2000 }) });
+  await fc.assert(property, { seed: 1982, numRuns: runs({ usual: 40, nightly: 2000 }) });
 });

@@ -20,7 +20,7 @@ const pairs = fc.tuple(record, record, fc.subarray(names)).map(([one, other, sam
 });
 
 describe("a codec that shares fields", () => {
-  it("gives the values and bytes of the plain codec", () => {
+  it("gives the values and bytes of the plain codec", async () => {
     const sharing = sharingFields(plain);
     const agrees = ([one, other]: readonly [Fields, Fields]): void => {
       const decoded = sharing.decode(plain.encode(one)) as Fields;
@@ -28,7 +28,7 @@ describe("a codec that shares fields", () => {
       const mixed = { ...other, ...decoded };
       expect(sharing.encode(mixed)).toEqual(plain.encode(mixed));
     };
-    fc.assert(fc.property(pairs, agrees));
+    await fc.assert(fc.property(pairs, agrees));
   });
 
   it("shares a field between records, and nothing within one", () => {
@@ -48,7 +48,7 @@ describe("a codec that shares fields", () => {
 });
 
 describe("the numbers of a field", () => {
-  it("are equal exactly for records that agree on it", () => {
+  it("are equal exactly for records that agree on it", async () => {
     const numberOf = fieldNumbererOf(plain);
     const agrees = ([one, other]: readonly [Fields, Fields]): boolean =>
       names.every(
@@ -56,7 +56,7 @@ describe("the numbers of a field", () => {
           (numberOf(plain.encode(one), name) === numberOf(plain.encode(other), name)) ===
           equal(one[name], other[name]),
       );
-    fc.assert(fc.property(pairs, agrees));
+    await fc.assert(fc.property(pairs, agrees));
   });
 
   it("differ between members of a union whose bytes are equal", () => {

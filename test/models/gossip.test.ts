@@ -32,8 +32,8 @@ const areEqual = (one: Version, other: Version): boolean =>
   one.number === other.number && one.by === other.by;
 
 describe("merging gossip versions", () => {
-  it("is commutative and associative", () => {
-    fc.assert(
+  it("is commutative and associative", async () => {
+    await fc.assert(
       fc.property(
         versions,
         versions,
@@ -45,8 +45,8 @@ describe("merging gossip versions", () => {
     );
   });
 
-  it("is idempotent", () => {
-    fc.assert(
+  it("is idempotent", async () => {
+    await fc.assert(
       fc.property(versions, versions, (a, b) => areEqual(merge(merge(a, b), b), merge(a, b))),
     );
   });

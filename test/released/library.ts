@@ -1,7 +1,8 @@
 /** The package's entry points: their exported values and types, and the members of those types. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { API, type Checker, SymbolFlags, type Type } from "typescript/unstable/sync";
+import { createFileSystemLayer } from "typescript/fs";
+import { API, type Checker, SymbolFlags, type Type } from "typescript/sync";
 import { loadBuilt, loadCatalogue } from "./checkout.ts";
 import { type Fact, factsAbout } from "./surface.ts";
 
@@ -63,16 +64,18 @@ const implementationsIn = (root: string): readonly string[] =>
     .map((name) => name.replace(".d.ts", ""));
 
 const typeFacts = (root: string, entryPoints: readonly EntryPoint[]): readonly Fact[] => {
-  // The compiler reads this file through the callback, so nothing is written to the checkout.
+  // The compiler reads this file from memory, so nothing is written to the checkout.
   const configFile = join(root, "tsconfig.surface.json");
   const config = JSON.stringify({
     compilerOptions: { module: "nodenext", strict: true },
     files: entryPoints.map(({ types }) => types),
   });
-  const readFile = (file: string) => (file === configFile ? config : undefined);
-  const compiler = new API({ cwd: root, fs: { readFile } });
+  const fileSystem = createFileSystemLayer([[configFile, config]]);
+  const compiler = new API({ cwd: root });
   try {
-    const [project] = compiler.updateSnapshot({ openProjects: [configFile] }).getProjects();
+    const [project] = compiler
+      .createSnapshot({ openProjects: [configFile], fileSystem })
+      .getProjects();
     const { checker, program } = project!;
     return entryPoints.flatMap(({ specifier, types }) => {
       const module = checker.getSymbolAtLocation(program.getSourceFile(join(root, types))!)!;

@@ -11,11 +11,6 @@ import { strategos, write } from "../cli/strategos.ts";
 import { ended, start } from "../support/processes.ts";
 import { storedProject } from "./stored-project.ts";
 
-// The editor keeps its drafts in the browser's storage, which Node's types lack.
-declare global {
-  const localStorage: Record<"getItem" | "setItem" | "removeItem", (...words: string[]) => string>;
-}
-
 const cwd = storedProject("03b9b629");
 const run = (command: string, ...words: readonly string[]) =>
   strategos([...command.split(" "), ...words], { cwd });

@@ -26,8 +26,8 @@ const withMaps = (value: unknown): object =>
   );
 
 describe("a value in ITF", () => {
-  it("round-trips for every kind of schema, and follows the grammar", () => {
-    fc.assert(
+  it("round-trips for every kind of schema, and follows the grammar", async () => {
+    await fc.assert(
       fc.property(arbitraryOf(rich, nodes), (value) => {
         const itf = JSON.parse(JSON.stringify(itfOf(rich, toJson(value))));
         expect(expressionFaults(itf)).toEqual([]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Step } from "../../checks/results/report.ts";
 import { headingOf } from "../../checks/reports/trace/swimlane/lanes.ts";
@@ -108,9 +108,9 @@ describe("a swimlane diagram", () => {
 
   it("marks the traitors among many nodes", () => {
     const nodes = many(8, "node");
-    expect(headingOf({ nodes, gap: 2, start: 0 }, ["node2"], 80).at(-1)).toBe(
-      " │ T │ │ │ │ │ │  T marks a traitor",
-    );
+    expect(
+      headingOf({ nodes, gap: 2, start: 0, textWidth: 60, isBelow: false }, ["node2"], 80).at(-1),
+    ).toBe(" │ T │ │ │ │ │ │  T marks a traitor");
   });
 
   it("has no lanes for idle nodes", () => {
@@ -187,7 +187,7 @@ describe("a swimlane diagram", () => {
     ]);
   });
 
-  it("never exceeds the line width, nor does the summary below it", () => {
+  it("never exceeds the line width, nor does the summary below it", async () => {
     const nodes = fc
       .integer({ min: 1, max: 30 })
       .chain((count) =>
@@ -200,7 +200,7 @@ describe("a swimlane diagram", () => {
       width: fc.integer({ min: 60, max: 100 }),
       picks: fc.array(PICK),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ({ nodes, width, picks }) => {
         const steps = picks.map(({ action, at, from, note }) =>
           step(action, nodes[at % nodes.length]!, {

@@ -139,7 +139,7 @@ describe("a random graph of eight vertices", () => {
 
   it("has the same counterexample as a naive BFS", async () => {
     await fc.assert(
-      fc.asyncProperty(drawings, async (edges) => {
+      fc.property(drawings, async (edges) => {
         const report = await check(graph(edges, { properties: { dry: avoids("h") } }));
         const path = pathTo(edges, "h");
         expect(stepsOf(report)).toEqual(path && path.map((to) => `walker request Go ${to}`));

@@ -1,13 +1,9 @@
 // A loader hook that lets Node import the project's TypeScript natively. In Vitest's module system
 // every use of an import is a property access, and searches take a third longer.
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { register } from "node:module";
+import { registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
-import { isMainThread } from "node:worker_threads";
 import { transformSync } from "rolldown/utils";
-
-// Node runs loader hooks in a separate thread, where it imports this file again.
-if (isMainThread) register(import.meta.url);
 
 /** Source maps go to files: inline, they would dominate the text that V8 hashes to list scripts. */
 const MAPS = new URL("../../node_modules/.cache/source-maps/", import.meta.url);
@@ -19,15 +15,15 @@ const ROOT = new URL("../../", import.meta.url).href;
  * The project's own imports name their files exactly. Node's search would add a third to the time
  * that loading them takes.
  *
- * @type {import("node:module").ResolveHook}
+ * @type {import("node:module").ResolveHookSync}
  */
-export const resolve = (specifier, context, nextResolve) =>
+const resolve = (specifier, context, nextResolve) =>
   context.parentURL?.startsWith(ROOT) && /^\.\.?\/.*\.ts$/.test(specifier)
     ? { url: new URL(specifier, context.parentURL).href, shortCircuit: true }
     : nextResolve(specifier, context);
 
-/** @type {import("node:module").LoadHook} */
-export const load = async (url, context, nextLoad) => {
+/** @type {import("node:module").LoadHookSync} */
+const load = (url, context, nextLoad) => {
   if (!url.endsWith(".ts")) return nextLoad(url, context);
   const path = fileURLToPath(url);
   const { code, map } = transformSync(path, readFileSync(path, "utf8"), { sourcemap: true });
@@ -41,3 +37,5 @@ export const load = async (url, context, nextLoad) => {
   const source = `${code}\n//# sourceMappingURL=${file.href}`;
   return { format: "module", source, shortCircuit: true };
 };
+
+registerHooks({ resolve, load });

@@ -201,17 +201,15 @@ const HOST_WORDS = new RegExp(
 
 /** Finds uses of clocks, randomness and `process`, which would make a search nondeterministic. */
 export function findHostAccess(files: readonly Code[]): string[] {
-  return (
-    files
-      .filter(({ path }) => /^(?:models|checks|impl)\//.test(path) && !HOST.test(path))
-      // This file hides the clock and `Math.random` from protocol code, so it must name them.
-      .filter(({ path }) => path !== "checks/model/determinism.ts")
-      .flatMap((file) =>
-        [...file.code.matchAll(HOST_WORDS)].map(({ 0: word, index }) =>
-          at(file, index, `uses ${word.replace(/\s*[.(]$/, "")}`),
-        ),
-      )
-  );
+  return files
+    .filter(({ path }) => /^(?:models|checks|impl)\//.test(path) && !HOST.test(path))
+    // This file hides the clock and `Math.random` from protocol code, so it must name them.
+    .filter(({ path }) => path !== "checks/model/determinism.ts")
+    .flatMap((file) =>
+      [...file.code.matchAll(HOST_WORDS)].map(({ 0: word, index }) =>
+        at(file, index, `uses ${word.replace(/\s*[.(]$/, "")}`),
+      ),
+    );
 }
 
 /** Reports each import cycle once, at the import that closes it. Type-only imports count too. */

@@ -1,14 +1,14 @@
 /** Renders Markdown as GitHub does, so that one text is right in both places. */
 import Slugger from "github-slugger";
 import hljs from "highlight.js";
-import MarkdownIt from "markdown-it";
+import createMarkdownIt, { type MarkdownIt } from "markdown-it";
 
 /** Anything else in angle brackets is text, such as `<MODEL>` or `Set<T>`. */
 const NOT_HTML = /<(?!!--|\/?(?:a|b|br|code|details|em|i|img|kbd|p|strong|sub|summary|sup)[\s/>])/g;
 
 /** @param highlights whether code is coloured, which takes most of the time. */
 export function createMarkdown(highlights: boolean): MarkdownIt {
-  const markdown = new MarkdownIt({ html: true, linkify: true });
+  const markdown = createMarkdownIt({ html: true, linkify: true });
   // Otherwise `README.md` and `commit.py` would be hosts.
   markdown.linkify.set({ fuzzyLink: false });
   const { escapeHtml } = markdown.utils;

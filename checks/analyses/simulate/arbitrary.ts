@@ -69,11 +69,11 @@ export interface ScheduleChoice extends Pick<CheckOptions, "scenario" | "bug" | 
  * @example
  * ```ts
  * import { scheduleArbitrary } from "strategos";
- * import fc from "fast-check";
+ * import * as fc from "fast-check";
  * import commit from "strategos/models/two-phase-commit";
  *
  * const schedules = scheduleArbitrary(commit, "nobody-crashes");
- * fc.assert(fc.property(schedules, ({ violated }) => violated.length === 0));
+ * await fc.assert(fc.property(schedules, ({ violated }) => violated.length === 0));
  * ```
  * @category Random runs
  */
@@ -121,11 +121,11 @@ class Schedules extends fc.Arbitrary<Schedule> {
     return value instanceof LazySchedule;
   }
 
-  override shrink(value: Schedule): fc.Stream<fc.Value<Schedule>> {
-    if (!(value instanceof LazySchedule)) return fc.Stream.nil();
-    return fc
-      .stream(shrinkCandidates(this.#walker, value.walked, this.#stopWhen))
-      .map((shorter) => this.#valueOf(shorter));
+  override shrink(value: Schedule): IteratorObject<fc.Value<Schedule>> {
+    if (!(value instanceof LazySchedule)) return Iterator.from([]);
+    return Iterator.from(shrinkCandidates(this.#walker, value.walked, this.#stopWhen)).map(
+      (shorter) => this.#valueOf(shorter),
+    );
   }
 
   readonly #stopWhen: StopWhen = (moment) => {

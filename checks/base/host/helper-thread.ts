@@ -4,7 +4,7 @@
  */
 import type { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
-import { type TransferListItem, Worker, type WorkerOptions } from "node:worker_threads";
+import { type Transferable, Worker, type WorkerOptions } from "node:worker_threads";
 import { builtFile, moduleFile } from "./paths.ts";
 
 /** Starts a thread on a module of this package, such as `checks/jobs/search-thread`. */
@@ -28,7 +28,7 @@ export const startWorker = (module: string, options: WorkerOptions): Worker => {
 export const startThread = <Data, Next = undefined>(
   main: (data: Data, load: ReturnType<typeof createRequire>, next: Next) => unknown,
   workerData: Data,
-  { transferList = [], next }: { transferList?: TransferListItem[]; next?: Next } = {},
+  { transferList = [], next }: { transferList?: Transferable[]; next?: Next } = {},
 ): Worker => {
   // The text of `main` may call `__name`, a helper that some compilers insert to keep the names of
   // functions. So the thread needs a definition of it.

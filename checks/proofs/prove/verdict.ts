@@ -50,22 +50,18 @@ export const ledgerOfProof = (
     ...claims.flatMap(({ name, kind }) => obligationsOfProof(name, kind)),
     ...blind.map(obligationOfBlindProperty),
   ];
-  return (
-    Ledger.open(obligations)
-      .record(["proof"], (obligation) => {
-        const status = (isPropertyObligation(obligation) ? statuses : premises).get(
-          obligation.name,
-        );
-        return { answer: ANSWERS[status ?? "unknown"] };
-      })
-      // An unmet witness or premise needs no cross-check, since it cannot lead to a pass.
-      .confirm({
-        technique: "proof",
-        answer: "no-run",
-        covers: ({ requires }) => requires === "run",
-      })
-      .confirm(...(crossCheck ? [crossCheck] : []))
-  );
+  return Ledger.open(obligations)
+    .record(["proof"], (obligation) => {
+      const status = (isPropertyObligation(obligation) ? statuses : premises).get(obligation.name);
+      return { answer: ANSWERS[status ?? "unknown"] };
+    })
+    // An unmet witness or premise needs no cross-check, since it cannot lead to a pass.
+    .confirm({
+      technique: "proof",
+      answer: "no-run",
+      covers: ({ requires }) => requires === "run",
+    })
+    .confirm(...(crossCheck ? [crossCheck] : []));
 };
 
 /**

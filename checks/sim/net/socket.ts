@@ -20,7 +20,7 @@ import { type Address, connectError, NO_PORT, nodeError, hostNotFoundError } fro
 import { connect } from "./handshake.ts";
 import { subclass } from "./subclass.ts";
 
-export type SocketOptions = net.SocketConstructorOpts & {
+export type SocketOptions = Omit<net.SocketConstructorOpts, "handle"> & {
   readonly onread?: net.OnReadOpts;
   readonly handle?: Endpoint;
   readonly keepAlive?: boolean;
@@ -178,7 +178,9 @@ export class Socket extends net.Socket {
     return this;
   }
 
-  override setKeepAlive(isEnabled = false, delay = 0): this {
+  override setKeepAlive(enable: boolean | net.SetKeepAliveOptions = false, initialDelay = 0): this {
+    const { enable: isEnabled = false, initialDelay: delay = 0 } =
+      typeof enable === "object" && enable !== null ? enable : { enable, initialDelay };
     const state = this[STATE];
     const roundedDelay = Math.max(0, Math.floor(delay / 1000) * 1000);
     state.keepAlive = isEnabled ? roundedDelay || state.keepAlive || KEEP_ALIVE : 0;

@@ -42,7 +42,7 @@ export class Connection {
     this.#handshake = handshake;
     this.#listener = listener;
     socket.setNoDelay(true);
-    socket.on("data", (chunk) => this.#read(chunk));
+    socket.on("data", (chunk: Buffer) => this.#read(chunk));
     socket.on("error", (error) => this.close(error.message));
     socket.on("end", () => this.close("the other side closed the connection"));
     socket.on("close", () => {

@@ -76,7 +76,7 @@ const drawings = fc.record(
 describe("a random graph of eight vertices", () => {
   it("has the same counts as a naive BFS", async () => {
     await fc.assert(
-      fc.asyncProperty(drawings, async (edges) => {
+      fc.property(drawings, async (edges) => {
         expect(await searchCounts(graph(edges))).toEqual(counted(edges));
       }),
       { numRuns: 100 },

@@ -7,22 +7,13 @@ import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { catalogue } from "../../../models/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { avoids, counter, graph, mail } from "../../support/toys.ts";
+import { shrunk } from "../../support/shrunk.ts";
 
 const named = (name: string): Model => catalogue.find((one) => one.name === name)!;
 const twoPhase = named("two-phase-commit");
 
-/** Returns the first schedule that fails a predicate, after shrinking. */
-const shrunk = (
-  schedules: fc.Arbitrary<Schedule>,
-  holds: (schedule: Schedule) => boolean,
-): Schedule => {
-  const property = fc.property(schedules, holds);
-  const { counterexample } = fc.check(property, { seed: 1, numRuns: 1_000 });
-  return counterexample![0];
-};
-
 describe("random schedules", () => {
-  it("work in a fast-check property", () => {
+  it("work in a fast-check property", async () => {
     const lengths = fc.property(scheduleArbitrary(twoPhase), (schedule) => {
       expect(schedule.trace).toMatchObject({ length: schedule.length, minimal: false });
       expect(schedule.path.split(".").length).toBe(schedule.length + 1);
@@ -33,34 +24,37 @@ describe("random schedules", () => {
         if (node !== null) expect(schedule.states[at + 1]![node]).toEqual(state);
       expect({ ...follow(twoPhase, schedule.path).trace, why: null }).toEqual(schedule.trace);
     });
-    fc.assert(lengths, { seed: 1, numRuns: 50 });
+    await fc.assert(lengths, { seed: 1, numRuns: 50 });
   });
 
-  it("are equal for equal seeds", () => {
-    const paths = (seed: number): readonly string[] =>
-      fc.sample(scheduleArbitrary(twoPhase), { seed, numRuns: 20 }).map(({ path }) => path);
-    expect(paths(5)).toEqual(paths(5));
-    expect(paths(6)).not.toEqual(paths(5));
+  it("are equal for equal seeds", async () => {
+    const paths = async (seed: number) =>
+      (await fc.sample(scheduleArbitrary(twoPhase), { seed, numRuns: 20 })).map(({ path }) => path);
+    expect(await paths(5)).toEqual(await paths(5));
+    expect(await paths(6)).not.toEqual(await paths(5));
   });
 
-  it("shrink to the shortest schedule that contains a delivery", () => {
+  it("shrink to the shortest schedule that contains a delivery", async () => {
     const delivers = ({ trace }: Schedule) =>
       trace.steps.some(({ action }) => action === "deliver");
-    const smallest = shrunk(scheduleArbitrary(twoPhase), (schedule) => !delivers(schedule));
+    const smallest = await shrunk(scheduleArbitrary(twoPhase), (schedule) => !delivers(schedule));
     expect([smallest.length, smallest.wrongs, smallest.trace.steps.at(-1)!.action]).toEqual([
       2,
       0,
       "deliver",
     ]);
     const letters = mail([[1, 2], [3]]);
-    const first = shrunk(scheduleArbitrary(letters), (schedule) => !delivers(schedule));
+    const first = await shrunk(scheduleArbitrary(letters), (schedule) => !delivers(schedule));
     expect(first.path).toBe("0.0");
   });
 
-  it("shrink to a schedule without faults, if that still fails", () => {
+  it("shrink to a schedule without faults, if that still fails", async () => {
     const bug = "decides-by-majority";
     const schedules = scheduleArbitrary(twoPhase, { bug });
-    const smallest = shrunk(schedules, ({ violated }) => !violated.includes("validity-commit"));
+    const smallest = await shrunk(
+      schedules,
+      ({ violated }) => !violated.includes("validity-commit"),
+    );
     expect([smallest.length, smallest.wrongs]).toEqual([7, 0]);
     const trace = {
       model: twoPhase.name,
@@ -73,26 +67,32 @@ describe("random schedules", () => {
     expect(replay(twoPhase, trace).outcome).toBe("violates");
   });
 
-  it("end with the first violation, and name the violated property", () => {
+  it("end with the first violation, and name the violated property", async () => {
     const model = graph(
       { a: ["b"], b: ["c"] },
       { properties: { no: avoids("b"), never: avoids("b") } },
     );
-    const all = fc.sample(scheduleArbitrary(model), { seed: 1, numRuns: 100 });
+    const all = await fc.sample(scheduleArbitrary(model), { seed: 1, numRuns: 100 });
     const kinds = new Set(all.map(({ length, violated }) => `${length} ${violated.join()}`));
     expect([...kinds]).toEqual(["1 no,never"]);
   });
 
-  it("print their path and steps when a property fails", () => {
-    const smallest = shrunk(scheduleArbitrary(counter({ add: 3 })), ({ length }) => length < 2);
+  it("print their path and steps when a property fails", async () => {
+    const smallest = await shrunk(
+      scheduleArbitrary(counter({ add: 3 })),
+      ({ length }) => length < 2,
+    );
     expect(fc.stringify(smallest)).toBe("schedule 0.0.0: counter request Add; counter request Add");
   });
 
-  it("come from the named scenario, or by default from the first", () => {
+  it("come from the named scenario, or by default from the first", async () => {
     const lengthOf = (schedule: Schedule) => Object.keys(schedule.trace.initial).length;
     const scenario = Object.keys(twoPhase.scenarios)[1]!;
-    const [byName] = fc.sample(scheduleArbitrary(twoPhase, scenario), { seed: 1, numRuns: 1 });
-    const [byChoice] = fc.sample(scheduleArbitrary(twoPhase, { scenario }), {
+    const [byName] = await fc.sample(scheduleArbitrary(twoPhase, scenario), {
+      seed: 1,
+      numRuns: 1,
+    });
+    const [byChoice] = await fc.sample(scheduleArbitrary(twoPhase, { scenario }), {
       seed: 1,
       numRuns: 1,
     });
@@ -118,10 +118,10 @@ describe("random schedules in synchronous rounds", () => {
   const generals = named("oral-messages");
   const scenario = "three-generals-one-traitor";
 
-  it("count lies, and shrink to the minimal number that still fails", () => {
+  it("count lies, and shrink to the minimal number that still fails", async () => {
     const all = scheduleArbitrary(generals, scenario);
-    expect(shrunk(all, ({ length }) => length < 2).wrongs).toBe(0);
-    const liar = shrunk(all, ({ wrongs }) => wrongs === 0);
+    expect((await shrunk(all, ({ length }) => length < 2)).wrongs).toBe(0);
+    const liar = await shrunk(all, ({ wrongs }) => wrongs === 0);
     expect(liar.wrongs).toBe(1);
     expect(liar.trace.lies).toBe(1);
     expect(follow(generals, liar.path, { scenario }).trace).toMatchObject({ lies: 1 });

@@ -1,7 +1,7 @@
 /**
  * Tests liveness checking on random schedules, and that unchecked properties are always reported.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   check,
@@ -158,8 +158,10 @@ describe("a schedule from scheduleArbitrary", () => {
     [reaches(2), LINE, { violated: [], notChecked: [] }],
     [reaches(3), CYCLE, { violated: [], notChecked: ["live"] }],
     [atQuiescence(seen, isIn(3)), CYCLE, { violated: [], notChecked: ["live"] }],
-  ])("lists the violated and the unchecked properties: %#", (live, edges, expected) => {
-    expect(fc.sample(scheduleArbitrary(walker(live, edges)), 1)).toMatchObject([expected]);
+  ])("lists the violated and the unchecked properties: %#", async (live, edges, expected) => {
+    expect(await fc.sample(scheduleArbitrary(walker(live, edges)), { numRuns: 1 })).toMatchObject([
+      expected,
+    ]);
   });
 });
 
@@ -197,7 +199,7 @@ describe("a liveness property in synchronous rounds", () => {
 
   it("is refuted by simulate, follow and the Vitest matchers", async () => {
     expect(await simulated(model)).toMatchObject({ verdict: "violated", notChecked: [] });
-    const [schedule] = fc.sample(scheduleArbitrary(model), 1);
+    const [schedule] = await fc.sample(scheduleArbitrary(model), { numRuns: 1 });
     expect(schedule).toMatchObject({ violated: ["live"] });
     expect(follow(model, schedule!.path).outcome).toBe("violates");
     await expect(expect(model).toHold()).rejects.toThrow("it violates live");

@@ -137,8 +137,11 @@ describe("a random schedule", () => {
 
 describe("rare events", () => {
   /** Returns the depths at which an action first occurs, over 1,000 random schedules. */
-  const placesOf = (model: ReturnType<typeof counter>, what: RegExp): ReadonlySet<number> => {
-    const schedules = fc.sample(scheduleArbitrary(model), { seed: 1, numRuns: 1_000 });
+  const placesOf = async (
+    model: ReturnType<typeof counter>,
+    what: RegExp,
+  ): Promise<ReadonlySet<number>> => {
+    const schedules = await fc.sample(scheduleArbitrary(model), { seed: 1, numRuns: 1_000 });
     const found = schedules.map(({ trace }) =>
       trace.steps.findIndex(({ action }) => what.test(action)),
     );
@@ -146,15 +149,15 @@ describe("rare events", () => {
   };
   const upTo = (last: number) => Array.from({ length: last + 1 }, (_, at) => at);
 
-  it("a crash that is always enabled occurs at every depth", () => {
+  it("a crash that is always enabled occurs at every depth", async () => {
     // Two counters count to nine: a crash may come before any of the 18 steps, or after the last.
-    const found = placesOf(counter({ nodes: 2, add: 9, faults: { crash: 1 } }), /crash/);
+    const found = await placesOf(counter({ nodes: 2, add: 9, faults: { crash: 1 } }), /crash/);
     expect([...found].toSorted((a, b) => a - b)).toEqual(upTo(18));
   });
 
-  it("a timer that expires once occurs at every depth", () => {
+  it("a timer that expires once occurs at every depth", async () => {
     const model = counter({ nodes: 2, tick: 9, add: 9, limits: { Tick: 1 } });
-    const found = placesOf(model, /timer/);
+    const found = await placesOf(model, /timer/);
     expect([...found].toSorted((a, b) => a - b).slice(-18)).toEqual(upTo(17));
   });
 });

@@ -9,6 +9,7 @@ import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.t
 import { isSameGlobalState } from "../../../checks/semantics/interpreter/world.ts";
 import { endOf } from "../../../checks/semantics/traces/replay.ts";
 import lease from "../../reports/lease.ts";
+import { shrunk } from "../../support/shrunk.ts";
 
 const properties = ["exclusive"];
 
@@ -34,17 +35,16 @@ it("names whole units as an assumption only if it finds nothing", async () => {
   expect([failing.verdict, failing.assumptions]).toEqual(["violated", undefined]);
 });
 
-it("shrinks a schedule to one elapse that is long enough", () => {
+it("shrinks a schedule to one elapse that is long enough", async () => {
   const schedules = scheduleArbitrary(lease, { scenario: "broken", parameters: { ttl: 20 } });
-  const isBrief = fc.property(
+  const schedule = await shrunk(
     schedules,
     ({ trace }) => trace.steps.reduce((sum, { duration = 0 }) => sum + duration, 0) < 15,
   );
-  const [schedule] = fc.check(isBrief, { seed: 1 }).counterexample!;
   expect(fc.stringify(schedule)).toMatch(/: client\d request Want; elapse 20$/);
 });
 
-it("reaches the same state in any order of steps that respects their causes", () => {
+it("reaches the same state in any order of steps that respects their causes", async () => {
   const choice = { scenario: "everything" };
   const instance = instanceOf(lease, choice);
   const interpreter = new Interpreter(instance, false);
@@ -62,5 +62,5 @@ it("reaches the same state in any order of steps that respects their causes", ()
     const [one, other] = [endOf(interpreter, trace), endOf(interpreter, { ...trace, steps })];
     expect(isSameGlobalState(instance, one.world, other.world)).toBe(true);
   });
-  fc.assert(commutes, { seed: 1, numRuns: 100 });
+  await fc.assert(commutes, { seed: 1, numRuns: 100 });
 });

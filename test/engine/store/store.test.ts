@@ -63,8 +63,8 @@ const layouts = [1, 2, 3, 5].map((words) =>
 );
 
 describe("the state store", () => {
-  test("agrees with a Map of strings on insertion order and parents", () => {
-    fc.assert(
+  test("agrees with a Map of strings on insertion order and parents", async () => {
+    await fc.assert(
       fc.property(batches, fc.constantFrom(...layouts), (arrivals, layout) => {
         const [store, expected] = [new Store(layout), new Reference()];
         arrivals.forEach((batch, at) => {
@@ -77,9 +77,9 @@ describe("the state store", () => {
     );
   });
 
-  test("agrees with a Map of strings after any number of repackings", () => {
+  test("agrees with a Map of strings after any number of repackings", async () => {
     const changes = fc.array(fc.tuple(rows, fc.constantFrom(...layouts)), { maxLength: 10 });
-    fc.assert(
+    await fc.assert(
       fc.property(changes, (arrivals) => {
         const [store, expected] = [new Store(layouts[0]!), new Reference()];
         for (const [batch, layout] of arrivals) {
@@ -156,8 +156,8 @@ describe("the state store", () => {
     ).toBe(6);
   });
 
-  test("unpacks single columns consistently with whole states", () => {
-    fc.assert(
+  test("unpacks single columns consistently with whole states", async () => {
+    await fc.assert(
       fc.property(rows, fc.constantFrom(...layouts), (batch, layout) => {
         const store = new Store(layout);
         insert(
@@ -175,8 +175,8 @@ describe("the state store", () => {
 describe("delta-encoded parent pointers", () => {
   const steps = fc.array(fc.oneof(fc.nat(3), fc.nat(300), fc.nat(2 ** 20)), { maxLength: 300 });
 
-  test("are stored exactly, however large their deltas are", () => {
-    fc.assert(
+  test("are stored exactly, however large their deltas are", async () => {
+    await fc.assert(
       fc.property(steps, (far) => {
         const parents = new Parents();
         const expected = far.map((_, row) => far.slice(0, row).reduce((a, b) => a + b, -1));
@@ -191,8 +191,8 @@ describe("delta-encoded parent pointers", () => {
 });
 
 describe("states with colliding hashes", () => {
-  test("are distinguished by their contents, even if all hashes are equal", () => {
-    fc.assert(
+  test("are distinguished by their contents, even if all hashes are equal", async () => {
+    await fc.assert(
       fc.property(rows, fc.integer(), fc.constantFrom(...layouts), (batch, same, layout) => {
         // Few enough states to avoid a rehash, which would replace the forced hash with the real
         // one.

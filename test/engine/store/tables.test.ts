@@ -10,9 +10,9 @@ import { PairMap } from "../../../checks/base/memory/pair-map.ts";
 describe("a hash map keyed by integer pairs", () => {
   const keys = fc.oneof(fc.nat(5), fc.nat(1_000), fc.nat(2 ** 31 - 2));
 
-  test("agrees with a Map of strings while it grows", () => {
+  test("agrees with a Map of strings while it grows", async () => {
     const writes = fc.array(fc.tuple(keys, keys, fc.nat()), { maxLength: 300 });
-    fc.assert(
+    await fc.assert(
       fc.property(writes, fc.array(fc.tuple(keys, keys)), (written, queried) => {
         const [pairs, expected] = [new PairMap(new Int32Array(6)), new Map<string, number>()];
         for (const [first, second, value] of written) {
@@ -37,12 +37,12 @@ describe("a hash map keyed by integer pairs", () => {
   });
 });
 
-test("an intern table of lists numbers them in order of arrival, and returns them", () => {
+test("an intern table of lists numbers them in order of arrival, and returns them", async () => {
   const lists = fc.oneof(
     fc.array(fc.nat(1), { maxLength: 4 }),
     fc.array(fc.integer(), { maxLength: 40 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(lists, { maxLength: 200, size: "max" }), (arrivals) => {
       const table = new ListInterner();
       const ids = arrivals.map((list) => table.intern(list));
@@ -63,8 +63,8 @@ describe("an intern table of byte strings", () => {
     fc.uint8Array({ minLength: 500, maxLength: 2_000 }),
   );
 
-  test("interns byte strings in order of arrival, and returns them", () => {
-    fc.assert(
+  test("interns byte strings in order of arrival, and returns them", async () => {
+    await fc.assert(
       fc.property(fc.array(strings, { maxLength: 200 }), (arrivals) => {
         const [table, expected] = [new ByteTable(), new Map<string, number>()];
         for (const bytes of arrivals) {
@@ -123,8 +123,8 @@ describe("the bit layout of a packed state", () => {
   const bitsOf = ({ shift, mask }: Layout, column: number): bigint =>
     BigInt(mask[column]!) << BigInt(shift[column]!);
 
-  test("fits every id of a column, plus one spare value", () => {
-    fc.assert(
+  test("fits every id of a column, plus one spare value", async () => {
+    await fc.assert(
       fc.property(layouts, ({ sizes, layout }) => {
         sizes.forEach((size, column) => expect(size).toBeLessThanOrEqual(layout.mask[column]!));
       }),
@@ -139,8 +139,8 @@ describe("the bit layout of a packed state", () => {
     expect(narrow.filter(({ size, masks }) => masks.some((mask) => mask < size))).toEqual([]);
   });
 
-  test("keeps each column within one word, without overlaps", () => {
-    fc.assert(
+  test("keeps each column within one word, without overlaps", async () => {
+    await fc.assert(
       fc.property(layouts, ({ sizes, layout, leastWords: minWords }) => {
         const used = Array.from({ length: layout.words }, () => 0n);
         for (const column of sizes.keys()) {
@@ -154,11 +154,11 @@ describe("the bit layout of a packed state", () => {
     );
   });
 
-  test("unpacks every column that was packed", () => {
+  test("unpacks every column that was packed", async () => {
     const rows = layouts.chain(({ sizes, layout }) =>
       fc.tuple(fc.constant(layout), fc.tuple(...sizes.map((size) => fc.nat(size - 1)))),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(rows, ([layout, columns]) => {
         const { words, word, shift, mask } = layout;
         const row = new Int32Array(words);
@@ -170,8 +170,8 @@ describe("the bit layout of a packed state", () => {
     );
   });
 
-  test("gives an overflowing column at least 50% headroom", () => {
-    fc.assert(
+  test("gives an overflowing column at least 50% headroom", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 2 ** 20 }), (size) => {
         const { mask } = layoutFor([size, 1, 1], [true, false, false]);
         expect(mask[0]).toBeGreaterThanOrEqual(1.5 * size);

@@ -19,7 +19,7 @@ describe("the search for a valid order", () => {
   it.each(KINDS)("agrees with brute force on random histories: %s", async (object) => {
     const verdicts = { yes: 0, no: 0, unknown: 0, vacuous: 0 };
     await fc.assert(
-      fc.asyncProperty(historyOf(object, { most: 7, clients: 3 }), async (operations) => {
+      fc.property(historyOf(object, { most: 7, clients: 3 }), async (operations) => {
         for (const [guarantee, expected] of [
           ["linearizable", isLinearizable],
           ["sequential", isSequential],
@@ -43,7 +43,7 @@ describe("the search for a valid order", () => {
       const verdicts = { yes: 0, no: 0, unknown: 0, vacuous: 0 };
       const step = stepOfKeys(INITIAL[object], STEPS[object]);
       await fc.assert(
-        fc.asyncProperty(historyOf(object, { most: 7, clients: 3 }), async (all) => {
+        fc.property(historyOf(object, { most: 7, clients: 3 }), async (all) => {
           const operations = onTwoKeys(all);
           for (const [guarantee, expected] of [
             ["linearizable", isLinearizable],

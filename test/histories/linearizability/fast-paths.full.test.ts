@@ -14,9 +14,9 @@ import { holdsByDefinition } from "./sessions.ts";
 import { simulated, withEqualValues } from "./simulated.ts";
 
 describe("a register history with distinct written values", () => {
-  it("gets the same verdict from the zone test as from brute force", () => {
+  it("gets the same verdict from the zone test as from brute force", async () => {
     const verdicts = { true: 0, false: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(historyOf("register", { most: 8, clients: 4, isDistinct: true }), (all) => {
         const operations = onlyReadsAndWrites(all);
         const isOrdered = isRegisterLinearizable(operations, 0);
@@ -30,9 +30,9 @@ describe("a register history with distinct written values", () => {
 });
 
 describe("a queue history with distinct enqueued values", () => {
-  it("gets the same verdict from the fast path as from brute force", () => {
+  it("gets the same verdict from the fast path as from brute force", async () => {
     const verdicts = { true: 0, false: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(historyOf("queue", { most: 8, clients: 4, isDistinct: true }), (all) => {
         const isOrdered = isQueueLinearizable(all);
         verdicts[`${isOrdered!}`]++;
@@ -99,7 +99,7 @@ describe("a session guarantee", () => {
     async (guarantee) => {
       const verdicts = { yes: 0, no: 0, unknown: 0, vacuous: 0 };
       await fc.assert(
-        fc.asyncProperty(
+        fc.property(
           historyOf("register", { most: 8, clients: 3, isDistinct: true }),
           async (all) => {
             const operations = inStore(onlyReadsAndWrites(all));

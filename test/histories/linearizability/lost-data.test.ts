@@ -14,10 +14,10 @@ const pending = (one: Operation): Operation => ({ ...one, answer: undefined, end
 describe("the sweep for lost data", () => {
   it.each(["register", "store", "multi-register"] as const)(
     "reports only calls that no others of a %s can make linearizable",
-    (object) => {
+    async (object) => {
       const spec = specOf(object, "linearizable");
       let overwritten = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(historyOf(object, { most: 7, clients: 3 }), fc.nat(2), (given, shift) => {
           // A coarse clock makes events simultaneous.
           const coarse = given.map((one) => ({

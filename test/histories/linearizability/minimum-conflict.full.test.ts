@@ -32,7 +32,7 @@ const conflictsOf = (given: Operations, spec: HistorySpec): readonly Operations[
 const expectFewest = async (histories: fc.Arbitrary<Operations>, spec: HistorySpec) => {
   let [found, ofSeveral] = [0, 0];
   await fc.assert(
-    fc.asyncProperty(histories, async (all) => {
+    fc.property(histories, async (all) => {
       const { conflict, isFewest } = await checkHistory(all, spec);
       if (conflict === null) return;
       found++;

@@ -27,7 +27,7 @@ it.each(ORDERS)("the reason for a refusal is checked: %s", async (guarantee) => 
     (guarantee === "sequential" ? isSequential : isLinearizable)(some, null, step);
   let decisive = 0;
   await fc.assert(
-    fc.asyncProperty(historyOf("register", { most: 5, clients: 3 }), async (given) => {
+    fc.property(historyOf("register", { most: 5, clients: 3 }), async (given) => {
       const all = given.map(withReasons);
       const { conflict } = await checkHistory(all, {
         object: "register",

@@ -101,9 +101,9 @@ describe.each(KINDS)("a subset of a %s history", (object) => {
   });
 });
 
-it("finds the appends of all substrings of a read, regardless of earlier reads", () => {
+it("finds the appends of all substrings of a read, regardless of earlier reads", async () => {
   const texts = fc.array(fc.stringMatching(/^[ab]{1,3}$/), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, texts, (appended, parts) => {
       const appends = inTurn(
         appended.map((value) => [{ do: "append", value }]),

@@ -6,7 +6,6 @@ import { jetstreamManager, type JetStreamManager } from "@nats-io/jetstream";
 import { connect, type NatsConnection } from "@nats-io/transport-node";
 import { test } from "vitest";
 import { main, temporaryFolder, write } from "../../cli/strategos.ts";
-import { OPTIMISE_LATE } from "../../support/node-flags.mjs";
 import { ended, start, TEST_TIMEOUT_MS, type Ended } from "../../support/processes.ts";
 
 export const until = async (holds: () => unknown): Promise<void> => {
@@ -57,7 +56,7 @@ export class Farm {
 
   strategos(args: readonly string[], place: Place = {}): Running {
     const { program = [main] } = place;
-    return this.#start(process.execPath, [...OPTIMISE_LATE, ...program, ...args], place);
+    return this.#start(process.execPath, [...program, ...args], place);
   }
 
   coordinator(args: readonly string[], settings = "", place: Place = {}): Running {

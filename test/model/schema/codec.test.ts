@@ -21,24 +21,24 @@ const read = (schema: S.Schema.AnyNoContext): Shape => shapeOf(schema, {});
 describe("canonical bytes", () => {
   const codec = codecOf(rich, nodes);
 
-  test("decode to the value that was encoded", () => {
-    fc.assert(
+  test("decode to the value that was encoded", async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         expect(isDeepStrictEqual(codec.decode(codec.encode(value)), value)).toBe(true);
       }),
     );
   });
 
-  test("do not depend on the order of fields and set members", () => {
-    fc.assert(
+  test("do not depend on the order of fields and set members", async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         expect(encoded(rich, reversed(value))).toBe(encoded(rich, value));
       }),
     );
   });
 
-  test("decode to the canonical form, with sorted fields and members", () => {
-    fc.assert(
+  test("decode to the canonical form, with sorted fields and members", async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         const bytes = codec.encode(value).slice();
         const canonical = codec.decode(bytes);
@@ -65,7 +65,7 @@ describe("canonical bytes", () => {
     expect([...canonical.a.keys()]).toEqual(["acceptor1", "acceptor2"]);
   });
 
-  test("differ for values that differ", () => {
+  test("differ for values that differ", async () => {
     const few = read(
       S.Struct({
         a: S.optional(int(0, 1)),
@@ -77,7 +77,7 @@ describe("canonical bytes", () => {
     const two = fc.tuple(arbitraryOf(few, nodes), arbitraryOf(few, nodes));
     // Node 24.16's `isDeepStrictEqual` throws for sets that hold both `null` and objects.
     const textOf = (value: unknown) => inspect(value, { sorted: true, depth: null });
-    fc.assert(
+    await fc.assert(
       fc.property(two, ([one, other]) => {
         expect(encoded(few, one) === encoded(few, other)).toBe(textOf(one) === textOf(other));
       }),
@@ -85,7 +85,7 @@ describe("canonical bytes", () => {
     );
   });
 
-  test("distinguish adversarial strings, including lone surrogates", () => {
+  test("distinguish adversarial strings, including lone surrogates", async () => {
     const shape = read(S.Array(S.String));
     const texts = fc.array(
       fc.string({
@@ -93,7 +93,7 @@ describe("canonical bytes", () => {
       }),
     );
     const { encode, decode } = codecOf(shape, nodes);
-    fc.assert(
+    await fc.assert(
       fc.property(texts, texts, (one, other) => {
         expect(decode(encode(one))).toEqual(one);
         expect(encoded(shape, one) === encoded(shape, other)).toBe(isDeepStrictEqual(one, other));
@@ -109,13 +109,13 @@ describe("canonical bytes", () => {
     expect(JSON.stringify(decode(encode(value)))).toBe('{"__proto__":1,"constructor":2}');
   });
 
-  test("represent integers exactly and preserve their order", () => {
+  test("represent integers exactly and preserve their order", async () => {
     const whole = fc.oneof(
       fc.integer({ min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER }),
       fc.constantFrom(0, -1, 1, 2 ** 32, -(2 ** 32), 2 ** 53 - 1, 2 ** 53 - 2, 1 - 2 ** 53),
     );
     const ranges = fc.tuple(whole, whole, whole, whole).map((all) => all.toSorted((a, b) => a - b));
-    fc.assert(
+    await fc.assert(
       fc.property(ranges, ([min = 0, a = 0, b = 0, max = 0]) => {
         const shape: Shape = { kind: "int", min, max };
         expect(codecOf(shape, nodes).decode(bytesOf(shape, a))).toBe(a);
@@ -175,7 +175,7 @@ describe("canonical bytes", () => {
     expect(encode([]).length).toBe(1);
   });
 
-  test("exist exactly for the values that pass validation", () => {
+  test("exist exactly for the values that pass validation", async () => {
     const anything = fc.oneof(
       fc.anything({ withSet: true, withMap: true, withSparseArray: true, withDate: true }),
       values.chain((value) =>
@@ -188,7 +188,7 @@ describe("canonical bytes", () => {
           ),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(anything, (value) => {
         const refused = thrownBy(() => codec.encode(value)).startsWith("OutsideSchema: ");
         expect(refused).toBe(schemaErrorOf(rich, nodes, value) !== null);
@@ -198,9 +198,9 @@ describe("canonical bytes", () => {
   });
 });
 
-test("byte strings are compared lexicographically", () => {
+test("byte strings are compared lexicographically", async () => {
   const bytes = fc.uint8Array();
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bytes, (a, b) => {
       expect(Math.sign(compareBytes(a, b))).toBe(Buffer.compare(a, b));
     }),

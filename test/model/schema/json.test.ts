@@ -13,8 +13,8 @@ import { thrownBy, nodes, reversed, rich } from "./rich.ts";
 const values = arbitraryOf(rich, nodes);
 
 describe("JSON", () => {
-  test("decodes to the value that was encoded, after a round trip through text too", () => {
-    fc.assert(
+  test("decodes to the value that was encoded, after a round trip through text too", async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         const text = JSON.stringify(toJson(value));
         const json: Json = JSON.parse(text);
@@ -23,8 +23,8 @@ describe("JSON", () => {
     );
   });
 
-  test("does not depend on the order of fields and set members", () => {
-    fc.assert(
+  test("does not depend on the order of fields and set members", async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         expect(isDeepStrictEqual(toJson(reversed(value)), toJson(value))).toBe(true);
       }),

@@ -32,7 +32,7 @@ test("values are printed in a compact, readable form", () => {
   for (const [value, text] of cases) expect(print(value)).toBe(text);
 });
 
-test("control, bidirectional and invisible characters are escaped", () => {
+test("control, bidirectional and invisible characters are escaped", async () => {
   expect(print("\u001b[2J")).toBe('"\\u001b[2J"');
   expect(print("a\u009bm\u202eb\u200b\u2028\ud800")).toBe(
     '"a\\u{9b}m\\u{202e}b\\u{200b}\\u{2028}\\ud800"',
@@ -40,18 +40,18 @@ test("control, bidirectional and invisible characters are escaped", () => {
   const units = fc.string({
     unit: fc.integer({ min: 0, max: 0xffff }).map((unit) => String.fromCharCode(unit)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(units, (text) => {
       expect(print({ [text]: text })).not.toMatch(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u);
     }),
   );
 });
 
-test("different strings are printed differently", () => {
+test("different strings are printed differently", async () => {
   const texts = fc.string({
     unit: fc.constantFrom("a", "\\", "u", "{", "9", "b", "}", "\u009b", '"'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, texts, (one, other) => {
       expect(quote(one) === quote(other)).toBe(one === other);
     }),

@@ -18,8 +18,8 @@ const along =
   (id: string): string =>
     to[from.indexOf(id)] ?? `${id} is not a node`;
 
-test("a permutation of node ids followed by its inverse is the identity", () => {
-  fc.assert(
+test("a permutation of node ids followed by its inverse is the identity", async () => {
+  await fc.assert(
     fc.property(values, permutations, (value, permuted) => {
       const there = rename(value, along(nodes, permuted));
       expect(isDeepStrictEqual(rename(there, along(permuted, nodes)), value)).toBe(true);
@@ -27,9 +27,9 @@ test("a permutation of node ids followed by its inverse is the identity", () => 
   );
 });
 
-test("renaming reaches every node id: new names in the same order encode identically", () => {
+test("renaming reaches every node id: new names in the same order encode identically", async () => {
   const others = ["first", "second", "third"];
-  fc.assert(
+  await fc.assert(
     fc.property(values, (value) => {
       const renamed = rename(value, along(nodes, others));
       expect(encoded(rich, renamed, others)).toBe(encoded(rich, value, nodes));
@@ -37,8 +37,8 @@ test("renaming reaches every node id: new names in the same order encode identic
   );
 });
 
-test("a permutation of node ids keeps a value inside its schema", () => {
-  fc.assert(
+test("a permutation of node ids keeps a value inside its schema", async () => {
+  await fc.assert(
     fc.property(values, permutations, (value, permuted) => {
       expect(encoded(rich, rename(value, along(nodes, permuted)), permuted)).toBe(
         encoded(rich, value, nodes),
@@ -47,9 +47,9 @@ test("a permutation of node ids keeps a value inside its schema", () => {
   );
 });
 
-test("permuting the bytes of a value gives the bytes of the renamed value", () => {
+test("permuting the bytes of a value gives the bytes of the renamed value", async () => {
   const codec = codecOf(rich, nodes);
-  fc.assert(
+  await fc.assert(
     fc.property(values, permutations, (value, permuted) => {
       const expected = codec.encode(rename(value, along(nodes, permuted))).slice();
       const to = permuted.map((id) => nodes.indexOf(id));
@@ -58,7 +58,7 @@ test("permuting the bytes of a value gives the bytes of the renamed value", () =
   );
 });
 
-test("a renamed value has the same outline, with the mentions renamed", () => {
+test("a renamed value has the same outline, with the mentions renamed", async () => {
   const summaryOf = (value: unknown, ids: readonly string[]) => {
     const { hash, mentions, pairs } = valueOutlineOf(rich, value, () => 0);
     const named = mentions.map(({ id, place }) => `${ids.indexOf(id)} ${place}`);
@@ -71,7 +71,7 @@ test("a renamed value has the same outline, with the mentions renamed", () => {
     return [hash, named.toSorted(), paired.toSorted()];
   };
   const { encode, decode } = codecOf(rich, nodes);
-  fc.assert(
+  await fc.assert(
     fc.property(values, permutations, (value, permuted) => {
       const renamed = decode(encode(rename(value, along(nodes, permuted))));
       expect(summaryOf(renamed, permuted)).toEqual(summaryOf(decode(encode(value)), nodes));

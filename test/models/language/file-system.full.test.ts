@@ -39,7 +39,7 @@ const run = (real: Fs, call: Call): void => {
 
 it("allows all that a power loss leaves in the simulator, and hides write-backs from reads", async () => {
   let outcomes = 0;
-  const covers = fc.asyncProperty(programs(6), async (some) => {
+  const covers = fc.property(programs(6), async (some) => {
     const calls = some.filter(([name]) => name !== "mark");
     const node = calls.reduce(called, fs.initial(FILES));
     const { all, finished } = await recover(
@@ -65,7 +65,7 @@ it("allows all that a power loss leaves in the simulator, and hides write-backs 
 it.each(["crash", "powerLoss"] as const)(
   "has exactly the reference's states after a %s, however the calls are divided into rules",
   async (fault) => {
-    const agrees = fc.asyncProperty(programs(7), fc.nat(7), async (calls, cut) => {
+    const agrees = fc.property(programs(7), fc.nat(7), async (calls, cut) => {
       const expected = referenceStates(FILES, calls, fault);
       for (const rules of [[calls], [calls.slice(0, cut), calls.slice(cut)]])
         expect(await crashStatesOf(FILES, rules, fault)).toEqual(expected);

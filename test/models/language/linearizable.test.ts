@@ -96,13 +96,13 @@ const movesOf = <Call, Answer>(call: fc.Arbitrary<Call>, answer: fc.Arbitrary<An
   );
 
 /** Asserts that `linearizable` agrees with brute force on every prefix of random histories. */
-const expectAgreesWithBruteForce = <State, Call, Answer>(
+const expectAgreesWithBruteForce = async <State, Call, Answer>(
   object: SharedObject<State, Call, Answer>,
   history: Linearizable<State, Call, Answer>,
   [call, answer]: readonly [fc.Arbitrary<Call>, fc.Arbitrary<Answer>],
-): void => {
+): Promise<void> => {
   const ends = { explained: 0, unexplained: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(movesOf(call, answer), (moves) => {
       const { actual, expected } = play(object, history, moves);
       expect(actual).toEqual(expected);
@@ -114,7 +114,7 @@ const expectAgreesWithBruteForce = <State, Call, Answer>(
 };
 
 describe("the linearizability property", () => {
-  it("agrees with a brute-force linearizability check on register histories", () => {
+  it("agrees with a brute-force linearizability check on register histories", async () => {
     const object = register<number>(0);
     const call = fc.oneof(
       fc.constant({ do: "read" } as const),
@@ -122,10 +122,13 @@ describe("the linearizability property", () => {
       fc.record({ do: fc.constant("compare-and-set" as const), from: value, to: value }),
     );
     const answer = fc.oneof(value, fc.boolean(), fc.constant(null));
-    expectAgreesWithBruteForce(object, linearizable(object, registerOf(S.Int)), [call, answer]);
+    await expectAgreesWithBruteForce(object, linearizable(object, registerOf(S.Int)), [
+      call,
+      answer,
+    ]);
   });
 
-  it("agrees with a brute-force linearizability check on queue histories", () => {
+  it("agrees with a brute-force linearizability check on queue histories", async () => {
     const object = queue<number>();
     const schemas = {
       state: S.Array(S.Int),
@@ -139,17 +142,20 @@ describe("the linearizability property", () => {
       fc.constant({ do: "dequeue" } as const),
       fc.record({ do: fc.constant("enqueue" as const), value }),
     );
-    expectAgreesWithBruteForce(object, linearizable(object, schemas), [call, fc.option(value)]);
+    await expectAgreesWithBruteForce(object, linearizable(object, schemas), [
+      call,
+      fc.option(value),
+    ]);
   });
 
-  it("agrees with a brute-force linearizability check on histories of a blocking lock", () => {
+  it("agrees with a brute-force linearizability check on histories of a blocking lock", async () => {
     const schemas = {
       state: S.Boolean,
       call: S.Struct({ do: S.Literal("acquire", "release") }),
       answer: S.Null,
     };
     const call = fc.record({ do: fc.constantFrom("acquire" as const, "release" as const) });
-    expectAgreesWithBruteForce(lock, linearizable(lock, schemas), [call, fc.constant(null)]);
+    await expectAgreesWithBruteForce(lock, linearizable(lock, schemas), [call, fc.constant(null)]);
   });
 
   it("agrees with the checker of histories, in which a given-up write succeeds or is absent", async () => {
@@ -160,7 +166,7 @@ describe("the linearizability property", () => {
       fc.record({ do: fc.constant("write" as const), value }),
     );
     const verdicts = new Set<boolean>();
-    const agrees = fc.asyncProperty(movesOf(call, value), async (moves) => {
+    const agrees = fc.property(movesOf(call, value), async (moves) => {
       const { actual, operations } = play(object, history, moves);
       // The checker of histories ignores what a write returns.
       fc.pre(

@@ -1,5 +1,5 @@
 /** Tests `oneOf` together with the other parts of the language, and with each analysis. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { check, conform, prove, replay, scheduleArbitrary } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
@@ -162,8 +162,8 @@ describe("a choice", () => {
     expect(report.property).toBe("ships");
   });
 
-  it("is drawn by scheduleArbitrary", () => {
-    const schedules = fc.sample(scheduleArbitrary(checkout), { numRuns: 30, seed: 1 });
+  it("is drawn by scheduleArbitrary", async () => {
+    const schedules = await fc.sample(scheduleArbitrary(checkout), { numRuns: 30, seed: 1 });
     const outcomes = schedules.flatMap(({ trace }) =>
       trace.steps.flatMap(({ outcome }) => outcome ?? []),
     );

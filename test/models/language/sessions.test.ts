@@ -27,7 +27,7 @@ const operations = fc.array(
   { maxLength: 6 },
 );
 
-it.each(guarantees)("%s: no %s is followed by an older %s", (guarantee, first, second) => {
+it.each(guarantees)("%s: no %s is followed by an older %s", async (guarantee, first, second) => {
   const { initial, read, wrote } = session(guarantee, S.Int);
   const holds = (all: readonly Operation[]): boolean =>
     all.every((one, at) =>
@@ -41,7 +41,7 @@ it.each(guarantees)("%s: no %s is followed by an older %s", (guarantee, first, s
             other.version >= one.version,
         ),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(operations, (all) => {
       const end = all.reduce(
         (history, { client, does, version }) =>

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { range } from "../../../checks/base/collections.ts";
 import { Differences } from "../../../checks/proofs/prove/all-rounds/rounds/differences.ts";
@@ -7,9 +7,9 @@ const NAMES = ["", "x", "y"] as const;
 const LIMIT = 4;
 const name = fc.constantFrom(...NAMES);
 
-it("implies the same bounds as the enumeration of all solutions", () => {
+it("implies the same bounds as the enumeration of all solutions", async () => {
   const constraints = fc.array(fc.tuple(name, name, fc.integer({ min: -3, max: 3 })));
-  fc.assert(
+  await fc.assert(
     fc.property(constraints, (list) => {
       const known = new Differences();
       for (const variable of ["x", "y"]) {

@@ -50,24 +50,24 @@ const mayLeave = (network: NetworkKind, inbox: readonly number[]): readonly numb
     envelopesOf(() => network),
   ).map((at) => inbox[at]!);
 
-test("a bag network holds the multiset of sent messages, in canonical order", () => {
-  fc.assert(
+test("a bag network holds the multiset of sent messages, in canonical order", async () => {
+  await fc.assert(
     fc.property(arrivals, (sent) => {
       expect(filled("bag", sent)).toEqual(sent.toSorted(compare));
     }),
   );
 });
 
-test("a set network holds the set of sent messages, in canonical order", () => {
-  fc.assert(
+test("a set network holds the set of sent messages, in canonical order", async () => {
+  await fc.assert(
     fc.property(arrivals, (sent) => {
       expect(filled("set", sent)).toEqual([...new Set(sent)].toSorted(compare));
     }),
   );
 });
 
-test("FIFO is one queue for each sender, in the order of senders", () => {
-  fc.assert(
+test("FIFO is one queue for each sender, in the order of senders", async () => {
+  await fc.assert(
     fc.property(arrivals, (sent) => {
       const queues = [0, 1, 2].flatMap((from) => sent.filter((one) => sender(one) === from));
       expect(filled("fifo", sent)).toEqual(queues);
@@ -75,8 +75,8 @@ test("FIFO is one queue for each sender, in the order of senders", () => {
   );
 });
 
-test("arrival orders that no receiver can distinguish give equal inboxes", () => {
-  fc.assert(
+test("arrival orders that no receiver can distinguish give equal inboxes", async () => {
+  await fc.assert(
     fc.property(
       arrivals.chain((sent) => fc.tuple(fc.constant(sent), shuffled(sent))),
       ([sent, other]) => {
@@ -89,8 +89,8 @@ test("arrival orders that no receiver can distinguish give equal inboxes", () =>
 const shuffled = (sent: readonly number[]) =>
   fc.shuffledSubarray([...sent], { minLength: sent.length });
 
-test("a bag or set network makes each distinct message deliverable once", () => {
-  fc.assert(
+test("a bag or set network makes each distinct message deliverable once", async () => {
+  await fc.assert(
     fc.property(fc.constantFrom<NetworkKind>("bag", "set"), arrivals, (network, sent) => {
       const different = [...new Set(sent)].toSorted(compare);
       expect(mayLeave(network, filled(network, sent))).toEqual(different);
@@ -98,8 +98,8 @@ test("a bag or set network makes each distinct message deliverable once", () => 
   );
 });
 
-test("a FIFO network makes only the oldest message of each sender deliverable", () => {
-  fc.assert(
+test("a FIFO network makes only the oldest message of each sender deliverable", async () => {
+  await fc.assert(
     fc.property(arrivals, (sent) => {
       const heads = [0, 1, 2].flatMap((from) => sent.find((one) => sender(one) === from) ?? []);
       expect(mayLeave("fifo", filled("fifo", sent))).toEqual(heads);
@@ -107,8 +107,8 @@ test("a FIFO network makes only the oldest message of each sender deliverable", 
   );
 });
 
-test("a latest network keeps the newest message per sender and tag, in canonical order", () => {
-  fc.assert(
+test("a latest network keeps the newest message per sender and tag, in canonical order", async () => {
+  await fc.assert(
     fc.property(arrivals, (sent) => {
       const register = (one: number): string => `${sender(one)} ${one % 4}`;
       const newest = new Map(sent.map((one) => [register(one), one]));
@@ -119,11 +119,11 @@ test("a latest network keeps the newest message per sender and tag, in canonical
   );
 });
 
-test("with mixed networks, a sender's FIFO queue comes after its unordered messages", () => {
+test("with mixed networks, a sender's FIFO queue comes after its unordered messages", async () => {
   const kindOf = (envelope: number): NetworkKind =>
     (["bag", "set", "fifo", "latest"] as const)[envelope % 4]!;
   const envelopes = envelopesOf(kindOf);
-  fc.assert(
+  await fc.assert(
     fc.property(arrivals, (sent) => {
       const inbox = filledBy(envelopes, sent);
       const expected = [0, 1, 2].flatMap((from) => {
@@ -143,8 +143,8 @@ test("with mixed networks, a sender's FIFO queue comes after its unordered messa
   );
 });
 
-test("delivery removes one copy, except in a set network", () => {
-  fc.assert(
+test("delivery removes one copy, except in a set network", async () => {
+  await fc.assert(
     fc.property(plain, arrivals, fc.nat(), (network, sent, choice) => {
       const envelopes = envelopesOf(() => network);
       const inbox = filled(network, sent);
@@ -166,8 +166,8 @@ test("delivery removes one copy, except in a set network", () => {
   );
 });
 
-test("a drop removes a message, even from a set", () => {
-  fc.assert(
+test("a drop removes a message, even from a set", async () => {
+  await fc.assert(
     fc.property(nets, arrivals, fc.nat(), (network, sent, choice) => {
       const inbox = filled(network, sent);
       if (inbox.length === 0) return;
@@ -177,8 +177,8 @@ test("a drop removes a message, even from a set", () => {
   );
 });
 
-test("inboxes are never mutated", () => {
-  fc.assert(
+test("inboxes are never mutated", async () => {
+  await fc.assert(
     fc.property(nets, arrivals, fc.nat(11), (network, sent, envelope) => {
       const envelopes = envelopesOf(() => network);
       const inbox = Object.freeze(filled(network, sent));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../../support/tiers.ts";
 import { type Fs, IS_LINUX, onBoth, outcomes, treeOf } from "./both.ts";
@@ -71,7 +71,7 @@ const name = fc.constantFrom(...Object.keys(CALLS), "mkdir", "mkdir", "open", "r
 
 test.runIf(IS_LINUX)("random calls have the same results as on the real disk", async () => {
   const sequence = fc.array(fc.tuple(name, step), { maxLength: 40, size: "max" });
-  const agree = fc.asyncProperty(sequence, async (steps) => {
+  const agree = fc.property(sequence, async (steps) => {
     const { real, simulated } = await onBoth(async (fs, root) => {
       const open = [fs.openSync(`${root}/c`, "w+")];
       const attempts = steps.map(([name, { file, ...step }]) => () => {

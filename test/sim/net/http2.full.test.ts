@@ -183,7 +183,9 @@ const SCRIPTS: Record<string, Script> = {
     },
   ),
   "a connection that ends": async ({ http2, net, serve }) => {
-    const server = http2.createServer().on("stream", (stream) => stream.respond());
+    const server = http2
+      .createServer()
+      .on("stream", (stream: Http2.ServerHttp2Stream) => stream.respond());
     const socket = net.connect(await serve(server), HOST);
     const session = http2.connect("http://a", { createConnection: () => socket });
     const start = onResponse(() => socket.destroy());

@@ -50,7 +50,8 @@ const ending = (socket: Socket) =>
 
 const received = async (machine: Machine, send: (socket: Socket) => unknown): Promise<Buffer> => {
   const chunks: Buffer[] = [];
-  const read = (dial: () => Socket) => ending(dial().on("data", (data) => chunks.push(data)));
+  const read = (dial: () => Socket) =>
+    ending(dial().on("data", (data: Buffer) => chunks.push(data)));
   await connected(machine, send, read, `${machine.folder}/socket`);
   return Buffer.concat(chunks);
 };

@@ -55,7 +55,7 @@ export const startCluster = async (root: string, name: string): Promise<System> 
 
 /** HTTP/1.1 needs a connection for each client. */
 const overHttp = ({ hostname, port }: URL): Connection => {
-  const agent = new Agent({ keepAlive: true, noDelay: true });
+  const agent = new Agent({ keepAlive: true });
   return {
     put: (key, value) =>
       new Promise((resolve) => {

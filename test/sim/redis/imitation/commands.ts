@@ -1,5 +1,5 @@
 /** Random Redis commands over a few keys, so that they often meet, and often with the wrong type. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 type Words = fc.Arbitrary<string>;
 

@@ -1,5 +1,5 @@
 /** Compares the simulated Redis with `redis-server`, which `.ci/run` installs. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { runs } from "../../../support/tiers.ts";
 import { dataCommands } from "./commands.ts";
@@ -34,7 +34,7 @@ describe("the simulated Redis answers as redis-server does", () => {
   );
 
   it.each(["2", "3"])("on random commands in version %s of the protocol", (version) =>
-    fc.assert(fc.asyncProperty(randomConversations(dataCommands, version), expectSame), {
+    fc.assert(fc.property(randomConversations(dataCommands, version), expectSame), {
       numRuns: runs({ usual: 4, nightly: 300 }),
       seed: Number(version),
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { runs } from "../../../support/tiers.ts";
 import { dataCommands, oneOf } from "../imitation/commands.ts";
@@ -85,7 +85,7 @@ describe("Redis in a world answers as a plain server does", () => {
   ] as const;
 
   it.each(RANDOM)("on random %s commands in version %s", (_, version, commands) =>
-    fc.assert(fc.asyncProperty(randomConversations(commands, version), expectSame), {
+    fc.assert(fc.property(randomConversations(commands, version), expectSame), {
       numRuns: runs({ usual: 3, nightly: 300 }),
       seed: Number(version),
       endOnFailure: true,
