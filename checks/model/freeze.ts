@@ -24,7 +24,7 @@ const THROWING_METHOD = { value: throwOnMutation };
 /**
  * Makes the mutating methods of a Set or Map throw, since `Object.freeze` does not protect their
  * contents. The methods are defined one by one, which is more than twice as fast as a single
- * `Object.defineProperties`.
+ * `Object.defineProperties`. In a model's code, `getOrInsert` calls `set` (`by-value.ts`).
  */
 const overrideMutators = (collection: object, insertMethod: "add" | "set"): void => {
   Object.defineProperty(collection, insertMethod, THROWING_METHOD);

@@ -60,9 +60,11 @@ export function add<T>(set: ReadonlySet<T>, element: T): ReadonlySet<T> {
     refuse("a set and an element", "add(set, element)");
   if (arguments.length > 2) expectNoMore([...arguments].slice(2), "add(add(set, one), other)");
   if (OpaqueVotesId in set) return (set[OpaqueVotesId] as OpaqueVotes).add(element) as typeof set;
-  for (const member of set) if (isEqual(member, element)) return set;
+  // An iterator, such as `set.values().filter(...)`, can be read only once.
+  const members: ReadonlySet<T> = set instanceof Set ? set : new Set(set);
+  for (const member of members) if (isEqual(member, element)) return members;
   const copy = new Set<T>();
-  for (const member of set instanceof Set ? set : new Set(set)) nativeAdd.call(copy, member);
+  for (const member of members) nativeAdd.call(copy, member);
   nativeAdd.call(copy, element);
   return copy;
 }
@@ -199,7 +201,11 @@ const isEqual = (a: unknown, b: unknown): boolean => {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   const kind = kindOf(a);
-  if (kind !== kindOf(b)) return false;
+  if (kind !== kindOf(b)) {
+    if (kind === "record") expectVisibleContents(a);
+    else if (kindOf(b) === "record") expectVisibleContents(b);
+    return false;
+  }
   if (kind === "collection") {
     const [these, those] = [[...(a as Iterable<unknown>)], [...(b as Iterable<unknown>)]];
     // Decoded collections are sorted, so equal ones usually match in one pass.
@@ -208,10 +214,30 @@ const isEqual = (a: unknown, b: unknown): boolean => {
   }
   if (kind === "list") return areEqualLists(a as readonly unknown[], b as readonly unknown[]);
   const [left, right] = [a as Fields, b as Fields];
+  let hasFields = false;
   // A field whose value is undefined equals an absent field.
-  for (const name in left) if (!isEqual(left[name], right[name])) return false;
+  for (const name in left) {
+    if (!isEqual(left[name], right[name])) return false;
+    hasFields = true;
+  }
   for (const name in right) if (right[name] !== undefined && !(name in left)) return false;
+  if (!hasFields) {
+    expectVisibleContents(left);
+    expectVisibleContents(right);
+  }
   return true;
+};
+
+/** Refuses an iterator, a date and the like. They have no fields, and so would all seem equal. */
+const expectVisibleContents = (value: object): void => {
+  if (Object.getPrototypeOf(value) === Object.prototype) return;
+  const tag = Object.prototype.toString.call(value);
+  if (tag === "[object Object]" || ArrayBuffer.isView(value)) return;
+  if ("next" in value) refuse("plain data to compare, and no iterator", "[...iterator]");
+  refuse(
+    `plain data to compare, and no ${tag.slice("[object ".length, -1)}`,
+    "it as a number, a text, a list or a record",
+  );
 };
 
 const areEqualLists = (a: readonly unknown[], b: readonly unknown[]): boolean =>

@@ -293,7 +293,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "sets-compare-by-identity",
     class: "unsound verdict",
-    file: "checks/model/determinism.ts",
+    file: "checks/model/by-value.ts",
     find: "sets.has = methods.setHas;",
     replace: "",
     tests: language,
@@ -301,7 +301,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "maps-compare-by-identity",
     class: "unsound verdict",
-    file: "checks/model/determinism.ts",
+    file: "checks/model/by-value.ts",
     find: "maps.get = methods.mapGet;",
     replace: "",
     tests: language,

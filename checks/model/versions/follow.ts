@@ -95,6 +95,7 @@ const invoke = (callee: AnyFunction, receiver: unknown, values: unknown[]): unkn
 /** Whether the instances of a class have code that runs without a call, such as a getter. */
 const hasImplicitCalls = ({ prototype }: { readonly prototype: object }): boolean =>
   Symbol.iterator in prototype ||
+  Symbol.dispose in prototype ||
   Object.values(Object.getOwnPropertyDescriptors(prototype)).some((field) => !("value" in field));
 
 const construct = (callee: AnyFunction, ...values: unknown[]): unknown => {

@@ -80,6 +80,8 @@ describe("a search with normalised versions", () => {
       (a, b) => distance(a, b) >= 0 && (a === b || a + 1 <= b) && -b <= -a,
     ],
     ["collections", (a, b) => add(new Set([a]), b).has(a) && put(new Map(), { a }, b).has({ a })],
+    ["a union", (a, b) => new Set([a]).union(new Set([b])).isSupersetOf(new Set([a]))],
+    ["an iterator", (a, b) => [a].values().every((version) => version <= b)],
     ["deep equality", (a, b) => equal([{ a }], [{ a: b }]) === [a].includes(b)],
     [
       "patterns",
@@ -139,6 +141,9 @@ describe("a search with normalised versions", () => {
     ["a list of numbers", (a) => ![FAR].includes(a)],
     ["a set of records", (a) => new Set([{ a }, { a: FAR }]).size === 2],
     ["deep equality with a number", (a) => !equal({ a }, { a: FAR })],
+    ["a subset", (a) => !new Set([a]).isSubsetOf(new Set([FAR]))],
+    ["groups", (a) => Map.groupBy([a, FAR], (version) => version).size === 2],
+    ["the truth of an iterator's callback", (a) => [a].values().some((version) => version - FAR)],
     ["a table", (a) => !TABLE[a]],
     [
       "a pattern",

@@ -14,6 +14,7 @@ const OUTER = `
   const remember = (list, item) => list.push(item);
   const helpers = { isUp, tick, get next() { return count++; }, map: () => seen };
   const table = new Map([["a", tick]]);
+  const counts = new Map();
   const bound = isUp.bind(null);
   const iterator = seen.values();
   const coverage = { path: "model.js", statementMap: {}, s: { 0: 0 } };
@@ -46,6 +47,8 @@ it.each([
   "(nodes) => { [seen[0]] = nodes; }",
   "() => { { let count = 0; } count++; }",
   "(node) => console.log(node)",
+  "(node) => counts.getOrInsert(node, counts.size)",
+  "(node) => counts.getOrInsertComputed(node, () => counts.size)",
 ])("%s has a side effect", (text) => expect(effectsOf(text)).toBe("found"));
 
 it.each([
@@ -58,6 +61,9 @@ it.each([
   "(nodes) => nodes.forEach(seen.push, seen)",
   "(key) => seen[key]()",
   "() => [...iterator]",
+  "(nodes) => { let count = 0; return nodes.values().map(() => count++).some(Boolean); }",
+  "(nodes) => { let count = 0; return Iterator.from(nodes).map(() => count++).some(Boolean); }",
+  "() => Temporal.Now.instant()",
   "(node) => bound(node)",
   "(node) => eval(node)",
   "() => undeclared()",

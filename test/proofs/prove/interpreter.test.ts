@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { executeSymbolically } from "../../../checks/proofs/prove/symbolic/evaluator.ts";
 import { giveUp } from "../../../checks/proofs/prove/symbolic/opaque.ts";
 import { Sources } from "../../../checks/model/functions/syntax/sources.ts";
+import { functionOf } from "../../model/functions/compiled.ts";
 
 interface Input {
   readonly items: readonly number[];
@@ -40,6 +41,14 @@ describe("the interpreter", () => {
       ({ name }) => Object.entries({ z: 1, ...tools, [name]: 2, z2: 3 }).map(([key]) => key),
     ],
     ["sets", ({ items }) => [...new Set(items)].toSorted((left, right) => left - right)],
+    [
+      "the algebra of sets",
+      ({ items }) => {
+        const [set, other] = [new Set(items), new Set([2, 5])];
+        const shared = set.intersection(other).add(7);
+        return [set.union(other), shared, set.difference(other), set.isDisjointFrom(other)];
+      },
+    ],
     [
       "patterns of text",
       ({ name }) => [DIGIT.test(name), name.replace(DIGITS, "x"), /^(a)/g.exec(name)?.[1]],
@@ -95,5 +104,19 @@ describe("the interpreter", () => {
   ])("stops at hidden state: %s", (reason, callee) => {
     expect(() => interpret(callee, INPUTS[1]!)).toThrow(reason);
     expect([log, tools.offset]).toEqual([[], 2]);
+  });
+
+  it.each([
+    ["outlives the call", "() => counts.getOrInsert(1, 0)"],
+    ["using", "() => { let n = 0; { using it = { [Symbol.dispose]: () => n++ }; } return n; }"],
+    [
+      "using",
+      "() => { let n = 0; for (using it of [{ [Symbol.dispose]: () => n++ }]); return n; }",
+    ],
+    ["source cannot be read", "({ items }) => items.values().some(Boolean)"],
+    ["source cannot be read", "() => Temporal.Now.instant()"],
+  ])("stops with %s at %s", (reason, text) => {
+    const callee = functionOf(text, "const counts = new Map()");
+    expect(() => interpret(callee, INPUTS[1]!)).toThrow(reason);
   });
 });

@@ -10,7 +10,7 @@ import { findSideEffects } from "./side-effects.ts";
 
 /** Matches text that may log or write, as `seen.add(`, `count += ` and `seen[key] = ` do. */
 const SUSPECT =
-  /\b(?:console|stdout|stderr)\b|\+\+(\w+)|(\w+)(?:\.\w+|\[[^\]]*\]+)*(?:\.(?:add|push|set)\(|\+\+|\s*(?:[-+]|\|\||\?\?)?=(?![=>]))/g;
+  /\b(?:console|stdout|stderr)\b|\+\+(\w+)|(\w+)(?:\.\w+|\[[^\]]*\]+)*(?:\.(?:add|push|set|getOrInsert\w*)\(|\+\+|\s*(?:[-+]|\|\||\?\?)?=(?![=>]))/g;
 /** Matches text that may be a coverage counter, such as `.s[3]++`. */
 const COUNTER = /\.[sf]\[\d+\]\+\+/;
 

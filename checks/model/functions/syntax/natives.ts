@@ -1,8 +1,10 @@
 /** What is known of JavaScript's built-in functions, which have no source to read. */
 
 /** The methods of arrays, sets and maps that change their receiver. */
-export const MUTATING_METHODS: readonly string[] =
-  "push unshift pop shift reverse sort splice fill copyWithin add set delete clear".split(" ");
+export const MUTATING_METHODS: readonly string[] = [
+  ..."push unshift pop shift reverse sort splice fill copyWithin".split(" "),
+  ..."add set delete clear getOrInsert getOrInsertComputed".split(" "),
+];
 
 const methodsOf = (holder: object, except = ""): readonly unknown[] =>
   Object.getOwnPropertyNames(holder).flatMap((name): unknown =>

@@ -59,15 +59,12 @@ export const writeField = (
     giveUp(`it sets ${String(key)}, which is read-only`);
 };
 
-/** The prototype that all built-in iterators share. */
-const ITERATOR = Reflect.getPrototypeOf(Reflect.getPrototypeOf([].keys())!)!;
-
 /** Whether a value is a set, a map, a pattern or an iterator, whose fields native code reads. */
 export const hasInternalSlots = (value: unknown): boolean =>
   value instanceof Set ||
   value instanceof Map ||
   value instanceof RegExp ||
-  Object.prototype.isPrototypeOf.call(ITERATOR, value as object);
+  value instanceof Iterator;
 
 /** Lists the fields that `{ ...fields }` and `Object.assign` copy. */
 export const copiedKeysOf = (fields: object): readonly PropertyKey[] =>

@@ -41,11 +41,18 @@ const CALLING = new Set([...TESTING, ...MAPPING, "flatMap"]);
 const MOVING = words("push unshift pop shift reverse toReversed entries keys values");
 /** Methods of arrays that select items by index. The items may be symbolic, but the indices not. */
 const INDEXING = words("at slice");
-const READING = words(
-  "join indexOf lastIndexOf toSorted toSpliced with has get entries keys values forEach",
-);
+/** The methods that make a new set from two sets. */
+const COMBINING = words("union intersection difference symmetricDifference");
+const READING = [
+  ...words("join indexOf lastIndexOf toSorted toSpliced with has get entries keys values forEach"),
+  ...words("isSubsetOf isSupersetOf isDisjointFrom"),
+  ...COMBINING,
+];
 /** The methods that return a new collection. */
-const CREATING = words("map filter slice split toReversed toSorted toSpliced with");
+const CREATING = [
+  ...words("map filter slice split toReversed toSorted toSpliced with"),
+  ...COMBINING,
+];
 
 /** The methods with which a compiler's helpers for `{ ...record }` test a field. */
 const FIELD_TESTS = new Set(

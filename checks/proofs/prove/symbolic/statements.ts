@@ -69,6 +69,12 @@ export const withSite = (
 export const giveUpAt = ({ type }: { readonly type: string }): never =>
   giveUp(`it uses a ${type.replaceAll(/\B[A-Z]/g, " $&").toLowerCase()}; write it without`);
 
+/** The end of a variable's scope runs no code here, although it does after `using`. */
+const requireOrdinaryVariable = (kind: string): void => {
+  if (kind !== "const" && kind !== "let" && kind !== "var")
+    giveUp(`it declares a variable with ${kind}; use const, and try with finally`);
+};
+
 const namesDeclaredBy = (nodes: readonly SyntaxNode[], ...kinds: string[]): readonly string[] =>
   nodes.flatMap((node) =>
     node.type === "VariableDeclaration" && kinds.includes(node.kind)
@@ -281,6 +287,7 @@ export class Statements {
   }
 
   #declare({ kind, declarations }: Declaration, scope: Scope): void {
+    requireOrdinaryVariable(kind);
     for (const { id, init } of declarations) {
       if (init === null && kind === "var") continue;
       const value = init === null ? undefined : this.#expressions.evaluate(init, scope);
@@ -323,6 +330,7 @@ export class Statements {
     outer: Scope,
   ): Completion {
     const isDeclared = left.type === "VariableDeclaration";
+    if (isDeclared) requireOrdinaryVariable(left.kind);
     const pattern = isDeclared ? left.declarations[0]!.id : left;
     const value = this.#expressions.evaluate(right, scopeFor(left, [left], outer));
     const isOverKeys = type === "ForInStatement";
