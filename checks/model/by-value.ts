@@ -6,6 +6,8 @@
  * redefined here through its iterator, `has`, `add` and `set`. So they compare by value too, a
  * frozen map refuses an insertion, and a certificate notices that it is read.
  */
+// Methods are moved between objects here, and are never called without their receiver.
+/* oxlint-disable typescript/unbound-method */
 import { ownKey } from "../../models/language/collections.ts";
 
 type Method = (this: Set<unknown>, key: unknown, value?: unknown) => unknown;

@@ -145,10 +145,10 @@ describe("the built-in methods", () => {
 describe("in a model", () => {
   const ids = fc.uniqueArray(fc.nat(5));
 
-  it.each(ALGEBRA)("%s does with records what JavaScript does with numbers", (name) => {
+  it.each(ALGEBRA)("%s does with records what JavaScript does with numbers", async (name) => {
     const listed = (result: boolean | Set<Any>) =>
       typeof result === "boolean" ? result : [...result].map((member) => member.id ?? member);
-    fc.assert(
+    await fc.assert(
       fc.property(ids, ids, (left, right) => {
         const expected = listed(new Set(left)[name](new Set(right)));
         const table = new Map(right.map((id) => [{ id }, null]));

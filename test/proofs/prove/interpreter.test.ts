@@ -113,6 +113,7 @@ describe("the interpreter", () => {
       "using",
       "() => { let n = 0; for (using it of [{ [Symbol.dispose]: () => n++ }]); return n; }",
     ],
+    ["calls groupBy", "({ items }) => Map.groupBy(items, Boolean)"],
     ["source cannot be read", "({ items }) => items.values().some(Boolean)"],
     ["source cannot be read", "() => Temporal.Now.instant()"],
   ])("stops with %s at %s", (reason, text) => {

@@ -43,16 +43,16 @@ const MOVING = words("push unshift pop shift reverse toReversed entries keys val
 const INDEXING = words("at slice");
 /** The methods that make a new set from two sets. */
 const COMBINING = words("union intersection difference symmetricDifference");
-const READING = [
+const READING = new Set([
   ...words("join indexOf lastIndexOf toSorted toSpliced with has get entries keys values forEach"),
   ...words("isSubsetOf isSupersetOf isDisjointFrom"),
   ...COMBINING,
-];
+]);
 /** The methods that return a new collection. */
-const CREATING = [
+const CREATING = new Set([
   ...words("map filter slice split toReversed toSorted toSpliced with"),
   ...COMBINING,
-];
+]);
 
 /** The methods with which a compiler's helpers for `{ ...record }` test a field. */
 const FIELD_TESTS = new Set(
@@ -95,7 +95,7 @@ export const callNative = (call: NativeCall, name: PropertyKey | null): unknown 
   if (!isMethod) return callFunction(call);
 
   const result = callMethod(call, name);
-  return CREATING.includes(name) ? call.execution.markCreated(result) : result;
+  return CREATING.has(name) ? call.execution.markCreated(result) : result;
 };
 
 const isLogging = (callee: Function): boolean => {
@@ -168,6 +168,10 @@ const callFunction = ({ execution, apply, callee, given }: NativeCall): unknown 
       return copyOf(execution, apply, requireNoSpread(given));
     case Reflect.get(globalScope, "structuredClone"):
       return markCreatedDeeply(execution, run(...requirePlain(given, "clones")));
+    case Reflect.get(Map, "groupBy"):
+    case Reflect.get(Object, "groupBy"):
+      // Otherwise a failure would be located in the checker's own version of `Map.groupBy`.
+      return giveUp("it calls groupBy; use filter for each group");
     case RegExp:
       return constructNative(execution, callee, given);
     case Object.defineProperty:
@@ -260,7 +264,7 @@ const callMethod = (call: NativeCall, name: string): unknown => {
     if (INDEXING.includes(name)) return run(...requirePlain(given, verb));
   }
 
-  if (!MUTATING_METHODS.includes(name) && !READING.includes(name)) giveUp(`it calls ${name}`);
+  if (!MUTATING_METHODS.includes(name) && !READING.has(name)) giveUp(`it calls ${name}`);
   requirePlainKeys(receiver, `calls ${name} on a list with`);
   if (typeof first === "function" && ["sort", "toSorted", "forEach"].includes(name))
     return run((...values: readonly unknown[]) => requirePlain(callback(...values), "sorts by"));
