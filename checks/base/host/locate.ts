@@ -10,6 +10,7 @@ import { orNull, writtenOf } from "../values.ts";
 import { internalProperty, withInspector } from "./inspector.ts";
 import { shownPath } from "./paths.ts";
 import { type CallSite, scriptPath, sitesBelow } from "./stack.ts";
+import { vitestMapOf } from "./vitest-maps.ts";
 
 /**
  * The source location of each rule, such as `models/commit/two-phase-commit.ts:88`; null if
@@ -110,13 +111,22 @@ const urlOfScript = (name: string): string =>
 const loadScripts = (session: Session): void => {
   session.on("Debugger.scriptParsed", ({ params }) => {
     const url = urlOfScript(params.url);
-    const script = url.startsWith("file:") ? { url, sourceMap: params.sourceMapURL } : null;
+    // Vitest hides the function that it wraps around a module by a negative offset of the columns.
+    const script = url.startsWith("file:")
+      ? scriptAt(url, params.sourceMapURL, params.startColumn < 0)
+      : null;
     if (!SCRIPTS.has(params.scriptId)) SCRIPTS.set(params.scriptId, script);
     if (!SCRIPTS_BY_HASH.has(params.hash)) SCRIPTS_BY_HASH.set(params.hash, script);
   });
   session.post("Debugger.enable");
 };
 
+const scriptAt = (url: string, sourceMap: string | undefined, isOfVitest: boolean): Script => ({
+  url,
+  sourceMap: sourceMap || (isOfVitest ? vitestMapOf(url) : undefined),
+});
+
+const VITEST_WRAPPER = /^'use strict';async \(__vite_ssr_/;
 const SOURCE_MAP = /^\/\/# sourceMappingURL=(\S+)/gm;
 
 /** The announced scripts that are not cached yet, each by a function that it defines. */
@@ -135,7 +145,7 @@ const loadAnnouncedScripts = (session: Session): void => {
   for (const [member, { name, source }] of ANNOUNCED) {
     ANNOUNCED.delete(member);
     const sourceMap = [...source.matchAll(SOURCE_MAP)].at(-1)?.[1];
-    const script = { url: urlOfScript(name), sourceMap };
+    const script = scriptAt(urlOfScript(name), sourceMap, VITEST_WRAPPER.test(source));
     const hash = createHash("sha256").update(source).digest("hex");
     const location = locationOf(session, member);
     if (location) SCRIPTS.set(location.scriptId, script);
