@@ -57,7 +57,7 @@ describe("a ring with arbitrary ids", () => {
   it("elects the lowest initiator in at most n(n+1)/2 messages", async () => {
     const rings = fc.uniqueArray(fc.integer({ min: 1 }), { minLength: 1, maxLength: 8 });
     await fc.assert(
-      fc.property(rings, fc.func(fc.boolean()), fc.iterator(fc.nat()), (ids, who, rolls) => {
+      fc.property(rings, fc.func(fc.boolean()), fc.iterator(fc.nat(), { minLength: Infinity }), (ids, who, rolls) => {
         const initiates = ids.map((id) => who(id));
         const candidates = ids.filter((_, at) => initiates[at]);
         const prng = (): number => rolls.next().value as number;

@@ -34,7 +34,7 @@ describe("a ring with arbitrary ids", () => {
   it("elects the highest id in n² messages, and all other stations lose", async () => {
     const rings = fc.uniqueArray(fc.integer({ min: 1 }), { minLength: 1, maxLength: 8 });
     await fc.assert(
-      fc.property(rings, fc.func(fc.boolean()), fc.iterator(fc.nat()), (ids, isEarly, rolls) => {
+      fc.property(rings, fc.func(fc.boolean()), fc.iterator(fc.nat(), { minLength: Infinity }), (ids, isEarly, rolls) => {
         const protocolOf = (self: number) => leLann({ ids, startsAtOnce: isEarly(self) });
         const cluster = new Cluster(protocolOf, { size: ids.length });
         const deliver = () => deliverAtRandom(cluster, () => rolls.next().value as number, "fifo");

@@ -117,7 +117,7 @@ it.each<[string, Protocol]>([
   const property = fc.property(
     fc.integer({ min: 2, max: 6 }),
     fc.nat(5),
-    fc.iterator(fc.nat()),
+    fc.iterator(fc.nat(), { minLength: Infinity }),
     (size, crashes, rolls) => {
       const [cluster, roll] = [new Cluster(protocol, { size }), () => rolls.next().value as number];
       const up = [...Array(size).keys()];
