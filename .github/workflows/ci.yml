@@ -14,7 +14,7 @@ concurrency:
 
 jobs:
   check:
-    name: Part ${{ matrix.part }}, Node ${{ matrix.node }} on ${{ matrix.os }}
+    name: Part ${{ matrix.part }} on ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     strategy:
@@ -22,19 +22,15 @@ jobs:
       matrix:
         part: [1/6, 2/6, 3/6, 4/6, 5/6, 6/6]
         os: [ubuntu-latest, macos-latest]
-        node: [20, 22, 24]
-        exclude:
-          - { os: macos-latest, node: 22 }
-          - { os: macos-latest, node: 24 }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - uses: actions/setup-go@v6
         with:
-          go-version: ${{ matrix.node == 22 && '1.25' || '1.26' }}
+          go-version: ${{ runner.os == 'macOS' && '1.25' || '1.26' }}
           cache: false
       - name: Install the programs that some tests need
         if: ${{ runner.os == 'macOS' }}
@@ -57,7 +53,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm run try:package
@@ -76,7 +72,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npx strategos check --all --shard "$SHARD/3" --output-file "shards/$SHARD.json"
@@ -97,7 +93,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
       - run: npm ci
       - uses: actions/download-artifact@v7

@@ -1,4 +1,4 @@
-/** Small functions on lists and maps that the standard library of Node 20 lacks. */
+/** Small functions on lists and maps that the standard library lacks. */
 
 /** The numbers from 0 to `count - 1`. */
 export const range = (count: number): readonly number[] =>

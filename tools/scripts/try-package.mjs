@@ -44,7 +44,7 @@ function assertSize(what, bytes, limit) {
 function tryAs(tarball, language) {
   const project = projectCalled(`user-of-${language}`);
   const types = language === "ts" ? ["typescript"] : [];
-  run(project, "npm", "install", "--no-audit", "--no-fund", tarball, "vitest@^4", ...types);
+  run(project, "npm", "install", "--no-audit", "--no-fund", tarball, "vitest@^5", ...types);
   if (language === "ts") {
     const compilerOptions = { module: "nodenext", target: "es2023", strict: true, noEmit: true };
     const skipping = { ...compilerOptions, skipLibCheck: true, types: [] };

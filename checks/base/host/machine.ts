@@ -44,12 +44,12 @@ const textIn = (file: string): string => orNull(() => readFileSync(file, "utf8")
 /** Extracts a number from a file with a regular expression; NaN if that fails. */
 const numberIn = (file: string, pattern: RegExp): number => Number(pattern.exec(textIn(file))?.[1]);
 
-/** The part of the heap limit that Node 20 reserves for the young generation, in bytes. */
-const YOUNG = 48 * 2 ** 20;
+/** The part of the heap limit that V8 reserves for the young generation, in bytes. */
+const YOUNG = 96 * 2 ** 20;
 
 /**
  * The size limit of V8's old generation, in bytes. V8 reports only the sum of both generations, and
- * the young one takes up to 192 MiB in Node 24. So `--max-old-space-size` is used if it is given.
+ * the size of the young one depends on the machine. So `--max-old-space-size` is used if it is given.
  */
 export const heapLimit = (): number => (knownHeapLimit ??= readHeapLimit());
 let knownHeapLimit: number | undefined;
@@ -124,18 +124,10 @@ export const host: Platform = {
 export const digestOf = (text: string): string =>
   process.getBuiltinModule("node:crypto").hash("sha256", text).slice(0, 16);
 
-/** The file of a container's CPU quota: the allowed time per period (or `max`), then the period. */
-const QUOTA_FILE = "/sys/fs/cgroup/cpu.max";
-
 let cores: number | undefined;
 
 /**
- * The number of cores that this process can use. A container's CPU quota is read separately, since
- * `availableParallelism` ignores it in Node 20.
+ * The number of cores that this process can use, within a container's CPU quota. It is read once,
+ * since a thread may later be confined to one core.
  */
-export const usableCores = (): number => (cores ??= Math.min(availableParallelism(), quota()));
-
-const quota = (): number => {
-  const [time, period] = textIn(QUOTA_FILE).split(" ").map(Number);
-  return Math.ceil(time! / period!) || Infinity;
-};
+export const usableCores = (): number => (cores ??= availableParallelism());

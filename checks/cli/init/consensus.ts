@@ -15,7 +15,7 @@ export const consensusStarterOf = (
 ): ProjectAddition => {
   const starter = starterOf(kind, name, extension, project);
   const hasVitest = project.declares("vitest") || !isPackageMissing("vitest", project);
-  // In Node 20, Node's own runner cannot load TypeScript.
+  // Node's own runner only strips types, which is too little for many TypeScript projects.
   if (hasVitest || extension.endsWith("ts")) return starter;
 
   const test = starter.files.at(-1)!;

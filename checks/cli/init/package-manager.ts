@@ -64,12 +64,6 @@ export const findPackageManager = (root: string): PackageManager => {
 export const withManager = (command: string, { exec }: PackageManager): string =>
   command.replace(/^npx(?= )/, exec);
 
-/** The workflow gets the version of Node that runs `init`. Up to 24, Node includes Corepack. */
-const SET_UP_COREPACK =
-  Number.parseInt(process.versions.node) <= 24
-    ? "corepack enable"
-    : "npm install --global corepack";
-
 /** The last major version of pnpm that reads each older format of the lockfile. */
 const PNPM_FOR_FORMAT: Readonly<Record<string, string>> = { 5: "7", 6: "8" };
 
@@ -84,7 +78,7 @@ const installationOf = (name: ManagerName, version?: string, locked = "") => {
     name === "yarn" && (version ? Number.parseInt(version) > 1 : /^__metadata:/m.test(locked));
   if (isModernYarn) {
     // The package `yarn` ends at version 1. Corepack fetches the version that package.json names.
-    const setUp = version ? SET_UP_COREPACK : "npm install --global @yarnpkg/cli-dist";
+    const setUp = `npm install --global ${version ? "corepack" : "@yarnpkg/cli-dist"}`;
     return { setUp, install: "yarn install --immutable" };
   }
 

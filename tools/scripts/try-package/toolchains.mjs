@@ -76,7 +76,7 @@ export function tryCommonJs(tarball) {
     "tsconfig.json": { compilerOptions },
     "typed.test.ts": TYPED_TEST,
   });
-  const tools = ["typescript@^5", "jest@^30", "ts-jest@^29", "@types/jest@^30", "@types/node@^20"];
+  const tools = ["typescript@^5", "jest@^30", "ts-jest@^29", "@types/jest@^30", "@types/node@^26"];
   run(project, "npm", "install", tarball, ...tools);
 
   for (const module of ["commonjs", "node16", "nodenext", "preserve"])
