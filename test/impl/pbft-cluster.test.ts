@@ -336,7 +336,7 @@ describe("PBFT's input", () => {
     [{ privateKey: "secret" }, "privateKey must be an Ed25519 key"],
     [{ privateKey: publicKeys[0]! }, "privateKey must be an Ed25519 key"],
     [{ privateKey: optionsAt(1).privateKey }, "does not belong to publicKeys[0]"],
-    [{ publicKeys: publicKeys.with(2, String(other)) }, "publicKeys[2] must be an Ed25519 key"],
+    [{ publicKeys: publicKeys.with(2, other) }, "publicKeys[2] must be an Ed25519 key"],
     [{ publicKeys: publicKeys.with(2, publicKeys[1]!) }, "the same public key"],
     [{ publicKeys: publicKeys.slice(0, 3) }, "at least 4 nodes: 3"],
     [{ publicKeys: optionsAt(0, 5).publicKeys }, "the nodes must be 0 to 4"],

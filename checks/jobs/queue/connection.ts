@@ -129,7 +129,7 @@ const credentials = (transport: Transport): ConnectionOptions => {
     : transport.nkeyAuthenticator(Buffer.from(/\bSU\w+/.exec(text)?.[0] ?? ""));
   const expected = isCreds ? "a user's JWT and seed" : "a user's seed";
   // Sign a dummy challenge, so that a malformed file is reported before connecting.
-  forOption(name, () => authenticator("a nonce"), `expected a file with ${expected}`);
+  forOption(name, () => void authenticator("a nonce"), `expected a file with ${expected}`);
   return { authenticator };
 };
 

@@ -62,13 +62,19 @@ export const withDefaults = (model: Model, chosen: Fields): Fields => {
   const missing = Object.entries(defaultsOf(model)).filter(([name]) =>
     needsDefault(model, chosen, name),
   );
-  return missing.reduce<Fields>((known, [name, computeDefault], at) => {
+  let known = chosen;
+  for (const [at, [name, computeDefault]] of missing.entries()) {
+    const argument = known;
     const later = missing.slice(at).map(([other]) => other);
-    const defaultValue = callModel(() => computeDefault(argumentOfDefault(model, known, later)), {
-      rule: `defaults.${name}`,
-    });
-    return withPrototypeOf(chosen, { ...known, [name]: defaultValue });
-  }, chosen);
+    const defaultValue = callModel(
+      () => computeDefault(argumentOfDefault(model, argument, later)),
+      {
+        rule: `defaults.${name}`,
+      },
+    );
+    known = withPrototypeOf(chosen, { ...argument, [name]: defaultValue });
+  }
+  return known;
 };
 
 const withPrototypeOf = (source: object, values: Fields): Fields =>

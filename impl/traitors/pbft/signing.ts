@@ -70,8 +70,7 @@ export const keysOf = (group: string, privateKey: string, publicKeys: readonly s
 export const checkedKey = (name: string, type: "private" | "public", pem: string): string => {
   try {
     const key = type === "private" ? createPublicKey(createPrivateKey(pem)) : createPublicKey(pem);
-    if (key.asymmetricKeyType === "ed25519")
-      return String(key.export({ type: "spki", format: "pem" }));
+    if (key.asymmetricKeyType === "ed25519") return key.export({ type: "spki", format: "pem" });
   } catch {
     // OpenSSL's message says only that its decoder has failed.
   }

@@ -61,10 +61,10 @@ const forSubsets = (
 describe.each(KINDS)("a subset of a %s history", (object) => {
   it.each(ORDERS)(
     "is %s together with its supporting operations if the whole history is",
-    (guarantee) => {
+    async (guarantee) => {
       const spec = specOf(object, guarantee);
       let smaller = 0;
-      forSubsets(object, spec, (all, some, holds) => {
+      await forSubsets(object, spec, (all, some, holds) => {
         if (!holds(all)) return;
         const supported = new Subsets(all, spec).withSupport(
           some.filter(({ end }) => end !== null),
@@ -77,20 +77,23 @@ describe.each(KINDS)("a subset of a %s history", (object) => {
     },
   );
 
-  it.each(ORDERS)("is %s with optional operations if and only if some superset is", (guarantee) => {
-    const spec = specOf(object, guarantee);
-    forSubsets(object, spec, (all, some, holds) => {
-      const isOptional = (one: Operation) => !some.includes(one);
-      expect(orderSearch(all, spec, isOptional).advance(1e6)).toBe(
-        subsetsOf(all.filter(isOptional)).some((more) => holds([...some, ...more])),
-      );
-    });
-  });
+  it.each(ORDERS)(
+    "is %s with optional operations if and only if some superset is",
+    async (guarantee) => {
+      const spec = specOf(object, guarantee);
+      await forSubsets(object, spec, (all, some, holds) => {
+        const isOptional = (one: Operation) => !some.includes(one);
+        expect(orderSearch(all, spec, isOptional).advance(1e6)).toBe(
+          subsetsOf(all.filter(isOptional)).some((more) => holds([...some, ...more])),
+        );
+      });
+    },
+  );
 
-  it("stays linearizable when its gaps are replaced by havoc operations", () => {
+  it("stays linearizable when its gaps are replaced by havoc operations", async () => {
     const spec = specOf(object, "linearizable");
     let gaps = 0;
-    forSubsets(object, spec, (all, some) => {
+    await forSubsets(object, spec, (all, some) => {
       const isOptional = (one: Operation) => !some.includes(one);
       if (!orderSearch(all, spec, isOptional).advance(1e6)) return;
       const few = withoutLongGaps(some, all.filter(isOptional), 0);

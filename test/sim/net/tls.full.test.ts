@@ -59,7 +59,7 @@ const SCRIPTS: Record<string, Script> = {
       plain.write("S");
       const secureContext = tls.createSecureContext(KEYS);
       const socket = new tls.TLSSocket(plain, { isServer: true, secureContext });
-      socket.once("data", (data) => socket.end(`got ${data}`));
+      socket.once("data", (data) => socket.end(`got ${data.toString()}`));
     };
     const server = net.createServer((plain) => plain.once("data", () => upgrade(plain)));
     const plain = net.connect(await serve(server), HOST);
