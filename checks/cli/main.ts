@@ -1,14 +1,24 @@
 #!/usr/bin/env node
 /** Entry point of the `strategos` executable: sets up signals, streams and process exit. */
-import { enableCompileCache } from "node:module";
+import * as nodeModule from "node:module";
 import { pruneCompileCaches } from "../base/host/cache-folders.ts";
 import { cacheFolder } from "../base/host/paths.ts";
 import { watchInterrupts } from "../io/process/interrupt.ts";
 import { exitWith, reportUnexpectedExits } from "../io/process/process-exit.ts";
 
+const OLDEST_NODE = 26;
+// npm only warns about `engines`, and an older Node would fail later with an obscure error.
+const { node, bun, deno } = process.versions;
+if (Number.parseInt(node) < OLDEST_NODE && (bun ?? deno) === undefined) {
+  process.stderr.write(
+    `strategos: it needs Node ${OLDEST_NODE} or later, but this is Node ${node}\n`,
+  );
+  process.exit(2);
+}
+
 pruneCompileCaches();
 // The compile cache ignores a folder that is not writable.
-enableCompileCache(cacheFolder);
+nodeModule.enableCompileCache(cacheFolder);
 
 // The import is dynamic, since a static import would load before the compile cache is enabled.
 const { run } = await import("./run.ts");

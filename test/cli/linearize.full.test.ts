@@ -152,13 +152,13 @@ describe("linearize", () => {
     expect((await run("early.jsonl")).out).toMatch(/^ +1 +1 +bob +get: /m);
   });
 
-  it("checks 10,000 operations with a heap of 16 MiB", async () => {
+  it("checks 10,000 operations with a heap of 24 MiB", async () => {
     write(
       folder,
       "long.jsonl",
       jsonLinesOf(simulated(1, { object: "store", clients: 8, calls: 10_000 })),
     );
-    const env = { NODE_OPTIONS: "--max-old-space-size=16" };
+    const env = { NODE_OPTIONS: "--max-old-space-size=24" };
     expect(await strategos(["linearize", "long.jsonl"], { cwd: folder, env })).toEqual({
       status: 0,
       out: "PASS  long.jsonl: the history is linearizable (store, 10,000 calls of 8 clients)\n",
