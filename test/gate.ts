@@ -134,6 +134,7 @@ const WRONG_PASSES = [
   "test/jobs/checkpoint/reads.full.test.ts",
   "test/jobs/queue/faults.full.test.ts",
   "test/jobs/queue/inputs.full.test.ts",
+  "test/model/built-ins.test.ts",
   "test/model/certificate-size.test.ts",
   "test/model/refusals.test.ts",
   "test/models/language/arguments.test.ts",
