@@ -39,3 +39,6 @@ const load = (url, context, nextLoad) => {
 };
 
 registerHooks({ resolve, load });
+
+// The hooks are on the stack when an import fails. With its path, this file would count as user code.
+//# sourceURL=native-source
