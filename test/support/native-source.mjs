@@ -9,19 +9,6 @@ import { transformSync } from "rolldown/utils";
 const MAPS = new URL("../../node_modules/.cache/source-maps/", import.meta.url);
 mkdirSync(MAPS, { recursive: true });
 
-const ROOT = new URL("../../", import.meta.url).href;
-
-/**
- * The project's own imports name their files exactly. Node's search would add a third to the time
- * that loading them takes.
- *
- * @type {import("node:module").ResolveHookSync}
- */
-const resolve = (specifier, context, nextResolve) =>
-  context.parentURL?.startsWith(ROOT) && /^\.\.?\/.*\.ts$/.test(specifier)
-    ? { url: new URL(specifier, context.parentURL).href, shortCircuit: true }
-    : nextResolve(specifier, context);
-
 /** @type {import("node:module").LoadHookSync} */
 const load = (url, context, nextLoad) => {
   if (!url.endsWith(".ts")) return nextLoad(url, context);
@@ -38,7 +25,4 @@ const load = (url, context, nextLoad) => {
   return { format: "module", source, shortCircuit: true };
 };
 
-registerHooks({ resolve, load });
-
-// The hooks are on the stack when an import fails. With its path, this file would count as user code.
-//# sourceURL=native-source
+registerHooks({ load });
