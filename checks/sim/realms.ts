@@ -5,9 +5,10 @@
  * randomness is simulated only once.
  */
 import process from "node:process";
+import { patchTemporal } from "./builtins/clock.ts";
 import { currentIncarnation } from "./kernel/context.ts";
 import type { Patches } from "./kernel/patch.ts";
-import { NODE_GLOBALS } from "./modules/globals.ts";
+import { HIDDEN_GLOBALS, NODE_GLOBALS } from "./modules/globals.ts";
 import { LANGUAGE_GLOBALS } from "./modules/shared-objects.ts";
 
 /** A JavaScript realm (Node's main context or a `vm` context), represented by its global object. */
@@ -33,7 +34,8 @@ export const patchRealm = (patches: Patches, realm: Realm): void => {
   shareInstances(patches, realm);
   shareMethods(patches, realm);
   shareProcess(patches, realm);
-  for (const name of [...NODE_GLOBALS, "console", "Date", "WeakRef"])
+  patchTemporal(patches, realm);
+  for (const name of [...NODE_GLOBALS, ...HIDDEN_GLOBALS, "console", "Date", "WeakRef"])
     if (name !== "global") shareGlobal(patches, realm, name);
 };
 

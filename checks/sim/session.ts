@@ -26,6 +26,7 @@ import { catchErrors } from "./kernel/driver.ts";
 import { Patches } from "./kernel/patch.ts";
 import { assignHostGlobal, NODE_GLOBALS, patchGlobalScope } from "./modules/globals.ts";
 import { hideHints } from "./modules/prototypes.ts";
+import { processWithLoaderOf } from "./modules/registry.ts";
 import {
   LANGUAGE_GLOBALS,
   protectBuiltIns,
@@ -85,7 +86,7 @@ const install = (): void => {
   installGuards(patches);
   guardClocks(patches, () => patchGlobals(patches), assignHostGlobal);
   patchNetwork(patches);
-  patchGlobalScope(patches);
+  patchGlobalScope(patches, processWithLoaderOf);
   // The module loader inserts code into some classes to make V8 load them faster. Hide these
   // insertions ("hints") from `Function.prototype.toString`.
   hideHints(patches);
@@ -161,7 +162,15 @@ const patchGlobals = (patches: Patches): void => {
 };
 
 /** The first use of these globals loads Node's HTTP client, which compiles WebAssembly. */
-const HTTP_GLOBALS = ["FormData", "Headers", "MessageEvent", "Request", "Response"];
+const HTTP_GLOBALS = [
+  "CloseEvent",
+  "ErrorEvent",
+  "FormData",
+  "Headers",
+  "MessageEvent",
+  "Request",
+  "Response",
+];
 
 /**
  * The accessor by which Node loads a global such as `Response` on first use; undefined if the

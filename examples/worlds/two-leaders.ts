@@ -10,6 +10,8 @@ const tabs = (faults: WorldFaults) =>
       const leaders = new Set<string>();
       for (const name of ["tab1", "tab2", "tab3"])
         w.host(name, async (host) => {
+          // These tabs are in a browser without `navigator.locks`, which Node has.
+          Object.assign(globalThis, { navigator: {} });
           const { BroadcastChannel, createLeaderElection } =
             await host.import<typeof import("broadcast-channel")>("broadcast-channel");
           const channel = new BroadcastChannel("tabs", { type: "native" });

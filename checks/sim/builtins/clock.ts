@@ -1,7 +1,8 @@
 /**
- * Makes `Date`, `Intl.DateTimeFormat`, `process.hrtime` and `process.uptime` read the virtual
- * clocks of the calling host. Outside hosts they read the real clocks.
+ * Makes `Date`, `Temporal.Now`, `Intl.DateTimeFormat`, `process.hrtime` and `process.uptime` read
+ * the virtual clocks of the calling host. Outside hosts they read the real clocks.
  */
+/// <reference lib="esnext.temporal" />
 import process from "node:process";
 import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
@@ -21,6 +22,7 @@ const hrtime = (incarnation: Incarnation, [seconds, nanoseconds]: [number, numbe
 
 export const patchClocks = (patches: Patches): void => {
   patchDate(patches);
+  patchTemporal(patches, globalThis);
   patchFormats(patches);
   patches.method(process, "uptime", (incarnation) => uptimeOf(incarnation) / 1000);
   patches.method(process.hrtime, "bigint", (incarnation) => BigInt(nanosecondsOf(incarnation)));
@@ -40,6 +42,24 @@ const patchDate = (patches: Patches): void => {
   });
   patches.set(Date.prototype, "constructor", date);
   patches.set(globalThis, "Date", date);
+};
+
+/** Patches the `Temporal.Now` of a realm, whose own classes the results then have. */
+export const patchTemporal = (patches: Patches, { Temporal }: typeof globalThis): void => {
+  // Node can be built without `Temporal`.
+  if (Temporal === undefined) return;
+
+  const { Now, Instant } = Temporal;
+  const instant = ({ machine }: Incarnation) => Instant.fromEpochMilliseconds(machine.wall());
+  const zoned = (incarnation: Incarnation, zone: Temporal.TimeZoneLike = Now.timeZoneId()) =>
+    instant(incarnation).toZonedDateTimeISO(zone);
+
+  patches.method(Now, "instant", instant);
+  patches.method(Now, "zonedDateTimeISO", zoned);
+  for (const type of ["Date", "DateTime", "Time"] as const)
+    patches.method(Now, `plain${type}ISO`, (incarnation, zone?: Temporal.TimeZoneLike) =>
+      zoned(incarnation, zone)[`toPlain${type}`](),
+    );
 };
 
 /**

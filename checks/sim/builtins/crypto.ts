@@ -43,7 +43,6 @@ const ADVICE_BY_REFUSED_FUNCTION = {
   generatePrimeSync: UNSEEDED_ADVICE.key,
   publicEncrypt: UNSEEDED_ADVICE.encryption,
   encapsulate: UNSEEDED_ADVICE.encryption,
-  randomUUIDv7: "use randomUUID",
 };
 
 /** Node throws argument errors synchronously, but passes OpenSSL's errors to the callback. */
@@ -86,8 +85,7 @@ const assertRepeatable = (incarnation: Incarnation, key: unknown): void => {
 
 export const patchCrypto = (patches: Patches): void => {
   for (const name of ["pbkdf2", "scrypt", "hkdf", "checkPrime", "argon2"])
-    if (name in crypto)
-      patches.method(crypto, name, callbackFormOf(name, unpatched(`${name}Sync`)));
+    patches.method(crypto, name, callbackFormOf(name, unpatched(`${name}Sync`)));
   for (const [name, advice] of Object.entries(ADVICE_BY_REFUSED_FUNCTION))
     patches.refuseCalls(crypto, [name], unseededFeature(`crypto.${name}`, advice));
   for (const [name, advice] of Object.entries(ADVICE_BY_KEY_PAIR_FUNCTION))

@@ -4,7 +4,7 @@
  */
 import hooks, { performance, PerformanceObserver } from "node:perf_hooks";
 import { currentIncarnation } from "../kernel/context.ts";
-import type { Patches } from "../kernel/patch.ts";
+import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { uptimeOf } from "./clock.ts";
@@ -109,6 +109,18 @@ const observe = (
     incarnation.refuse(unsupportedFeature(`a PerformanceObserver of "${type}" is not simulated`));
 };
 
+const TIMERIFY = unsupportedFeature("performance.timerify is not simulated");
+
+/** Allows a window that slides by counts. One that slides by time reads the real clock natively. */
+const createWindowHistogram = (
+  incarnation: Incarnation,
+  real: Real,
+  options?: { chunkDuration?: number },
+): unknown =>
+  options?.chunkDuration === undefined
+    ? real(options)
+    : incarnation.refuse(unsupportedFeature("a histogram with a chunkDuration is not simulated"));
+
 export const patchPerformance = (patches: Patches): void => {
   const { timeOrigin } = performance;
   patches.accessor(performance, "timeOrigin", {
@@ -127,12 +139,12 @@ export const patchPerformance = (patches: Patches): void => {
   );
 
   patches.method(performance, "markResourceTiming", () => {});
-  patches.method(performance, "eventLoopUtilization", utilization);
-  patches.refuseCalls(
-    performance,
-    ["timerify"],
-    unsupportedFeature("performance.timerify is not simulated"),
-  );
+  for (const target of [performance, hooks]) {
+    patches.method(target, "eventLoopUtilization", utilization);
+    patches.refuseCalls(target, ["timerify"], TIMERIFY);
+  }
+  if ("createSlidingWindowHistogram" in hooks)
+    patches.wrap(hooks, "createSlidingWindowHistogram", createWindowHistogram);
   patches.method(hooks, "monitorEventLoopDelay", createEmptyDelayHistogram);
   patches.method(PerformanceObserver.prototype, "observe", observe);
 };

@@ -37,12 +37,20 @@ const fill = <T extends Bytes>(
 export const seededBytes = (incarnation: Incarnation, size: number): Buffer =>
   fill(incarnation, Buffer.alloc(size));
 
-const drawUuid = (incarnation: Incarnation): string => {
-  const bytes = seededBytes(incarnation, 16);
-  // These bits mark the version (4) and the variant of a random UUID.
-  bytes[6] = (bytes[6]! & 0x0f) | 0x40;
+const formatUuid = (bytes: Buffer, version: 4 | 7): string => {
+  // These bits mark the version and the variant of a UUID.
+  bytes[6] = (bytes[6]! & 0x0f) | (version << 4);
   bytes[8] = (bytes[8]! & 0x3f) | 0x80;
   return bytes.toString("hex").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+};
+
+const drawUuid = (incarnation: Incarnation): string => formatUuid(seededBytes(incarnation, 16), 4);
+
+/** Draws a UUID of version 7, whose first 48 bits are the time in ms. */
+const drawTimedUuid = (incarnation: Incarnation): string => {
+  const bytes = seededBytes(incarnation, 16);
+  bytes.writeUIntBE(incarnation.machine.wall(), 0, 6);
+  return formatUuid(bytes, 7);
 };
 
 /** Returns the result if there is no callback, and otherwise calls back in a later step. */
@@ -121,6 +129,7 @@ export const patchRandomness = (patches: Patches): void => {
   });
 
   patches.method(crypto, "randomUUID", drawUuid);
+  if ("randomUUIDv7" in crypto) patches.method(crypto, "randomUUIDv7", drawTimedUuid);
   patches.method(crypto.webcrypto, "randomUUID", drawUuid);
   patches.wrap(crypto.webcrypto, "getRandomValues", (incarnation, real, ...args: [Bytes]) => {
     within(null, () => real(...args));

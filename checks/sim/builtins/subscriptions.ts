@@ -1,11 +1,10 @@
 /**
- * At the end of a run, removes what its hosts registered globally with Node: async hooks, instances
- * of `AsyncLocalStorage` and subscribers of `node:diagnostics_channel`. They would otherwise be
- * called in all later runs, and keep the modules of their own run in memory.
+ * At the end of a run, removes what its hosts registered globally with Node: async hooks and
+ * subscribers of `node:diagnostics_channel`. They would otherwise be called in all later runs, and
+ * keep the modules of their own run in memory.
  */
-import { type AsyncHook, AsyncLocalStorage, createHook } from "node:async_hooks";
+import { type AsyncHook, type AsyncLocalStorage, createHook } from "node:async_hooks";
 import { type Channel, channel, type ChannelListener } from "node:diagnostics_channel";
-import { within } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 
 type Storage = AsyncLocalStorage<unknown>;
@@ -20,16 +19,6 @@ const patchAsyncHooks = (patches: Patches): void => {
   patches.wrap(hooks, "enable", function (this: AsyncHook, { run }, enable) {
     run.onEnd.push(() => this.disable());
     return enable();
-  });
-
-  // From Node 24 on, an `AsyncLocalStorage` is not registered globally, and has no `_enable`.
-  if (!("_enable" in AsyncLocalStorage.prototype)) return;
-  patches.wrap(AsyncLocalStorage.prototype, "_enable", function (this: Storage, { run }, enable) {
-    if (Reflect.get(this, "enabled") !== true) run.onEnd.push(() => this.disable());
-    // `_enable` turns on an async hook that all instances of `AsyncLocalStorage` share. Call it
-    // outside the simulated host, since the hooks that a host enables are disabled when its run
-    // ends.
-    return within(null, enable);
   });
 };
 

@@ -5,11 +5,13 @@
 import { AsyncResource } from "node:async_hooks";
 import timers from "node:timers";
 import promises from "node:timers/promises";
+import util from "node:util";
 import { isRecord } from "../../base/values.ts";
 import { currentIncarnation, within } from "../kernel/context.ts";
 import { ordersOf } from "../kernel/orders.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation, SimEvent, Task } from "../kernel/interfaces.ts";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { AbortError, invalidType, validateCallback } from "./errors.ts";
 
 export type Callback = (...args: unknown[]) => void;
@@ -293,6 +295,10 @@ export const patchTimers = (patches: Patches): void => {
   );
 
   patchAbortSignal(patches);
+
+  // These functions keep Node's own timers, and `throttle` reads the clock of libuv.
+  for (const name of ["debounce", "throttle"])
+    patches.refuseCalls(util, [name], unsupportedFeature(`util.${name} is not simulated`));
 };
 
 const patchAbortSignal = (patches: Patches): void => {

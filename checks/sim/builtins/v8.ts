@@ -17,6 +17,7 @@ export const patchV8 = (patches: Patches): void => {
   patchAtomics(patches);
   patchWeakReferences(patches);
   patches.method(Blob.prototype, "stream", stream);
+  if ("textStream" in Blob.prototype) patches.method(Blob.prototype, "textStream", textStream);
   if (typeof Error.prepareStackTrace === "function")
     patches.wrap(Error, "prepareStackTrace", (_, format, error, sites: NodeJS.CallSite[]) =>
       format(error, withoutEventLoop(sites)),
@@ -106,9 +107,8 @@ const patchWeakReferences = (patches: Patches): void => {
 };
 
 /**
- * Replaces `Blob.prototype.stream`, which from Node 22 on reads each chunk in a real immediate that
- * the simulator does not control. For a blob in memory, `arrayBuffer` resolves within the same
- * step.
+ * Replaces `Blob.prototype.stream`, which reads each chunk in a real immediate that the simulator
+ * does not control. For a blob in memory, `arrayBuffer` resolves within the same step.
  */
 function stream(this: Blob): ReadableStream<Uint8Array> {
   return new ReadableStream({
@@ -120,4 +120,8 @@ function stream(this: Blob): ReadableStream<Uint8Array> {
       (controller.byobRequest as ReadableStreamBYOBRequest | undefined)?.respond(0);
     },
   });
+}
+
+function textStream(this: Blob): ReadableStream<string> {
+  return this.stream().pipeThrough(new TextDecoderStream());
 }

@@ -3,6 +3,7 @@
  * `CompressionStream`, end up in the `write` method of a native handle. In hosts, that method calls
  * the handle's `writeSync` instead, and reports the outcome in a later step.
  */
+import zlib from "node:zlib";
 import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { nativeBinding } from "./binding.ts";
@@ -44,4 +45,27 @@ export const patchZlib = (patches: Patches): void => {
     patches.wrap(prototype, "init", init);
     patches.method(prototype, "write", write);
   }
+  patchZipEntries(patches);
+};
+
+/** Dates a new entry of a ZIP archive by the host's clock, in the format's steps of two seconds. */
+const createEntry = (
+  { machine }: Incarnation,
+  real: Real,
+  name: unknown,
+  content: unknown,
+  options?: { modified?: Date },
+): unknown => {
+  const modified = options?.modified ?? new Date(Math.floor(machine.wall() / 2_000) * 2_000);
+  return real(name, content, { ...options, modified });
+};
+
+const patchZipEntries = (patches: Patches): void => {
+  const exported: object | undefined = Reflect.get(zlib, "ZipEntry");
+  if (exported === undefined) return;
+
+  // The exported class wraps the functions of its base class, which `ZipBuffer` calls directly.
+  const factories = ["create", "createStream", "createSymlink", "createSync"];
+  for (const owner of [exported, Object.getPrototypeOf(exported)])
+    for (const name of factories) if (name in owner) patches.wrap(owner, name, createEntry);
 };

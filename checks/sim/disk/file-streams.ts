@@ -11,8 +11,8 @@ import { optionsOf } from "./arguments.ts";
 const REAL_CLASSES = { ReadStream: fs.ReadStream, WriteStream: fs.WriteStream };
 
 /**
- * The default buffer size of a file stream, in bytes. It is fixed to the values of Node 20, so that
- * a replay token gives the same run on every version of Node.
+ * The default buffer size of a file stream, in bytes. It is fixed, so that a replay token gives the
+ * same run on every version of Node.
  */
 const highWaterMarkOf = (realClass: Function): number => {
   const isSmall =

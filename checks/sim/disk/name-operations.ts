@@ -1,5 +1,6 @@
 /** The functions of `node:fs` that create, list, resolve and remove directory entries. */
 import { posix } from "node:path";
+import { inspect } from "node:util";
 import { createEisdirError } from "@jsonjoy.com/fs-core";
 import { withCode } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
 import { validateBoolean } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
@@ -73,9 +74,11 @@ export function* unlink(system: System, file: unknown): CallSequence {
 
 function* rmdir(system: System, file: unknown, options?: unknown): CallSequence {
   const target = pathOf(file);
-  const isRecursive = optionsOf(options)["recursive"] === true;
-  if (isRecursive && (yield* lstat(system, target)).isDirectory())
-    return yield* removeTree(system, target);
+  const { recursive } = optionsOf(options);
+  if (recursive !== undefined) {
+    const message = `The property 'options.recursive' is no longer supported. Received ${inspect(recursive)}`;
+    throw withCode(new TypeError(message), "ERR_INVALID_ARG_VALUE");
+  }
   yield* systemCall("rmdir", target, "changes", () => system.rmdir(target));
 }
 

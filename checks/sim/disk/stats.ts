@@ -2,6 +2,7 @@
  * Reimplements `fs.Stats` and `fs.Dirent`, because the parameters of Node's own constructors differ
  * between its versions.
  */
+/// <reference lib="esnext.temporal" />
 import { type Inode, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG } from "./inode.ts";
 
 const BLOCK = 4096;
@@ -45,6 +46,8 @@ abstract class FileTypeTests {
   }
 }
 
+const nanosecondsOf = (ms: number): bigint => BigInt(Math.round(ms * 1000)) * 1000n;
+
 export class Stats extends FileTypeTests {
   dev = 1;
   mode: number;
@@ -85,6 +88,17 @@ export class Stats extends FileTypeTests {
     this.birthtime = new Date(Math.round(inode.birthtime));
   }
 
+  static {
+    for (const time of TIMES)
+      Object.defineProperty(this.prototype, `${time}Instant`, {
+        get(this: Stats) {
+          const ns: bigint = Reflect.get(this, `${time}Ns`) ?? nanosecondsOf(this[`${time}Ms`]);
+          return Temporal.Instant.fromEpochNanoseconds(ns);
+        },
+        configurable: true,
+      });
+  }
+
   [TYPE](): number {
     const mode: unknown = this.mode;
     // The mode is a bigint if `stat` was called with `{ bigint: true }`.
@@ -99,23 +113,19 @@ export const statsOf = (inode: Inode, isBigInt: boolean): Stats => {
 
   for (const [key, value] of Object.entries(stats))
     if (typeof value === "number") Reflect.set(stats, key, BigInt(Math.floor(value)));
-  for (const time of TIMES)
-    Reflect.set(stats, `${time}Ns`, BigInt(Math.round(inode[time] * 1000)) * 1000n);
+  for (const time of TIMES) Reflect.set(stats, `${time}Ns`, nanosecondsOf(inode[time]));
   return stats;
 };
 
 export class Dirent extends FileTypeTests {
   name: string | Buffer;
   parentPath: string;
-  /** The name that older versions of Node use for `parentPath`. */
-  path: string;
   readonly #type: number;
 
   constructor(name: string | Buffer, parentPath: string, mode: number) {
     super();
     this.name = name;
     this.parentPath = parentPath;
-    this.path = parentPath;
     this.#type = mode & S_IFMT;
   }
 

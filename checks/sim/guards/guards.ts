@@ -9,6 +9,7 @@ import fs from "node:fs";
 import Module, { isBuiltin } from "node:module";
 import net from "node:net";
 import process from "node:process";
+import type { DatabaseSync } from "node:sqlite";
 import timers from "node:timers";
 import { Worker } from "node:worker_threads";
 import { UsageError } from "../../base/errors.ts";
@@ -47,11 +48,14 @@ export const installGuards = (patches: Patches): void => {
   guardFiles(patches);
   guardSockets(patches);
   guardProcesses(patches);
+  guardSqlite(patches);
+  guardForeignFunctions(patches);
   const timeout: object = Object.getPrototypeOf(timers.setTimeout(() => {}).close());
   patches.refuseInstances(timeout, "_idleTimeout", takenEarlyMessage("a real timer"));
 };
 
 const REAL_FILE = realUse("a real file", "fs");
+const FFI = "node:ffi";
 
 const guardFileAccess = (incarnation: Incarnation, real: Real, ...args: unknown[]): unknown => {
   const purpose = purposeOfAccess();
@@ -69,6 +73,9 @@ const guardFiles = (patches: Patches): void => {
   for (const name of Object.keys(native))
     if (typeof native[name] === "function" && /^[a-z]/.test(name))
       patches.wrap(native, name, guardFileAccess);
+  // Asynchronous functions such as `writeFile` do all their system calls in one native job.
+  for (const name of Object.keys(native))
+    if (name.endsWith("Job")) patches.wrap(native[name]!.prototype, "run", guardFileAccess);
 
   // Reject a real file stream as soon as it is constructed, while the user's code is on the stack
   // for the error to show; the file is opened only later. `exact` exempts subclasses, such as the
@@ -77,14 +84,14 @@ const guardFiles = (patches: Patches): void => {
     patches.refuseInstances(prototype, "fd", REAL_FILE, { exact: true });
 
   // Blobs, directories and watchers bypass the functions of Node's native `fs` binding.
-  const openers = ["openAsBlob", "opendir", "opendirSync", "watch", "watchFile"];
+  const openers = ["openAsBlob", "openAsBlobSync", "opendir", "opendirSync", "watch", "watchFile"];
   patches.refuseCalls(fs, openers, REAL_FILE);
   patches.refuseCalls(fs.promises, ["opendir", "watch"], REAL_FILE);
   patches.refuseCalls(nativeBinding("fs_event_wrap")["FSEvent"]!.prototype, ["start"], REAL_FILE);
   patches.refuseCalls(native["StatWatcher"]!.prototype, ["start"], REAL_FILE);
 
   patches.wrap(Module.prototype, "require", (incarnation, real, id: string) =>
-    isBuiltin(id) ? real(id) : incarnation.refuse(realRequire(id)),
+    isBuiltin(id) && id !== FFI ? real(id) : incarnation.refuse(realRequire(id)),
   );
 };
 
@@ -106,8 +113,10 @@ const guardSockets = (patches: Patches): void => {
   // TLS, HTTP and Unix sockets all use `connect` and `listen`. Simulated sockets override both.
   patches.refuseCalls(net.Socket.prototype, ["connect"], REAL_SOCKET);
   patches.refuseCalls(net.Server.prototype, ["listen"], REAL_SERVER);
+  patches.beforeConstruction(net, "BoundSocket", (incarnation) => incarnation.refuse(REAL_SOCKET));
   patches.refuseInstances(dgram.Socket.prototype, "type", UDP);
-  patches.refuseCalls(dgram.Socket.prototype, ["bind", "connect", "send", "close"], UDP);
+  const uses = ["bind", "bindSync", "connect", "connectSync", "send", "close"];
+  patches.refuseCalls(dgram.Socket.prototype, uses, UDP);
   for (const request of ["GetAddrInfoReqWrap", "GetNameInfoReqWrap", "QueryReqWrap"])
     patches.refuseInstances(
       nativeBinding("cares_wrap")[request]!.prototype,
@@ -148,6 +157,49 @@ const guardProcesses = (patches: Patches): void => {
   patches.refuseCalls(ChildProcess.prototype, ["spawn", "kill"], child);
   patches.refuseCalls(nativeBinding("spawn_sync"), ["spawn"], child);
   patches.refuseInstances(Worker.prototype, "_eventsCount", notSimulated("a worker thread"));
-  for (const name of ["abort", "chdir", "dlopen", "exit", "kill"])
+  for (const name of ["abort", "chdir", "dlopen", "execve", "exit", "kill"])
     patches.refuseCalls(process, [name], realUse(`the real process.${name}`, "process"));
+};
+
+const SQLITE_FILE = "a real SQLite file would escape from the simulation: use the path :memory:";
+
+/**
+ * Keeps hosts from the files of the real `node:sqlite`, which does its I/O in native code. A
+ * database in memory is allowed, as it may stand in for a server behind `host.remote`.
+ */
+const guardSqlite = (patches: Patches): void => {
+  // Node can be built or started without this module.
+  if (!isBuiltin("node:sqlite")) return;
+  const sqlite = process.getBuiltinModule("node:sqlite");
+
+  for (const name of ["exec", "prepare"])
+    patches.wrap(
+      sqlite.DatabaseSync.prototype,
+      name,
+      function (this: DatabaseSync, incarnation, real, ...args: unknown[]) {
+        return this.location() === null ? real(...args) : incarnation.refuse(SQLITE_FILE);
+      },
+    );
+  for (const name of ["Database", "DatabaseSync"])
+    patches.beforeConstruction(sqlite, name, (incarnation, path) => {
+      if (path !== ":memory:") incarnation.refuse(SQLITE_FILE);
+    });
+  patches.refuseCalls(sqlite, ["backup"], SQLITE_FILE);
+};
+
+/**
+ * Keeps hosts from opening libraries with the real `node:ffi`. Loading that module prints a
+ * warning, so it is patched only if the user has loaded it, and otherwise hosts cannot load it.
+ */
+const guardForeignFunctions = (patches: Patches): void => {
+  const reason = notSimulated("a library of node:ffi");
+  patches.wrap(process, "getBuiltinModule", (incarnation, real, id: string) =>
+    id === FFI ? incarnation.refuse(reason) : real(id),
+  );
+
+  const loaded: readonly string[] = Reflect.get(process, "moduleLoadList");
+  if (!loaded.includes("NativeModule ffi")) return;
+  const ffi = process.getBuiltinModule(FFI)!;
+  patches.refuseCalls(ffi, ["dlopen"], reason);
+  patches.beforeConstruction(ffi, "DynamicLibrary", (incarnation) => incarnation.refuse(reason));
 };

@@ -93,12 +93,27 @@ export class Patches {
   }
 
   /**
-   * Makes a host's call of any named method end the search for `reason`. Methods that this
-   * version of Node lacks are skipped.
+   * Makes a host's call of any named method end the search for `reason`. Missing methods are
+   * skipped, since minor releases of Node add some.
    */
   refuseCalls(target: object, names: readonly string[], reason: RefusalReason): void {
     for (const name of names)
       if (name in target) this.method(target, name, (incarnation) => incarnation.refuse(reason));
+  }
+
+  /** Calls `check` before a host constructs the exported class `key`, if there is one. */
+  beforeConstruction(
+    target: object,
+    key: string,
+    check: (incarnation: Incarnation, ...args: unknown[]) => void,
+  ): void {
+    if (!(key in target)) return;
+    const construct = (real: Function, args: unknown[], newTarget: Function): object => {
+      const incarnation = currentIncarnation();
+      if (incarnation !== null) check(incarnation, ...args);
+      return Reflect.construct(real, args, newTarget);
+    };
+    this.set(target, key, new Proxy(Reflect.get(target, key), { construct }));
   }
 
   /**

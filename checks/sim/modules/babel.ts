@@ -15,5 +15,6 @@ export interface AstPath {
  * with state about one file must be a new function for each file.
  */
 export type Plugin = (api: { readonly types: BabelNode }) => {
+  readonly pre?: (file: { readonly path: AstPath }) => void;
   readonly visitor: { readonly Program: Partial<Record<"enter" | "exit", Visit>> };
 };

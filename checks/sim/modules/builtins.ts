@@ -22,6 +22,7 @@ import { http2Module } from "../net/http2/module.ts";
 import { netModule } from "../net/net-module.ts";
 import { tlsModule } from "../net/tls-module.ts";
 import { compileNamespaceFactory, type Namespace } from "./namespace.ts";
+import { createLocks } from "./web-globals.ts";
 import { createNodeModule, type Loader } from "./node-module.ts";
 import { childProcessModule } from "./child-process.ts";
 import { osModule } from "./os.ts";
@@ -36,8 +37,7 @@ type CreateFacade = (incarnation: Incarnation, loader: Loader) => object;
  * patches their nondeterministic functions in place.
  */
 const PURE = words(`
-  _stream_duplex _stream_passthrough _stream_readable _stream_transform _stream_writable assert
-  assert/strict async_hooks buffer console constants crypto diagnostics_channel events path
+  assert assert/strict async_hooks buffer console constants crypto diagnostics_channel events path
   path/posix path/win32 perf_hooks punycode querystring readline readline/promises stream
   stream/consumers stream/promises stream/web string_decoder sys url util util/types zlib
 `);
@@ -50,15 +50,15 @@ const REFUSED = words(`
 
 /**
  * Unsupported built-in modules whose export names are listed here, because loading the real module
- * to read them has side effects, or fails in some versions of Node. Calling an export ends the
- * search.
+ * to read them has side effects, or fails in some builds of Node. Calling an export ends the search.
  */
 const UNLOADED: Readonly<Record<string, string>> = {
   domain: "Domain create createDomain",
   inspector: "Session close open waitForDebugger",
   "inspector/promises": "Session close open waitForDebugger",
-  "node:sea": "getAsset isSea",
-  "node:sqlite": "DatabaseSync StatementSync backup",
+  "node:ffi": "DynamicLibrary dlclose dlopen dlsym getRawPointer toArrayBuffer toBuffer",
+  "node:sea": "getAsset getAssetAsBlob getAssetKeys getRawAsset isSea",
+  "node:sqlite": "Database DatabaseSync Session Statement StatementSync backup",
   "node:test": "after afterEach before beforeEach describe it mock run suite test",
   "node:test/reporters": "dot junit lcov spec tap",
   repl: "REPLServer start",
@@ -97,7 +97,11 @@ const FACADES: Readonly<Record<string, CreateFacade>> = {
   vm: () => pickRealExports("vm", "compileFunction isContext runInThisContext"),
   worker_threads: () => ({
     ...MAIN_THREAD,
-    ...pickRealExports("worker_threads", "markAsUncloneable markAsUntransferable"),
+    ...pickRealExports(
+      "worker_threads",
+      "isMarkedAsUntransferable markAsUncloneable markAsUntransferable",
+    ),
+    locks: createLocks(),
     BroadcastChannel,
     MessageChannel,
     MessagePort: Reflect.get(globalThis, "MessagePort"),
@@ -117,7 +121,13 @@ const FACADES: Readonly<Record<string, CreateFacade>> = {
 };
 
 /** A host always appears to be the main thread, even if the search runs in a worker thread. */
-const MAIN_THREAD = { isMainThread: true, parentPort: null, threadId: 0, workerData: null };
+const MAIN_THREAD = {
+  isMainThread: true,
+  parentPort: null,
+  threadId: 0,
+  threadName: "",
+  workerData: null,
+};
 /** The sizes of a host's heap, which metrics and health checks read, in bytes. */
 const HEAP = { used_heap_size: 2 ** 24, total_heap_size: 2 ** 25, heap_size_limit: 2 ** 31 };
 const CLUSTER = { isMaster: true, isPrimary: true, isWorker: false, worker: undefined };

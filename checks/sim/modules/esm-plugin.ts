@@ -25,14 +25,38 @@ export interface ModuleSummary {
  */
 export const esmPlugin =
   (summary: ModuleSummary): Plugin =>
-  ({ types: t }) => ({
-    visitor: {
-      Program: {
-        enter: (program) => rewriteModuleSyntax(t, program, summary),
-        exit: (program) => insertYieldAfterLinking(t, program.node),
+  ({ types: t }) => {
+    let restoreUsing: () => void;
+    return {
+      pre: ({ path }) => void (restoreUsing = hideTopLevelUsing(path.node, summary)),
+      visitor: {
+        Program: {
+          enter: (program) => rewriteModuleSyntax(t, program, summary),
+          exit: (program) => {
+            restoreUsing();
+            insertYieldAfterLinking(t, program.node);
+          },
+        },
       },
-    },
-  });
+    };
+  };
+
+/**
+ * Disguises the `using` declarations at the top level as `const`, until the returned function is
+ * called. Babel would otherwise move the module into a `try` block, where its exports are lost.
+ */
+const hideTopLevelUsing = (program: BabelNode, summary: ModuleSummary): (() => void) => {
+  const kinds = new Map<BabelNode, string>();
+  for (const statement of program.body)
+    if (statement.kind === "using" || statement.kind === "await using") {
+      summary.hasAwait ||= statement.kind === "await using";
+      kinds.set(statement, statement.kind);
+      statement.kind = "const";
+    }
+  return () => {
+    for (const [statement, kind] of kinds) statement.kind = kind;
+  };
+};
 
 const rewriteModuleSyntax = (t: BabelNode, program: AstPath, summary: ModuleSummary): void => {
   const replaceByLoaderMember = (path: AstPath, name: string): void => {

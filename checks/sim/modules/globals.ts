@@ -11,22 +11,28 @@ import type { Incarnation } from "../kernel/interfaces.ts";
 import { cwdOf, processOf } from "./process.ts";
 import { LANGUAGE_GLOBALS } from "./shared-objects.ts";
 import { words } from "./stand-ins.ts";
+import { WEB_GLOBALS } from "./web-globals.ts";
 
-/** The globals that Node 20 adds to the language. Hosts do not see those of later versions. */
+/** The globals that Node 26 adds to the language. Hosts do not see those of later versions. */
 export const NODE_GLOBALS: readonly string[] = words(`
-  AbortController AbortSignal Blob BroadcastChannel Buffer ByteLengthQueuingStrategy
+  AbortController AbortSignal Blob BroadcastChannel Buffer ByteLengthQueuingStrategy CloseEvent
   CompressionStream CountQueuingStrategy Crypto CryptoKey CustomEvent DOMException
-  DecompressionStream Event EventTarget File FormData Headers MessageChannel MessageEvent
+  DecompressionStream ErrorEvent Event EventTarget File FormData Headers MessageChannel MessageEvent
   MessagePort Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
-  PerformanceObserverEntryList PerformanceResourceTiming ReadableByteStreamController
-  ReadableStream ReadableStreamBYOBReader ReadableStreamBYOBRequest
+  PerformanceObserverEntryList PerformanceResourceTiming QuotaExceededError
+  ReadableByteStreamController ReadableStream ReadableStreamBYOBReader ReadableStreamBYOBRequest
   ReadableStreamDefaultController ReadableStreamDefaultReader Request Response SubtleCrypto
   TextDecoder TextDecoderStream TextEncoder TextEncoderStream TransformStream
-  TransformStreamDefaultController URL URLSearchParams WritableStream
+  TransformStreamDefaultController URL URLPattern URLSearchParams WebSocket WritableStream
   WritableStreamDefaultController WritableStreamDefaultWriter atob btoa clearImmediate
-  clearInterval clearTimeout crypto fetch global performance process queueMicrotask setImmediate
-  setInterval setTimeout structuredClone
+  clearInterval clearTimeout crypto fetch global navigator performance process queueMicrotask
+  setImmediate setInterval setTimeout structuredClone
 `);
+
+/** The globals of Node 26 that hosts do not see, since they keep real state or open real sockets. */
+export const HIDDEN_GLOBALS: readonly string[] = words(
+  "EventSource Navigator Storage localStorage sessionStorage",
+);
 
 /**
  * The properties of the real global object that hosts can see. Symbol keys are hidden, since they
@@ -71,8 +77,12 @@ export const assignHostGlobal = (name: string, value: unknown): boolean => {
 /**
  * Makes `process` and other bare global identifiers refer to the running host's own values. This
  * also covers host code in the world's file, which the simulator's module loader does not load.
+ * @param readProcess returns the `process` of a host.
  */
-export const patchGlobalScope = (patches: Patches): void => {
+export const patchGlobalScope = (
+  patches: Patches,
+  readProcess: (incarnation: Incarnation) => object,
+): void => {
   const intercepted = new Set<string>(["globalThis", "global", "process"]);
   interceptGlobal = (name) => {
     if (intercepted.has(name)) return;
@@ -80,6 +90,8 @@ export const patchGlobalScope = (patches: Patches): void => {
     replaceByAccessor(patches, name, (incarnation, readReal) => {
       const written = incarnation.extension(createHostGlobals);
       if (Object.hasOwn(written, name)) return written[name];
+      const create = WEB_GLOBALS.get(name);
+      if (create !== undefined) return incarnation.extension(create);
       return VISIBLE.has(name) ? readReal() : undefined;
     });
   };
@@ -89,7 +101,7 @@ export const patchGlobalScope = (patches: Patches): void => {
   // it.
   globalsBeforeSearch = new Set([...Object.keys(globalThis), "regeneratorRuntime"]);
   for (const name of Object.getOwnPropertyNames(globalThis))
-    if (isGlobalOfNewerNode(name)) interceptGlobal(name);
+    if (WEB_GLOBALS.has(name) || isHiddenGlobalOfNode(name)) interceptGlobal(name);
 
   // Node's `path.resolve` calls the real `process.cwd`, and not that of the simulated process. So
   // patch the real function too, to return the simulated folder inside a host.
@@ -97,14 +109,15 @@ export const patchGlobalScope = (patches: Patches): void => {
   patches.set(process, "cwd", () =>
     hostIncarnation() === null ? cwd() : cwdOf(hostIncarnation()!),
   );
-  replaceByAccessor(patches, "process", processOf);
+  replaceByAccessor(patches, "process", readProcess);
 };
 
 /**
- * Whether a global was added by a version of Node after 20, as `navigator` was. Node's globals are
- * accessors or not enumerable, which tells them from a test runner's globals, such as `expect`.
+ * Whether a global belongs to Node but not to `VISIBLE`, as `localStorage` and the additions of
+ * later versions do. Node's globals are accessors or not enumerable, which tells them from a test
+ * runner's globals, such as `expect`.
  */
-const isGlobalOfNewerNode = (name: string): boolean => {
+const isHiddenGlobalOfNode = (name: string): boolean => {
   const real = Object.getOwnPropertyDescriptor(globalThis, name)!;
   return !VISIBLE.has(name) && /^[a-z]/i.test(name) && ("get" in real || !real.enumerable);
 };

@@ -42,9 +42,16 @@ export const createNodeModule = ({ run }: Incarnation, loader: Loader): object =
     createRequire: (path: string | URL) => loader.createRequire(path),
     enableCompileCache: () => ({ status: 0 }),
     findSourceMap: () => undefined,
+    flushCompileCache: () => {},
+    getCompileCacheDir: () => undefined,
     isBuiltin,
     prototype: { require },
     register: ignoreHook,
+    registerHooks: () => {
+      ignoreHook();
+      return { deregister: () => {} };
+    },
+    setSourceMapsSupport: () => {},
     syncBuiltinESMExports: ignoreHook,
   };
 

@@ -4,7 +4,7 @@ import { addressOf, LOOPBACK } from "../net/addresses.ts";
 import { PLATFORM } from "./process.ts";
 
 const GIB = 2 ** 30;
-const CORES = 2;
+export const CORES = 2;
 const HOME = "/home/node";
 const KERNEL = { type: "Linux", release: "6.1.0", version: "#1 SMP", machine: "x86_64" };
 

@@ -17,7 +17,14 @@ import { createLoadError, tryReportLoadError, Unloadable } from "./load-error.ts
 import { refusingModule } from "./stand-ins.ts";
 
 /** Hosts see the oldest Node that Strategos supports, so that packages use no newer features. */
-const VERSIONS = { node: "20.19.0", v8: "11.3.244.8", uv: "1.46.0", modules: "115", napi: "9" };
+export const NODE_MAJOR = 26;
+const VERSIONS = {
+  node: `${NODE_MAJOR}.0.0`,
+  v8: "14.6.202.34",
+  uv: "1.52.1",
+  modules: "147",
+  napi: "10",
+};
 const MIB = 2 ** 20;
 const MEMORY = { rss: 64 * MIB, heapTotal: 32 * MIB, heapUsed: 16 * MIB };
 
@@ -28,11 +35,12 @@ export const cwdOf = ({ machine }: Incarnation): string => machine.disk?.cwd ?? 
 
 const REFUSED = refusingModule(
   "process",
-  "abort setUncaughtExceptionCaptureCallback setegid seteuid setgid setgroups setuid",
+  `abort addUncaughtExceptionCaptureCallback execve setUncaughtExceptionCaptureCallback setegid
+  seteuid setgid setgroups setuid`,
 );
 
 // oxlint-disable-next-line unbound-method
-const { nextTick } = realProcess;
+const { nextTick, ref, unref } = realProcess;
 
 /**
  * The process id. It changes at each restart, so a host never mistakes an old pid file for its own.
@@ -55,7 +63,7 @@ class HostProcess extends EventEmitter {
   execArgv = [];
   execPath = "/usr/bin/node";
   declare exitCode: number | string | undefined;
-  features = { inspector: false, ipv6: true, tls: true };
+  features = { inspector: false, ipv6: true, require_module: true, tls: true, typescript: "strip" };
   pid: number;
   platform = PLATFORM.platform;
   ppid = 1;
@@ -70,7 +78,10 @@ class HostProcess extends EventEmitter {
   version = `v${VERSIONS.node}`;
   versions = { ...VERSIONS };
 
+  availableMemory = () => 2048 * MIB;
+  constrainedMemory = () => 0;
   cpuUsage = () => ({ user: 0, system: 0 });
+  threadCpuUsage = this.cpuUsage;
   getActiveResourcesInfo = () => [];
   cwd = () => cwdOf(this.#incarnation);
   getegid = uid;
@@ -87,6 +98,9 @@ class HostProcess extends EventEmitter {
     maxRSS: MEMORY.rss / 1024,
   });
   setSourceMapsEnabled = () => {};
+  sourceMapsEnabled = false;
+  ref = ref;
+  unref = unref;
   umask = () => 0o022;
   /** The real `hrtime` and `uptime` are patched during a search, so they return virtual time. */
   hrtime = realProcess.hrtime;

@@ -114,6 +114,11 @@ class Registry implements Loader {
     return getOrCreate(this.#builtins, name, () => createBuiltin(name, this.#incarnation, this));
   }
 
+  getBuiltinModule(specifier: string): unknown {
+    const name = builtinName(specifier);
+    return name === null ? undefined : this.#requireBuiltin(name);
+  }
+
   createRequire(path: string | URL): (specifier: string) => unknown {
     const file = String(path).startsWith("file:") ? fileURLToPath(path) : String(path);
     return this.#requireFor(Source.of(file.endsWith(sep) ? join(file, "index.js") : file));
@@ -131,12 +136,8 @@ class Registry implements Loader {
   }
 
   #createScope(): Scope {
-    const getBuiltinModule = (specifier: string): unknown => {
-      const name = builtinName(specifier);
-      return name === null ? undefined : this.#requireBuiltin(name);
-    };
     const global = createGlobal(this.#incarnation);
-    const process = Object.assign(processOf(this.#incarnation), { getBuiltinModule });
+    const process = processWithLoaderOf(this.#incarnation);
     // Code uses `process` without importing it, so its replaced members are put in place now.
     const replaced = applyReplacement(this.#incarnation, "process", "process", null);
     if (replaced !== null && !(replaced instanceof Source)) this.#require(replaced, null);
@@ -347,6 +348,16 @@ class Registry implements Loader {
 }
 
 const createRegistry = (incarnation: Incarnation): Registry => new Registry(incarnation);
+
+const addLoader = (incarnation: Incarnation): object =>
+  Object.assign(processOf(incarnation), {
+    getBuiltinModule: (specifier: string) =>
+      incarnation.extension(createRegistry).getBuiltinModule(specifier),
+  });
+
+/** The `process` of a host, complete with `getBuiltinModule`, which needs the module registry. */
+export const processWithLoaderOf = (incarnation: Incarnation): object =>
+  incarnation.extension(addLoader);
 
 /**
  * Implements `host.import`. If the module cannot be loaded, the search ends even if the host

@@ -6,6 +6,7 @@ import { AsyncResource } from "node:async_hooks";
 import type { BindOptions, SocketOptions } from "node:dgram";
 import { addAbortListener, EventEmitter } from "node:events";
 import { type AddressInfo, isIP, isIPv4 } from "node:net";
+import { refusingFunction } from "../builtins/refusing.ts";
 import { deliverFromThreadPool } from "../builtins/thread-pool.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { unsupportedFeature } from "../kernel/refusal-reason.ts";
@@ -32,6 +33,11 @@ interface Membership {
 }
 
 class DatagramSocket extends EventEmitter {
+  static {
+    for (const name of ["bindSync", "connectSync"])
+      Reflect.set(this.prototype, name, refusingFunction(`node:dgram.Socket.${name}`));
+  }
+
   readonly type: string;
   readonly #incarnation: Incarnation;
   readonly #options: SocketOptions;

@@ -84,6 +84,11 @@ export class Fetched extends Base {
     return new Uint8Array(await this.#toNativeResponse().arrayBuffer());
   }
 
+  textStream(): ReadableStream<string> {
+    const response = this.#toNativeResponse();
+    return Reflect.get(response, "textStream").call(response);
+  }
+
   blob(): Promise<Blob> {
     return this.#toNativeResponse().blob();
   }

@@ -102,6 +102,13 @@ const requestClassOf = subclass(
 
 const outgoingClassOf = plainSubclass(http.OutgoingMessage, http.OutgoingMessage);
 
+/** The exports of `node:http` that only compute, and that not every release of Node 26 has. */
+const PURE_EXPORTS = Object.fromEntries(
+  ["isValidHeaderName", "isValidHeaderValue", "websocketMask", "websocketUnmask"]
+    .filter((name) => name in http)
+    .map((name) => [name, Reflect.get(http, name)]),
+);
+
 export const httpModule = (incarnation: Incarnation): object => {
   const ClientRequest = requestClassOf(incarnation);
   const Server = serverClassOf(incarnation);
@@ -121,6 +128,7 @@ export const httpModule = (incarnation: Incarnation): object => {
     validateHeaderName: http.validateHeaderName,
     validateHeaderValue: http.validateHeaderValue,
     setMaxIdleHTTPParsers: () => {},
+    ...PURE_EXPORTS,
   });
 };
 

@@ -1,7 +1,10 @@
+/// <reference lib="esnext.temporal" />
 import crypto, { randomUUID } from "node:crypto";
+import hooks from "node:perf_hooks";
 import realProcess from "node:process";
 import { setTimeout as delay } from "node:timers/promises";
-import { promisify } from "node:util";
+import util, { promisify } from "node:util";
+import zlib from "node:zlib";
 import { describe, expect, it, vi } from "vitest";
 import { simulate, world } from "../../../checks/sim.ts";
 import { faultFreeReport, inHost } from "../../support/worlds.ts";
@@ -15,6 +18,22 @@ describe("in a host, all clocks show virtual time", () => {
     ["Date.now", () => Date.now(), START + 2_000],
     ["new Date", () => new Date().getTime(), START + 2_000],
     ["Date", () => Date.parse(Date()), START + 2_000],
+    ["Temporal.Now.instant", () => Temporal.Now.instant().epochMilliseconds, START + 2_000],
+    ["zonedDateTimeISO", () => Temporal.Now.zonedDateTimeISO().epochMilliseconds, START + 2_000],
+    ["plainDateTimeISO", () => String(Temporal.Now.plainDateTimeISO("UTC")), "2024-01-01T00:00:02"],
+    ["plainDateISO", () => String(Temporal.Now.plainDateISO("-01:00")), "2023-12-31"],
+    ["plainTimeISO", () => String(Temporal.Now.plainTimeISO("+01:00")), "01:00:02"],
+    [
+      "a UUID of version 7",
+      () => Number.parseInt(crypto.randomUUIDv7().replace("-", "").slice(0, 12), 16),
+      START + 2_000,
+    ],
+    ["eventLoopUtilization", () => hooks.eventLoopUtilization().idle, 2_000],
+    [
+      "a new entry of a ZIP archive",
+      () => zlib.ZipEntry.createSync("name", Buffer.alloc(0)).modified.getTime(),
+      START + 2_000,
+    ],
     ["performance.now", () => performance.now(), 2_000],
     ["performance.timeOrigin", () => performance.timeOrigin, START],
     ["performance.mark", () => performance.mark("m").startTime, 2_000],
@@ -49,7 +68,8 @@ describe("in a host, all clocks show virtual time", () => {
 it("leaves clocks real for other code while a search runs", async () => {
   const seen: number[] = [];
   const ticking = world((w) => w.host("a", (host) => host.sleep(5)));
-  await simulate(ticking, { runs: 2, onRuns: () => seen.push(new Date().getTime()) });
+  const onRuns = () => seen.push(new Date().getTime(), Temporal.Now.instant().epochMilliseconds);
+  await simulate(ticking, { runs: 2, onRuns });
   expect(Math.min(...seen)).toBeGreaterThan(START + HOUR);
 });
 
@@ -68,6 +88,7 @@ describe("the seed determines", () => {
     ["randomFillSync", () => crypto.randomFillSync(Buffer.alloc(9))],
     ["randomInt", () => crypto.randomInt(2 ** 40)],
     ["randomUUID by a named import", () => randomUUID()],
+    ["randomUUIDv7", () => crypto.randomUUIDv7()],
     ["the global randomUUID", () => globalThis.crypto.randomUUID()],
     ["getRandomValues", () => crypto.getRandomValues(new BigUint64Array(2))],
     ["generateKeySync", () => crypto.generateKeySync("aes", { length: 128 }).export()],
@@ -110,6 +131,13 @@ describe("what cannot be seeded or scheduled is refused with its place", () => {
     ["type ec draws", () => crypto.sign("sha256", Buffer.alloc(1), privateKey, () => {})],
     ["key of type ec", () => crypto.createSign("sha256").sign({ key: privateKey })],
     ["generateKey with ECDSA", () => crypto.subtle.generateKey(curve, true, ["sign"])],
+    ["util.debounce is not", () => Reflect.get(util, "debounce")(() => {}, 5)],
+    ["util.throttle is not", () => Reflect.get(util, "throttle")(() => {}, 1, 5)],
+    ["timerify is not", () => hooks.timerify(() => {})],
+    [
+      "a histogram with a chunkDuration",
+      () => Reflect.get(hooks, "createSlidingWindowHistogram")({ chunks: 2, chunkDuration: 5 }),
+    ],
     ["Atomics.wait waits", () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5)],
   ])("%s", async (message, main) =>
     expect((await faultFreeReport(main)).problem).toMatchObject({

@@ -14,6 +14,7 @@ import net from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import realProcess from "node:process";
+import sqlite from "node:sqlite";
 import { setTimeout as delay } from "node:timers/promises";
 import tls from "node:tls";
 import { promisify } from "node:util";
@@ -44,7 +45,11 @@ seen.length = 0;
 const resolver = new dns.promises.Resolver({ timeout: 1, tries: 1 });
 resolver.setServers([`${LOOPBACK}:${udp.address().port}`]);
 
+const stored = join(folder, "database");
+const database = new sqlite.DatabaseSync(stored);
+
 afterAll(() => {
+  database.close();
   open.destroy();
   for (const listener of [tcp, unix, udp]) listener.close();
   fs.rmSync(folder, { recursive: true });
@@ -72,6 +77,12 @@ describe("a host is refused before it can use", () => {
     ["HTTP", "a real socket", () => http.get({ host: LOOPBACK, port, agent: false })],
     ["an open socket", "opened outside", () => open.write("data")],
     ["a server", "a real server", () => http.createServer().listen(file)],
+    [
+      "a bound socket",
+      "a real socket",
+      () => new (Reflect.get(net, "BoundSocket"))({ host: LOOPBACK, port: 0 }),
+    ],
+    ["a WebSocket", "WebSocket is not simulated", () => new WebSocket(`ws://${LOOPBACK}:${port}`)],
     ["a new UDP socket", "UDP", () => dgram.createSocket("udp4")],
     ["an open UDP socket", "UDP", () => udp.send("data", udp.address().port, LOOPBACK)],
     ["getaddrinfo", "DNS query", () => dns.lookup("localhost", () => {})],
@@ -82,10 +93,17 @@ describe("a host is refused before it can use", () => {
     ["execFileSync", "a child process", () => execFileSync("touch", [file])],
     ["a worker", "a worker thread", () => new early.Worker(WRITE, { eval: true })],
     ["the real process", "process.chdir", () => realProcess.chdir(".")],
+    ["another program in its place", "process.execve", () => realProcess.execve!(file)],
     ["writeFileSync", `the real file ${file}`, () => writeFileSync(file, "")],
     ["existsSync", "real file", () => early.existsSync(file)],
     ["a file by callback", "real file", () => early.mkdir(file, () => {})],
     ["a file by promise", "real file", () => writeFile(file, "")],
+    ["a file that is written in one job", "real file", () => early.writeFile(file, "", () => {})],
+    ["a file that is read in one job", "real file", () => fs.promises.readFile(stored)],
+    ["a new SQLite file", "a real SQLite file", () => new sqlite.DatabaseSync(file)],
+    ["an open SQLite file", "a real SQLite file", () => database.exec("CREATE TABLE t (a)")],
+    ["node:ffi by require", 'require("node:ffi")', () => require("node:ffi")],
+    ["node:ffi by the real process", "node:ffi", () => realProcess.getBuiltinModule("node:ffi")],
     ["a file stream", "real file", () => early.createWriteStream(file)],
     ["a directory", "real file", () => fs.opendirSync(folder)],
     ["a watcher", "real file", () => early.watch(folder)],
@@ -123,10 +141,17 @@ describe("a host is refused before it can use", () => {
 
   it("so the listeners and the folder have seen nothing", async () => {
     await delay(50);
-    expect([seen, fs.readdirSync(folder)]).toEqual([[], ["socket"]]);
+    expect([seen, fs.readdirSync(folder)]).toEqual([[], ["database", "socket"]]);
+    expect(fs.statSync(stored).size).toBe(0);
     open.write("from the test");
     await expect.poll(() => seen).toEqual(["from the test"]);
   });
+});
+
+it("refuses to open a library with a node:ffi that is loaded already", async () => {
+  const ffi = require("node:ffi");
+  for (const open of [() => ffi.dlopen(file), () => new ffi.DynamicLibrary(file)])
+    expect((await faultFreeReport(open)).problem?.message).toContain("node:ffi is not simulated");
 });
 
 it("refuses a real timer that only a restarted host sets", async () => {
@@ -153,6 +178,7 @@ describe("there is no alarm for", () => {
     ["a failed assertion", () => assert.throws(() => assert.ok(Date.now() < 0))],
     ["a library's AsyncResource", () => new AsyncResource("Pool").runInAsyncScope(() => 1)],
     ["synchronous crypto", () => crypto.pbkdf2Sync("password", "salt", 1, 8, "sha1")],
+    ["SQLite in memory", () => new sqlite.DatabaseSync(":memory:").exec("CREATE TABLE t (a)")],
     ["a built-in that is loaded late", () => require("node:dns/promises").NODATA],
     ["a settled promise from outside", () => settled],
   ])("%s", async (_, main) =>

@@ -64,6 +64,16 @@ test.for([
   [`new (require("worker_threads").Worker)("", { eval: true })`, "node:worker_threads.Worker"],
   [`require("vm").runInNewContext("Date.now()")`, "node:vm.runInNewContext"],
   [`new (require("node:sqlite").DatabaseSync)(":memory:")`, "node:sqlite.DatabaseSync"],
+  [`new (require("node:sqlite").Database)(":memory:")`, "node:sqlite.Database"],
+  [`process.getBuiltinModule("node:ffi").dlopen("none")`, "node:ffi.dlopen"],
+  [`require("fs").globSync("*")`, "node:fs.globSync"],
+  [`new (require("fs").Utf8Stream)({ dest: "log" })`, "node:fs.Utf8Stream"],
+  [`require("dgram").createSocket("udp4").bindSync()`, "node:dgram.Socket.bindSync"],
+  [`new (require("http").WebSocket)("ws://a")`, "node:http.WebSocket"],
+  [`new WebSocket("ws://a")`, "Node's WebSocket"],
+  [`navigator.locks.request("name", () => {})`, "navigator.locks.request"],
+  [`require("worker_threads").locks.query()`, "navigator.locks.query"],
+  [`process.execve("/none")`, "process.execve"],
   [`process.chdir("/tmp")`, "process.chdir"],
 ] as const)("%s is refused, even if the host catches it", async ([code, name]) => {
   const entry = entryOf({ "main.cjs": `\ntry { ${code}; } catch {}` });

@@ -64,13 +64,13 @@ test("a global that a module writes is a bare identifier in its life only", asyn
   expect(atob("eA==")).toBe("x");
 });
 
-test("global symbols, and globals that Node 20 lacks, are hidden", async () => {
+test("global symbols, and globals that Node 26 lacks, are hidden", async () => {
   const symbol = Symbol.for("a real agent");
   Object.defineProperty(globalThis, symbol, { value: 1, configurable: true });
   Object.defineProperty(globalThis, "laterApi", { get: () => 1, configurable: true });
   try {
     const seen = await evaluated(`[globalThis[Symbol.for("a real agent")], typeof laterApi,
-      "laterApi" in globalThis, typeof navigator, typeof localStorage,
+      "laterApi" in globalThis, typeof sessionStorage, typeof localStorage,
       global === globalThis.global, globalThis.URL === URL, global.process === process]`);
     expect(seen).toEqual([
       undefined,

@@ -3,6 +3,7 @@
  * framing layer of `connection.ts`. It emits the same events as Node, in the same order.
  */
 import { AsyncResource } from "node:async_hooks";
+import { Http2ServerRequest } from "node:http2";
 import { Duplex } from "node:stream";
 import { refusingFunction } from "../../builtins/refusing.ts";
 import { Timer } from "../../builtins/timers.ts";
@@ -40,6 +41,22 @@ const STATUSES_WITHOUT_BODY = new Set([204, 205, 304]);
 
 const invalidStreamError = (): Error =>
   nodeError("ERR_HTTP2_INVALID_STREAM", "The stream has been destroyed");
+
+const ignore = (): void => {};
+
+/**
+ * Finds the private symbols of the methods by which Node's `Http2ServerRequest` tells its stream
+ * that data was consumed. It does so also when it closes, so a request on a fake stream shows them.
+ */
+const flowControlKeys = (): readonly symbol[] => {
+  const keys: symbol[] = [];
+  const get = (_: object, key: PropertyKey): unknown => {
+    if (typeof key === "symbol") keys.push(key);
+    return ignore;
+  };
+  Reflect.construct(Http2ServerRequest, [new Proxy({}, { get }), {}, undefined, []]).emit("close");
+  return keys;
+};
 
 export class Http2Stream extends Duplex {
   declare _readableState: { readingMore: boolean };
@@ -111,6 +128,8 @@ export class Http2Stream extends Duplex {
     });
     for (const name of ["pushStream", "respondWithFD", "respondWithFile"])
       Reflect.set(this.prototype, name, refusingFunction(`node:http2.Http2Stream.${name}`));
+    // The simulated flow control needs no such report, since it follows pauses and reads.
+    for (const key of flowControlKeys()) Reflect.set(this.prototype, key, ignore);
   }
 
   [ATTACH](connection: H2Connection, wireStream: WireStream): void {
