@@ -101,29 +101,38 @@ function isScratchPath(folder: string, path: string): boolean {
 function guardWrites(refuse: Refuse, isWritable: (path: string) => boolean): void {
   const fs = globalThis.process.getBuiltinModule("node:fs");
   const native = Reflect.get(globalThis.process, "binding")("fs");
+  const { fileURLToPath } = globalThis.process.getBuiltinModule("node:url");
   const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
-  // The functions that change the path in their first argument, and those that change the second.
+  // The functions and classes that change the path in their first argument, and those that change
+  // the second.
   const writers = [
-    "open openFileHandle writeFileUtf8 mkdir mkdtemp rename link unlink rmdir rmSync chmod chown lchown utimes lutimes",
-    "rename link symlink copyFile cpSyncCopyDir cpSyncOverrideFile",
+    "open openFileHandle writeFileUtf8 WriteFileJob mkdir mkdtemp mkstemp rename link unlink rmdir rmSync chmod chown lchown utimes lutimes",
+    "rename link symlink copyFile cpSyncCopyDir cpSyncOverrideFile CpDirJob",
   ];
 
+  const guard = (write: Function, name: string, at: number): Function => {
+    const vet = (args: unknown[]): unknown[] => {
+      const target = args[at];
+      const path = target instanceof URL ? fileURLToPath(target) : String(target);
+      const isHarmless =
+        typeof target === "number" ||
+        (name.startsWith("open") && !(Number(args[1]) & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC))) ||
+        (name === "mkdir" && fs.existsSync(path));
+      if (isHarmless || isWritable(path)) return args;
+      // An impossible path makes the call fail in its own way: by exception, callback or promise.
+      return args.with(at, `/dev/null/${refuse(`write ${path}`).message}`);
+    };
+    return new Proxy(write, {
+      apply: (target, receiver, args) => Reflect.apply(target, receiver, vet(args)),
+      construct: (target, args) => Reflect.construct(target, vet(args)),
+    });
+  };
+
   for (const [at, names] of writers.entries())
-    for (const name of names.split(" ").filter((key) => key in native)) {
-      const write = native[name];
-      native[name] = function (this: unknown, ...args: unknown[]): unknown {
-        const path = String(args[at]);
-        const isHarmless =
-          typeof args[at] === "number" ||
-          (name.startsWith("open") &&
-            !(Number(args[1]) & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC))) ||
-          (name === "mkdir" && fs.existsSync(path));
-        // An impossible path makes the call fail in its own way: by exception, callback or promise.
-        if (!isHarmless && !isWritable(path))
-          args[at] = `/dev/null/${refuse(`write ${path}`).message}`;
-        return Reflect.apply(write, this, args);
-      };
-    }
+    for (const name of names.split(" ").filter((key) => key in native))
+      native[name] = guard(native[name], name, at);
+  // This function has kept its own reference to the class `WriteFileJob`.
+  Reflect.set(fs, "writeFile", guard(fs.writeFile, "writeFile", 0));
 }
 
 /** @param sockets receives each socket that tries to connect to a server. */

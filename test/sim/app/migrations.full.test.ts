@@ -147,11 +147,16 @@ test("a migrator changes no real file", async () => {
   const other = project({ kept: "old" });
   const folder = service({
     kept: "old",
+    "tree/leaf": "",
     "write.cjs": `const fs = require("fs"), { execSync } = require("child_process");
       for (const to of [".", "link", ${JSON.stringify(other)}])
         for (const write of [
           () => fs.writeFileSync(to + "/kept", "new"),
           () => fs.promises.appendFile(to + "/kept", "new"),
+          () => fs.appendFile(to + "/kept", "new", () => {}),
+          () => fs.writeFile(require("url").pathToFileURL(to + "/kept"), "new", () => {}),
+          () => fs.promises.cp("tree", to + "/tree-copy", { recursive: true }),
+          () => fs.mkstempSync(to + "/temporary"),
           () => fs.mkdir(to + "/a/b", { recursive: true }, () => {}),
           () => fs.copyFileSync("main.cjs", to + "/copied"),
           () => execSync("echo 7 > " + to + "/built"),
