@@ -127,7 +127,15 @@ const SCRIPTS: Record<string, Script> = {
     async (session) => {
       const [closed, history] = [once(session, "close"), historyOf(session.request())];
       await once(session, "goaway");
-      return [thrownBy(() => session.request()), await history, await closed];
+      return [await historyOf(session.request()), await history, await closed];
+    },
+  ),
+  "a request on a destroyed session": between(
+    () => {},
+    async (session) => {
+      await once(session, "connect");
+      session.destroy();
+      return historyOf(session.request());
     },
   ),
   "headers with several values": between(
@@ -218,13 +226,13 @@ const SCRIPTS: Record<string, Script> = {
 
 test.each(Object.entries(SCRIPTS))("as in Node: %s", (_, script) => expectSame(script));
 
-// Node 24 hangs here, so the result is that of Node 20.
-test("a body that is shorter than announced is a protocol error", async () => {
+test("a body that is shorter than announced is a protocol error, as in Node", async () => {
   const short = between(
     (stream) => (stream.respond({ "content-length": 5 }), stream.end()),
     async (session) => (await historyOf(session.request())).slice(-3),
   );
   expect(await simulated(short)).toEqual(["error ERR_HTTP2_STREAM_ERROR", "close ", "code 1"]);
+  await expectSame(short);
 });
 
 test("server push is refused", async () => {

@@ -51,6 +51,9 @@ const METHODS_WITHOUT_BODY = new Set(["GET", "HEAD", "DELETE"]);
 
 const sessionError = (code: number): Error =>
   nodeError("ERR_HTTP2_SESSION_ERROR", `Session closed with error code ${code}`);
+const destroyedError = (): Error =>
+  nodeError("ERR_HTTP2_INVALID_SESSION", "The session has been destroyed");
+
 const goawayError = (): Error =>
   nodeError("ERR_HTTP2_GOAWAY_SESSION", "New streams cannot be created after receiving a GOAWAY");
 const pingCancelledError = (): Error => nodeError("ERR_HTTP2_PING_CANCEL", "HTTP2 ping cancelled");
@@ -168,8 +171,7 @@ export class Http2Session extends EventEmitter {
   }
 
   #whenConnected(action: (connection: H2Connection) => void): void {
-    if (this.destroyed)
-      throw nodeError("ERR_HTTP2_INVALID_SESSION", "The session has been destroyed");
+    if (this.destroyed) throw destroyedError();
     if (this.#connection !== null) action(this.#connection);
     else this.#deferred.push(action);
   }
@@ -179,8 +181,6 @@ export class Http2Session extends EventEmitter {
   }
 
   request(userHeaders: H2Headers = {}, options: StreamOptions & { signal?: AbortSignal } = {}) {
-    if (this.closed && !this.destroyed) throw goawayError();
-
     const method = String(userHeaders[":method"] ?? "GET");
     const isTunnel = method === "CONNECT" && userHeaders[":protocol"] === undefined;
     const defaults: H2Headers = { ":method": method, ...(!isTunnel && this.#origin) };
@@ -196,7 +196,7 @@ export class Http2Session extends EventEmitter {
     } = options;
     const stream = new Http2Stream(this.#parent, headers);
     const callerStack = callerStackIfTraced(this.#parent.incarnation);
-    this.#whenConnected((connection) => {
+    const open = (connection: H2Connection): void => {
       if (stream.destroyed) return;
       if (this.closed) return void stream.destroy(goawayError());
       const wireStream = connection.open();
@@ -204,7 +204,12 @@ export class Http2Session extends EventEmitter {
       wireStream.hasTrailers = waitForTrailers && !endStream;
       connection.sendHeaders(wireStream, fields, endStream ? "ending" : "body");
       stream[ATTACH](connection, wireStream);
-    });
+    };
+    // As in Node, a request on a session that has ended does not throw, but fails its stream.
+    if (this.destroyed || this.closed) {
+      const error = this.destroyed ? destroyedError() : goawayError();
+      process.nextTick(() => stream.destroy(error));
+    } else this.#whenConnected(open);
 
     this.#streams.add(stream);
     if (endStream) stream.end();
