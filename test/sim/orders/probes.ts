@@ -158,14 +158,16 @@ export const PROBES: Readonly<Record<string, Probe>> = {
     },
   ],
   "readFile stops at the size that it has seen": [
-    "ab",
+    "600000 bytes, up to new",
     "sometimes",
     async ({ load, folder }) => {
       const [fs, file] = [await load("node:fs"), `${folder}/file`];
-      fs.writeFileSync(file, "xy");
-      const grow = () => fs.writeFileSync(file, "abcd");
+      // Node reads a file of up to 512 KiB in one job, which leaves almost no time for a change.
+      fs.writeFileSync(file, "old".repeat(200_000));
+      const grow = () => fs.writeFileSync(file, "new".repeat(200_001));
       fs.stat(file, () => fs.stat(file, grow));
-      return (await Promise.all([fs.promises.readFile(file, "utf8"), sleep(2)]))[0];
+      const [bytes] = await Promise.all([fs.promises.readFile(file), sleep(2)]);
+      return `${bytes.length} bytes, up to ${bytes.subarray(-3)}`;
     },
   ],
   "a large append is several calls": [
