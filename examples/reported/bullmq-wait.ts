@@ -1,5 +1,5 @@
 /**
- * BullMQ 6.9.0: a quick job with `removeOnComplete` is gone before `waitUntilFinished` asks for it,
+ * BullMQ 6.9.14: a quick job with `removeOnComplete` is gone before `waitUntilFinished` asks for it,
  * which then fails with "Missing key for job", although the job has succeeded.
  * https://github.com/taskforcesh/bullmq/issues/801
  */

@@ -13,14 +13,15 @@ const schema = `
   CREATE TABLE kysely_migration_lock (id text PRIMARY KEY, is_locked int NOT NULL DEFAULT 0);
   INSERT INTO kysely_migration_lock VALUES ('migration_lock')`;
 
-const migrating = (version: string) =>
+const migrating = (version: string, migration = version) =>
   world((w) => {
     const db = w.postgres({ schema });
     let finished = 0;
     for (const [name, start] of Object.entries({ a: 0, b: 20 }))
       w.host(name, { start }, async (host) => {
-        const { Kysely, Migrator, PostgresDialect, sql } =
+        const { Kysely, PostgresDialect, sql } =
           await host.import<typeof import("kysely")>(version);
+        const { Migrator } = await host.import<typeof import("kysely/migration")>(migration);
         const { Pool } = await host.import<typeof import("pg")>("pg");
         const pool = new Pool({ connectionString: db.url });
         const up = async (client: Database<unknown>) => {
@@ -41,5 +42,5 @@ const migrating = (version: string) =>
 
 export default migrating("kysely-faulty");
 
-/** In 0.28.21 the lock belongs to the session. */
-export const fixed = migrating("kysely");
+/** In 0.29.10 the lock belongs to the session. */
+export const fixed = migrating("kysely", "kysely/migration");

@@ -1,5 +1,5 @@
 /**
- * express-session 1.19.0 with connect-redis 9.0.0: a request loads the session before a logout
+ * express-session 1.19.0 with connect-redis 11.0.0: a request loads the session before a logout
  * deletes it, and saves it at its end. The user is logged in again.
  * https://github.com/expressjs/session/issues/632
  * https://github.com/tj/connect-redis/issues/328

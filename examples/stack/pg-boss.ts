@@ -1,11 +1,11 @@
 /** Sends two jobs to a queue with two workers, which fetch them with `SKIP LOCKED`. */
-import PgBoss from "pg-boss";
+import { getConstructionPlans } from "pg-boss";
 import { type Host, world } from "strategos/sim";
 
 /** A queue is a table, and creating one during a run is slow. pg-boss needs the second itself. */
 const QUEUES = ["mail", "__pgboss__send-it"];
 const schema = [
-  PgBoss.getConstructionPlans("pgboss"),
+  getConstructionPlans("pgboss"),
   ...QUEUES.map((name) => `SELECT pgboss.create_queue('${name}', '{"policy":"standard"}')`),
 ];
 
@@ -14,8 +14,8 @@ export default world(
     const db = w.postgres({ schema });
     const done: number[] = [];
     const start = async (host: Host) => {
-      const { default: Boss } = await host.import<{ default: typeof PgBoss }>("pg-boss");
-      return new Boss(db.url).on("error", (error) => host.note(`${error}`)).start();
+      const { PgBoss } = await host.import<typeof import("pg-boss")>("pg-boss");
+      return new PgBoss(db.url).on("error", (error) => host.note(`${error}`)).start();
     };
     w.host("producer", async (host) => {
       const boss = await start(host);

@@ -1,5 +1,5 @@
 /**
- * `verify` of cacache 20.0.4, the cache of npm, empties each file of the index and then writes its
+ * `verify` of cacache 21.0.2, the cache of npm, empties each file of the index and then writes its
  * entries again. A crash in between loses an intact entry, and a reader in between misses it.
  */
 import { world, type WorldFaults } from "strategos/sim";
@@ -33,6 +33,7 @@ const caching = (upkeep: Upkeep, faults: WorldFaults) =>
 
 export default caching((verify) => verify(), { crash: 1 });
 
+/** This race is rare: search with `--runs 2000`. */
 export const inBackground = caching((verify) => void verify(), {});
 
 export const withoutVerify = caching(() => {}, { crash: 2 });

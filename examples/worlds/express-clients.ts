@@ -1,4 +1,4 @@
-/** express 5.3.0 serves `fetch`, axios 1.23.0 and undici 6.29.2: each gets the answer to its call. */
+/** express 5.3.0 serves `fetch`, axios 1.23.0 and undici 8.14.1: each gets the answer to its call. */
 import { type Host, world } from "strategos/sim";
 
 const URL = "http://api/double";

@@ -26,5 +26,5 @@ const reconnecting = (version: string) =>
 
 export default reconnecting("ioredis-faulty");
 
-/** 5.3.1 has fixed that. This is 5.11.1. */
+/** 5.3.1 has fixed that. This is 6.2.0. */
 export const fixed = reconnecting("ioredis");

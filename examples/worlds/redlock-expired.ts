@@ -12,7 +12,7 @@ const locking = (library: string) =>
     for (const server of SERVERS) w.host(server, redis);
     for (const name of ["a", "b"])
       w.host(name, { start: 100 }, async (host) => {
-        const { Redis } = await host.import("ioredis");
+        const { Redis } = await host.import("ioredis-5");
         const { default: Redlock } = await host.import(library);
         const redlock = new Redlock(SERVERS.map((server) => new Redis(6379, server)));
         const lock = await redlock.acquire(["job"], 1_000).catch(() => null);

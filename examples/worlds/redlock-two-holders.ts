@@ -14,7 +14,7 @@ const locking = (faults: WorldFaults) =>
       for (const server of SERVERS) w.host(server, redis);
       for (const name of ["a", "b"])
         w.host(name, { start: 100 }, async (host) => {
-          const { Redis } = await host.import("ioredis");
+          const { Redis } = await host.import("ioredis-5");
           const { default: Redlock } = await host.import("redlock");
           const clients = SERVERS.map((server) => new Redis(6379, server).on("error", () => {}));
           const lock = await new Redlock(clients).acquire(["job"], 1_000).catch(() => null);

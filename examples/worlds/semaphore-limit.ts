@@ -1,5 +1,5 @@
 /**
- * The RedlockSemaphore of redis-semaphore 5.8.0 admits whoever gets a place on a majority of the
+ * The RedlockSemaphore of redis-semaphore 6.0.0 admits whoever gets a place on a majority of the
  * servers. But three servers with two places each have six, which are a majority for three clients.
  */
 import { redis, world } from "strategos/sim";

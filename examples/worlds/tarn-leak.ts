@@ -44,5 +44,5 @@ const pooling = (version: string) =>
 
 export default pooling("tarn-faulty");
 
-/** 3.0.2 returns the connection to the pool. */
+/** Since 3.0.2 the connection returns to the pool. This is 3.1.2. */
 export const fixed = pooling("tarn");

@@ -79,7 +79,7 @@ const RACES: Readonly<Record<string, Race>> = {
   },
   "BullMQ misses a job that was removed on completion": {
     world: bullmqWait,
-    knownRun: 24,
+    knownRun: 26,
     property: "a job that succeeds is not reported as failed",
     shows: /fails with Error: Missing key for job \S+ isFinished/,
   },
@@ -98,7 +98,7 @@ describe("the default search finds that", () => {
 /** So many runs find the race in the world without the remedy. */
 const REMEDIES: readonly (readonly [title: string, world: World, runs: number])[] = [
   ["Knex, if its lock row exists", withLockRow, 50],
-  ["Kysely 0.28.21", kysely, 10],
+  ["Kysely 0.29.10", kysely, 10],
   ["TypeORM, if the UPDATE names the version", withCondition, 15],
   ["Drizzle with statement_timeout", withStatementTimeout, 150],
 ];
@@ -109,7 +109,7 @@ type RandomCase = readonly [title: string, remedied: World, racy: World, runs: n
 const RANDOM_CASES: readonly RandomCase[] = [
   ["postgres.js 4.4.0", postgres, postgresReconnect, 30],
   ["express-session without resave, if the session is unchanged", withoutResave, sessionLogout, 10],
-  ["BullMQ, if it keeps jobs for five minutes", withAge, bullmqWait, 25],
+  ["BullMQ, if it keeps jobs for five minutes", withAge, bullmqWait, 27],
 ];
 
 describe("the default search finds nothing in", () => {

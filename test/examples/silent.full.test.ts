@@ -40,7 +40,7 @@ const CASES: readonly Case[] = [
   // Some of these need hundreds of runs to meet their witness.
   ["json-socket 0.3.0 with one message", jsonSocket, 100],
   ["json-socket 0.3.0 with ASCII", withAscii, 100],
-  ["tarn 3.0.2", tarn, 100],
+  ["tarn 3.1.2", tarn, 100],
   ["pg-pool 2.0.6", pgPool, 500],
   ["the timeouts of p-queue 9.0.0", pQueue, 50],
   ["the rate limit of p-queue 9.0.0", withRateLimitFixed, 100],
@@ -56,7 +56,7 @@ describe("the default search finds nothing in", () => {
     expect(world).toHold({ seed: 1, runs: runs({ usual, nightly: 1_000 }) }),
   );
 
-  it("ioredis 5.11.1 after two crashes, in runs that find the earlier release's bug", async () => {
+  it("ioredis 6.2.0 after two crashes, in runs that find the earlier release's bug", async () => {
     // Only random runs have two crashes.
     const sample = runs<WorldOptions>({
       usual: { seed: 1, deviations: 0, runs: 120 },

@@ -82,7 +82,7 @@ npx strategos simulate knex.ts --world withoutLock   # a lost update, with the S
 \`\`\`
 
 The worlds of SQL clients share [account.ts](account.ts). They and pg-boss need PostgreSQL installed, and those of Redis and BullMQ
-\`redis-server\`. Kysely, pg-boss and Prisma have later releases, which need Node 22. Prisma's client is
+\`redis-server\`. Prisma's client is
 [put together](prisma/client.ts) from the data that \`prisma generate\` wrote.
 
 ---

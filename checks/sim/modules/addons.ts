@@ -163,7 +163,10 @@ export const createAddonExports = (
     };
     const seeded = addon.seed?.(call, () => seededBytes(incarnation, SALT_BYTES)) ?? call;
     // A signal cancels only work that has not begun, and the simulated pool begins all at once.
-    const args = given.map((value) => (value instanceof AbortSignal ? undefined : value));
+    // Some packages pass a plain object in its place, which also has `onabort`.
+    const args = given.map((value) =>
+      isCompound(value) && "onabort" in value ? undefined : value,
+    );
     const compute = () => seeded(name, args);
 
     if (done === null)
