@@ -165,9 +165,8 @@ export class EventLoop<T extends LoopEvent> {
    * Lets the current timers phase also run timers that were set or became due after it began.
    * Normally they wait for the next iteration of the event loop.
    *
-   * The search may choose this exception because real Node 20 has it. After a timer's callback, a
-   * `nextTick` callback or microtask that sets a timer updates libuv's cached time. Timers that are
-   * due by the newer time can then fire before the loop leaves its timers phase.
+   * Node has no such exception, so a search never chooses it. It exists for stored replay tokens
+   * with a deviation such as `tick a #1=3 timers`.
    */
   rereadClock(): void {
     this.#phaseBeganAt = Infinity;

@@ -62,8 +62,6 @@ export interface Run extends Extensible {
   readonly queue: EventQueue<SimEvent>;
   /** The machines with events that have left the queue, and wait for their event-loop phase. */
   readonly waiting: Set<Machine>;
-  /** Whether a step's callback is running, rather than the ticks and microtasks that follow it. */
-  isInCallback: boolean;
   /** The cause of the current step; null between steps, or if it has none. */
   cause: StepCause | null;
   /** How often code has read a clock in the current step. A high count reveals busy-waiting. */

@@ -178,22 +178,17 @@ export class Orders {
    * timer changes places with a pending timer. For example, an old timer is due in 3 ms and the new
    * timer is for 1 ms, so by default the new timer fires first. The alternatives are:
    * - "2": both timers are due together;
-   * - "3": the new timer is due 1 ms after the old timer;
-   * - "3 timers": the same, but the old timer, which is now due, fires without waiting for the
-   *   event loop's next iteration (see `EventLoop.rereadClock`).
+   * - "3": the new timer is due 1 ms after the old timer.
    */
   #tickMenu(machine: Machine): ChoiceMenu {
     const isShort = (ms: number): boolean => ms > 0 && ms < MAX_STALL;
-    const isAfterTimer = machine.loop.phase === "timers" && !this.#run.isInCallback;
 
     const values: string[] = [];
     for (const other of this.#run.pending()) {
       if (other.machine !== machine || other.task.duration === undefined) continue;
       const gap = Math.ceil(other.due - this.#newTimerDue);
-      const remaining = Math.ceil(other.due - this.#run.now);
       if (isShort(gap)) values.push(`${gap}`);
       if (isShort(gap + 1)) values.push(`${gap + 1}`);
-      if (isAfterTimer && isShort(remaining)) values.push(`${remaining} timers`);
     }
     return groupOf(values);
   }

@@ -57,7 +57,6 @@ export class KernelRun extends Extensible implements Run {
 
   problem: RunProblem | null = null;
   uncaught: Run["uncaught"] = null;
-  isInCallback = false;
   cause: Run["cause"] = null;
   isAudited = false;
   clockReads = 0;

@@ -388,14 +388,12 @@ export class Scheduler {
 
     enter(incarnation);
     run.cause = event.cause;
-    run.isInCallback = true;
     try {
       event.task.run();
     } catch (error) {
       if (incarnation === null) throw error;
       raise(incarnation, error, false);
     }
-    run.isInCallback = false;
     return true;
   }
 

@@ -20,7 +20,6 @@ it.each(programs)("reaches Node's orders, and breaks no guarantee: %s", async (_
 
 it.each([
   ["a disk call answers before later work of the pool", 73, "0 1 2 4 3"],
-  ["a tick sets a timer, which starts a second batch of timers", 66, "0 2 1 3 4"],
   ["a host is busy twice in one turn", 235, "0 1 2 3 4"],
   ["work completes in a later poll than it could", 251, "0 1 3 2 4"],
 ])("reaches an order that Node shows rarely: %s", async (_, run, order) => {

@@ -23,16 +23,14 @@ const brokenIf = (program: Program, order: number[], isLate: (at: number) => boo
   const phaseOf = (at: number): string => CALLS[program[at]!.call][0];
   /** The calls that were made and have not called back, with the position of the loop then. */
   const open = new Map([[0, -1]]);
-  const made: number[] = [];
   const isOfPool = (at: number): boolean =>
     phaseOf(at) === "poll" && !isOnSocket(program[at]!.call);
   let [position, collected, collectedAt] = [0, new Set<number>(), -1];
   for (const at of order) {
     const [phase, madeAt] = [phaseOf(at), open.get(at)!];
-    const timers = made.filter((since, one) => since === madeAt && phaseOf(one) === "timers");
-    // In Node 20, a timer that is set in the timers phase can run in it, if another follows it. So
-    // can work that is submitted in a poll before it collects the results of the thread pool.
-    const mayJoin = phase === "timers" ? timers.length > 1 : isOfPool(at) && collected.has(at);
+    // Work that is submitted in a poll before it collects the results of the thread pool can
+    // complete in that poll.
+    const mayJoin = isOfPool(at) && collected.has(at);
     const from = mayJoin && madeAt === position ? madeAt - 1 : madeAt;
     if (phase !== "microtask") position = after(Math.max(position - 1, from), phase);
     if (phase === "poll" && isLate(at)) position += TURN.length;
@@ -54,7 +52,7 @@ const brokenIf = (program: Program, order: number[], isLate: (at: number) => boo
         return `${other} misses its ${its} phase, since ${at} comes first`;
     }
     for (const [child, { parent }] of program.entries())
-      if (parent === at) open.set(child, (made[child] = position));
+      if (parent === at) open.set(child, position);
   }
   return null;
 };

@@ -64,6 +64,19 @@ describe("in every run", () => {
     expect(await ordersOf(script, { deviations: 2 })).toEqual(["it"]);
   });
 
+  it("so does a timer that a microtask sets, except in a stored token that says otherwise", async () => {
+    const script: Script = (note) => {
+      const setAll = () => [
+        setTimeout(note("t"), 1),
+        setImmediate(note("i")),
+        setTimeout(() => {}, 9),
+      ];
+      setTimeout(() => queueMicrotask(setAll), 1);
+    };
+    expect(await ordersOf(script, { deviations: 2 })).toEqual(["it"]);
+    expect(await ordersOf(script, { replay: "v4; 1; tick a #3=1 timers" })).toContain("ti");
+  });
+
   it.each<[string, string[], Script]>([
     [
       "no timer runs between an I/O callback and its immediate",
