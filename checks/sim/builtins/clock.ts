@@ -45,11 +45,11 @@ const patchDate = (patches: Patches): void => {
 };
 
 /** Patches the `Temporal.Now` of a realm, whose own classes the results then have. */
-export const patchTemporal = (patches: Patches, { Temporal }: typeof globalThis): void => {
+export const patchTemporal = (patches: Patches, realm: typeof globalThis): void => {
   // Node can be built without `Temporal`.
-  if (Temporal === undefined) return;
+  if (realm.Temporal === undefined) return;
 
-  const { Now, Instant } = Temporal;
+  const { Now, Instant } = realm.Temporal;
   const instant = ({ machine }: Incarnation) => Instant.fromEpochMilliseconds(machine.wall());
   const zoned = (incarnation: Incarnation, zone: Temporal.TimeZoneLike = Now.timeZoneId()) =>
     instant(incarnation).toZonedDateTimeISO(zone);

@@ -199,7 +199,7 @@ const guardForeignFunctions = (patches: Patches): void => {
 
   const loaded: readonly string[] = Reflect.get(process, "moduleLoadList");
   if (!loaded.includes("NativeModule ffi")) return;
-  const ffi = process.getBuiltinModule(FFI)!;
+  const ffi = process.getBuiltinModule(FFI);
   patches.refuseCalls(ffi, ["dlopen"], reason);
   patches.beforeConstruction(ffi, "DynamicLibrary", (incarnation) => incarnation.refuse(reason));
 };

@@ -1,5 +1,7 @@
 /** What hosts see of the globals, modules and syntax that are recent in Node. */
+import { createContext, runInContext } from "node:vm";
 import { expect, test } from "vitest";
+import { simulate, world } from "../../../checks/sim.ts";
 import { inHost } from "../../support/worlds.ts";
 import { evaluated, resultOf } from "./project.ts";
 
@@ -102,3 +104,15 @@ test.for(["main.mjs", "main.ts"])(
     expect(await resultOf({ [name]: main })).toEqual(["body", "second", "first"]);
   },
 );
+
+test("a world from a vm context, as in Jest, sees neither the real clock nor real storage", async () => {
+  const context = createContext({ navigator, sessionStorage, seen: [] });
+  const definition = runInContext(
+    `(w) => w.host("a", () => {
+      seen.push([Temporal.Now.plainDateISO("UTC").year, navigator.userAgent, typeof sessionStorage]);
+    })`,
+    context,
+  );
+  await simulate(world(definition), { replay: "1" });
+  expect(context["seen"][0]).toEqual([2024, "Node.js/26", "undefined"]);
+});
