@@ -186,6 +186,7 @@ const WRONG_PASSES = [
   "test/sim/disk/power-loss.test.ts",
   "test/sim/guards/watchdog.full.test.ts",
   "test/sim/modules/incarnations.test.ts",
+  "test/sim/modules/node-26.test.ts",
   "test/sim/modules/project-compiler.full.test.ts",
   "test/sim/modules/shared-objects.test.ts",
   "test/sim/net/cuts.test.ts",

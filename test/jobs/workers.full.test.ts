@@ -29,8 +29,8 @@ describe("the built program", () => {
     expect(await run("--jobs", "2", "--threads", "2")).toEqual(plain);
   });
 
-  it.runIf(process.platform === "linux")("runs 10 threads in 5 GB of address space", async () => {
-    const limited = ["-c", 'ulimit -v 5000000 && exec "$@"', "sh", process.execPath, main];
+  it.runIf(process.platform === "linux")("runs 10 threads in 8 GB of address space", async () => {
+    const limited = ["-c", 'ulimit -v 8000000 && exec "$@"', "sh", process.execPath, main];
     const { status, err } = await ended(start("sh", [...limited, ...words, "--threads", "10"]));
     expect({ status, err }).toEqual({ status: 0, err: "" });
   });

@@ -10,8 +10,15 @@ export const mainGlobal: typeof globalThis = runInThisContext("globalThis");
 
 export const isInContext: boolean = mainGlobal.Object !== Object;
 
+const CONTEXT = Symbol.for("strategos.context");
+
+/** The global object of the tests. For a second copy, it is that of the context that has last loaded it. */
+export const testGlobal = (): object =>
+  (Reflect.get(globalThis, CONTEXT) as WeakRef<object> | undefined)?.deref() ?? globalThis;
+
 /** Loads a second copy of a module such as `checks/sim`, with Node's own loader. */
 export const requireInMainRealm = (name: string): unknown => {
   const file = moduleFile(name);
+  Reflect.set(mainGlobal, CONTEXT, new WeakRef(globalThis));
   return mainGlobal.process.getBuiltinModule("node:module").createRequire(file)(file);
 };

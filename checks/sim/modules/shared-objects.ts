@@ -28,6 +28,8 @@ interface Snapshot {
 }
 
 const originals = new Map<object, Snapshot>();
+/** The keys of `originals`. While a model's code runs, a `Map` would compare them by value. */
+const builtIns = new WeakSet<object>();
 /** The built-in objects that some run of the current search has changed. */
 const changed = new Set<object>();
 
@@ -85,6 +87,7 @@ export const recordBuiltIn = (name: string, value: unknown): void => {
     descriptor.writable === true ? [[key, descriptor.value] as const] : [],
   );
   const isExtensible = Reflect.isExtensible(value);
+  builtIns.add(value);
   originals.set(value, { name, prototype, isExtensible, properties, writable });
 
   recordBuiltIn(`the prototype of ${name}`, prototype);
@@ -220,7 +223,7 @@ export const releaseBuiltIns = (): void => {
 };
 
 const isSharedWithHost = (target: object): boolean =>
-  originals.has(target) && currentIncarnation() !== null;
+  builtIns.has(target) && currentIncarnation() !== null;
 
 /**
  * If a host defines a property on a built-in object, marks the object as changed. Returns the
