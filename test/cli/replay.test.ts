@@ -99,7 +99,7 @@ describe("replay", () => {
     );
     const { status, out } = await strategos(["replay", file]);
     expect(status).toBe(0);
-    expect(out).toContain("The trace was recorded for another version of this model.");
+    expect(out).toContain("The trace was recorded for another version of this model");
   });
 
   it("accepts --model if the recorded model path is wrong", async () => {

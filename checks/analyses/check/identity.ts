@@ -50,7 +50,8 @@ const digestReplacer = (_: string, value: unknown): unknown => {
   // applies at any depth, because a refinement property contains a second model.
   if (isRecord(value) && "vocabulary" in value) return { ...value, view: undefined };
   if (typeof value !== "function") return value;
-  return "ast" in value ? value.ast : String(value);
+  // The functions in a schema are the library's, whose text changes with each release and build.
+  return "ast" in value ? JSON.stringify(value.ast) : String(value);
 };
 
 /**

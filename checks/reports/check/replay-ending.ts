@@ -51,7 +51,8 @@ export const savedTraceEnding = (
     details: nonEmptyTexts([
       reason,
       problem && problemLine(problem),
-      !context.sameModel && "The trace was recorded for another version of this model.",
+      !context.sameModel &&
+        "The trace was recorded for another version of this model, or of Strategos.",
     ]),
     ...(outcome === "violates" || outcome === "fails"
       ? { next: REPLAY_AGAIN }

@@ -57,8 +57,9 @@ it.for([
     expect(await reportOf(`replay ${source} --json`)).toMatchObject({ outcome });
 });
 
-it("the model keeps its digest", async () => {
-  expect((await run("replay unbroken/trace.json")).out).not.toContain("another version");
+it("a trace with an earlier digest gets the present one when it is written again", async () => {
+  expect((await run("replay unbroken/trace.json --out again")).out).toContain("another version");
+  expect((await run("replay again/trace.json")).out).not.toContain("another version");
 });
 
 it("an exported test still finds the conflict of a request with its own duplicate", async () => {
