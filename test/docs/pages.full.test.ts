@@ -87,11 +87,12 @@ const SEQUENCES = [
  */
 const EXCERPTS: Readonly<Record<string, number>> = {
   "docs/code/testing-consensus.md": 1,
-  "docs/design/models.md": 3,
+  "docs/design/models.md": 4,
   "docs/design/recipe-history.md": 1,
   "docs/design/joint-steps.md": 2,
   "docs/design/store-transactions.md": 2,
   "docs/design/scenarios.md": 1,
+  "docs/design/random-runs.md": 2,
   "docs/reference/scenario-fields.md": 1,
   "docs/reference/faults.md": 1,
   "docs/reference/connections.md": 1,
