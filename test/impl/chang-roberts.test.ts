@@ -57,14 +57,19 @@ describe("a ring with arbitrary ids", () => {
   it("elects the lowest initiator in at most n(n+1)/2 messages", async () => {
     const rings = fc.uniqueArray(fc.integer({ min: 1 }), { minLength: 1, maxLength: 8 });
     await fc.assert(
-      fc.property(rings, fc.func(fc.boolean()), fc.iterator(fc.nat(), { minLength: Infinity }), (ids, who, rolls) => {
-        const initiates = ids.map((id) => who(id));
-        const candidates = ids.filter((_, at) => initiates[at]);
-        const prng = (): number => rolls.next().value as number;
-        const { messages, leaders } = elected(ids, initiates, prng);
-        expect(leaders).toEqual(candidates.length === 0 ? [] : [Math.min(...candidates)]);
-        expect(messages).toBeLessThanOrEqual((ids.length * (ids.length + 1)) / 2);
-      }),
+      fc.property(
+        rings,
+        fc.func(fc.boolean()),
+        fc.iterator(fc.nat(), { minLength: Infinity }),
+        (ids, who, rolls) => {
+          const initiates = ids.map((id) => who(id));
+          const candidates = ids.filter((_, at) => initiates[at]);
+          const prng = (): number => rolls.next().value as number;
+          const { messages, leaders } = elected(ids, initiates, prng);
+          expect(leaders).toEqual(candidates.length === 0 ? [] : [Math.min(...candidates)]);
+          expect(messages).toBeLessThanOrEqual((ids.length * (ids.length + 1)) / 2);
+        },
+      ),
       { seed: 1979, numRuns: 50 },
     );
   });

@@ -34,18 +34,24 @@ describe("a ring with arbitrary ids", () => {
   it("elects the highest id in n² messages, and all other stations lose", async () => {
     const rings = fc.uniqueArray(fc.integer({ min: 1 }), { minLength: 1, maxLength: 8 });
     await fc.assert(
-      fc.property(rings, fc.func(fc.boolean()), fc.iterator(fc.nat(), { minLength: Infinity }), (ids, isEarly, rolls) => {
-        const protocolOf = (self: number) => leLann({ ids, startsAtOnce: isEarly(self) });
-        const cluster = new Cluster(protocolOf, { size: ids.length });
-        const deliver = () => deliverAtRandom(cluster, () => rolls.next().value as number, "fifo");
-        const early = deliver();
-        const answers = cluster.nodes.map((node) => node.request({ kind: "start" }));
-        // A node's messages to itself do not pass the network.
-        expect(early + deliver()).toBe(ids.length === 1 ? 0 : ids.length ** 2);
-        expect(answers.map((answer) => answer())).toMatchObject(
-          ids.map((id) => ({ result: id === Math.max(...ids) })),
-        );
-      }),
+      fc.property(
+        rings,
+        fc.func(fc.boolean()),
+        fc.iterator(fc.nat(), { minLength: Infinity }),
+        (ids, isEarly, rolls) => {
+          const protocolOf = (self: number) => leLann({ ids, startsAtOnce: isEarly(self) });
+          const cluster = new Cluster(protocolOf, { size: ids.length });
+          const deliver = () =>
+            deliverAtRandom(cluster, () => rolls.next().value as number, "fifo");
+          const early = deliver();
+          const answers = cluster.nodes.map((node) => node.request({ kind: "start" }));
+          // A node's messages to itself do not pass the network.
+          expect(early + deliver()).toBe(ids.length === 1 ? 0 : ids.length ** 2);
+          expect(answers.map((answer) => answer())).toMatchObject(
+            ids.map((id) => ({ result: id === Math.max(...ids) })),
+          );
+        },
+      ),
       { seed: 1977, numRuns: 50 },
     );
   });
