@@ -102,13 +102,16 @@ function sourcesByChunk({ fileName, modules }) {
  * @param {import("rolldown").OutputOptions} options
  */
 async function bundle(inputs, groups, options) {
+  // fast-check is an ES module only, which Jest cannot `require`. It accepts the arbitraries of a copy.
+  /** @param {string} id */
+  const isShared = (id) => SHARED.has(id) && !(id === "fast-check" && options.format === "cjs");
   const { output } = await build({
     cwd: root,
     input: Object.fromEntries(inputs.map((entry) => [entry, `${entry}.ts`])),
     platform: "node",
     preserveEntrySignatures: "allow-extension",
     external: (id, importer) =>
-      OPTIONAL.test(id) || (SHARED.has(id) && !importer?.includes("node_modules")),
+      OPTIONAL.test(id) || (isShared(id) && !importer?.includes("node_modules")),
     experimental: NO_REGIONS,
     write: false,
     output: {
