@@ -5,7 +5,6 @@
  */
 import type { ModuleSources } from "../../io/modules/source-digest.ts";
 import { namedVariables, ENVIRONMENT_READ } from "../../io/modules/named-variables.ts";
-import { wordingsOf } from "./reworded-models.ts";
 
 /** The current model's identity, in the terms that checkpoints of format 1 use. */
 export interface Format1 {
@@ -22,7 +21,7 @@ export const format1Of = (sources: ModuleSources, lasting: string): Format1 => (
   sources: [
     sources.digest,
     ...Object.entries(CATALOGUE).flatMap(([built, lastingPrefix]) =>
-      wordingsOf(lasting).some((digest) => digest.startsWith(lastingPrefix)) ? built : [],
+      lasting.startsWith(lastingPrefix) ? built : [],
     ),
   ],
   named: namedVariables(sources),

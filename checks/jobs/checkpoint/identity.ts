@@ -18,7 +18,6 @@ import {
 } from "../../io/modules/named-variables.ts";
 import { readEngine } from "../../io/modules/source-digest.ts";
 import type { Format1 } from "./format-1.ts";
-import { wordingsOf } from "./reworded-models.ts";
 
 interface CheckIdentity {
   /** The digest of the model's source files. */
@@ -57,10 +56,7 @@ export interface SavedCheck extends CheckIdentity {
 export const nonSourceReads = (reads: Reads, { files = [] }: CurrentCheck): Reads =>
   readsExcept(reads, (file) => files.includes(file) || readEngine().files.has(file));
 
-/**
- * Whether the model's sources have the text that they had when a checkpoint was written, or are a
- * known rewording of that text.
- */
+/** Whether the model's sources have the text that they had when a checkpoint was written. */
 export const hasSameSources = (
   format: number,
   saved: SavedCheck,
@@ -68,8 +64,7 @@ export const hasSameSources = (
 ): boolean => {
   const former = format === 1 ? (current.format1?.sources ?? []) : [];
   return (
-    wordingsOf(current.sources).includes(saved.sources) ||
-    former.some((prefix) => saved.sources.startsWith(prefix))
+    current.sources === saved.sources || former.some((prefix) => saved.sources.startsWith(prefix))
   );
 };
 

@@ -61,14 +61,13 @@ describe("a checkpoint of an earlier wording of a catalogue model", () => {
   const copyCheckpoint = (name: string, cwd: string): void =>
     cpSync(new URL(`reworded/${name}`, import.meta.url), join(cwd, "saved"), { recursive: true });
 
-  it("is resumed at once for raft", async () => {
+  it("is searched again for raft, and then resumed", async () => {
     const cwd = temporaryFolder();
     copyCheckpoint("raft", cwd);
     const args = ["check", "raft", "--bug=votes-twice", ...RESUME, "--json"];
     const { out, err } = await strategos(args, { cwd });
 
-    expect(err).toContain("resuming from 30 states");
-    expect(err).not.toMatch(/has changed|searching again/);
+    expect(err).toMatch(/searching again through 30 states[^]*resuming from 30 states/);
     expect(JSON.parse(out)).toMatchObject({ verdict: "violated", counterexample: { length: 6 } });
   });
 
