@@ -43,7 +43,7 @@ const MUTANTS = OPERATORS.flatMap(([pattern, replacement]) =>
 /**
  * The mutants with which no run violates `ic1` or `ic2` at this size, by the verdict that they get.
  * Those that pass differ in nothing that matters. The others break ties the other way, never
- * decide, never stop, or throw, and so differ from the recursion.
+ * decide, or throw, and so differ from the recursion.
  */
 const NOT_VIOLATED: Readonly<Record<string, readonly string[]>> = {
   "holds-within-bounds": [
@@ -54,13 +54,14 @@ const NOT_VIOLATED: Readonly<Record<string, readonly string[]>> = {
     "line 19: || => &&",
     "line 19: if (node.decision !== null || heardAt(node.heard, path)) return null; => ",
     "line 23: + 1 => + 2",
+    // Later rounds compute the same decision again, and so change nothing.
+    "line 23: if (round > m + 1) return null; => ",
   ],
   "budget-exceeded": [
     "line 4: > => >=",
     "line 23: > => >=",
     "line 23: + 1 => ",
     "line 23: m => (m - 1)",
-    "line 23: if (round > m + 1) return null; => ",
     "line 24: > => <",
     "line 25: - 1 => ",
   ],

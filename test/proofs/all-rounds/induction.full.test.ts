@@ -125,24 +125,27 @@ const ranking = (rankOfOther: (round: number) => number): Model =>
 /** Forwards a quorum of any votes. Its receiver decides if all but `spare` of a quorum agree. */
 const forwarding = (spare: number): Model =>
   withEvents(
-    faithful({
-      Vote: (node, { vote }, { peers, parameters }) => {
-        if (hasVoted(node.votes, vote.by)) return null;
-        const votes = add(node.votes, vote);
-        if (!atLeast(parameters.quorum, votes)) return become({ ...node, votes });
-        const decide = {
-          proof: { round: vote.round, value: vote.value },
-          votes: contentsOf(votes),
-        };
-        return become(node, to(peers, "Decide", decide as never));
-      },
-      Decide: (node, message, { parameters }) => {
-        const { proof, votes } = message as typeof message & Pick<Replica, "votes">;
-        return node.decided === null && atLeast(parameters.quorum - spare, votes, proof)
-          ? become({ ...node, decided: proof.value })
-          : null;
-      },
-    }),
+    {
+      ...faithful({
+        Vote: (node, { vote }, { peers, parameters }) => {
+          if (hasVoted(node.votes, vote.by)) return null;
+          const votes = add(node.votes, vote);
+          if (!atLeast(parameters.quorum, votes)) return become({ ...node, votes });
+          const decide = {
+            proof: { round: vote.round, value: vote.value },
+            votes: contentsOf(votes),
+          };
+          return become(node, to(peers, "Decide", decide as never));
+        },
+        Decide: (node, message, { parameters }) => {
+          const { proof, votes } = message as typeof message & Pick<Replica, "votes">;
+          return node.decided === null && atLeast(parameters.quorum - spare, votes, proof)
+            ? become({ ...node, decided: proof.value })
+            : null;
+        },
+      }),
+      countsInCertificates: true,
+    },
     "receives",
     {
       Decide: {
