@@ -149,6 +149,15 @@ export const FIVE_NODES: readonly (Omit<Protocol, "full"> & { readonly full: Bou
   },
 ];
 
+/**
+ * The bounds may switch a rule off, and a check of all scenarios fails if a rule never fires. So the
+ * model gets a second scenario, which is not checked.
+ */
+const scenariosOf = (scenario: Model["scenarios"][string]): Model["scenarios"] => ({
+  scenario,
+  unchecked: scenario,
+});
+
 /** The catalogue's model with only these bounds and invariants, and with its own reductions. */
 export const bounded = (model: Model, protocol: Protocol, size: Bounds): Model => {
   const { expect: _, ...own } = model.scenarios[protocol.scenario]!;
@@ -162,7 +171,7 @@ export const bounded = (model: Model, protocol: Protocol, size: Bounds): Model =
   return {
     ...model,
     properties: Object.fromEntries(properties),
-    scenarios: { scenario },
+    scenarios: scenariosOf(scenario),
     bugs: {},
   };
 };
@@ -171,5 +180,5 @@ export const bounded = (model: Model, protocol: Protocol, size: Bounds): Model =
 export const unreduced = (model: Model, protocol: Protocol, size: Bounds): Model => {
   const { obsolete: _, scenarios, ...rest } = bounded(model, protocol, size);
   const { symmetric: __, countsVotes: ___, ...scenario } = scenarios["scenario"]!;
-  return { ...rest, scenarios: { scenario } };
+  return { ...rest, scenarios: scenariosOf(scenario) };
 };
