@@ -40,7 +40,8 @@ it("tries every mutant once, and first one of a changed file", () => {
 });
 
 it("selects the pinned result of each nightly check by exactly one job", async () => {
-  const list = ["list", "test/models/kit/catalogue", "--mode", "nightly"];
+  // The titles are computed, so the file must be run to list them.
+  const list = ["list", "test/models/kit/catalogue", "--mode", "nightly", "--no-static-parse"];
   const { out } = await runNode(["node_modules/vitest/vitest.mjs", ...list]);
   const titles = out.split("\n").map((line) => line.split(" > ").slice(1).join(" "));
   const pinned = titles.filter((title) => /pinned (?:result|length)/.test(title));
