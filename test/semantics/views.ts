@@ -96,5 +96,5 @@ export const views: Model = model({
       (seen) => seen.replica.some(({ decided }) => decided),
     ),
   },
-  scenarios: { "after-gst": { parameters, delay: 1, timely: "eventually", discrete: true } },
+  scenarios: { "after-gst": { parameters, delay: 1, timely: "eventually" } },
 });

@@ -3,6 +3,7 @@
  * as countdowns in local states and as ages of messages. When it passes, countdowns fall and ages
  * rise, as far as the next deadline allows. `semantics/time` defines these rules.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { mapCountdowns, runningCountdownsIn } from "../../model/schema/countdowns.ts";
 import { driftingNode, isSlowDrift } from "../../semantics/actions.ts";
@@ -56,6 +57,12 @@ export class TimeMemo {
    * intermediate states are already interned, so that they are not computed twice.
    */
   readonly #visitedDurations: readonly number[][];
+  /** For each node, memoises `#remaindersAt`. Only a search of clock regions uses this and the next two. */
+  readonly #remainders: readonly (readonly number[])[][];
+  /** The ways to enter the next clock region, keyed by the remainders of all clocks. */
+  readonly #regionMoves = new Map<string, { id: number; later: (left: number) => number }>();
+  /** For each node, maps (cell, id in `#regionMoves`) to the cell in the next clock region. */
+  readonly #nextRegions: readonly PairMap[];
   /**
    * The last state vector for which the durations that may pass were computed. A cache of one entry
    * suffices, since the search tries all durations of a state in a row.
@@ -71,6 +78,8 @@ export class TimeMemo {
     this.#laterLocals = cells.map(() => new PairMap());
     this.#agedInboxes = cells.map(() => new PairMap());
     this.#visitedDurations = cells.map(() => []);
+    this.#remainders = cells.map(() => []);
+    this.#nextRegions = cells.map(() => new PairMap());
   }
 
   mayElapse(columns: readonly number[], duration: number): boolean {
@@ -135,32 +144,58 @@ export class TimeMemo {
     return new Set(this.#clocks.flat().flatMap(({ dueLimits }) => dueLimits));
   }
 
-  /** Lets dense time pass in a state vector, in place, until the next clock region is reached. */
+  /**
+   * Lets dense time pass in a state vector, in place, until the next clock region is reached.
+   * Traitors need no clock, since they may send at any instant.
+   */
   #enterNextRegion(columns: number[], messagesAge: boolean): void {
-    const { instance, cells, steps, obsolete } = this.#sources;
-    const parts = instance.nodes.map(({ index, shape }) => {
-      const table = cells[index]!;
-      const cell = columns[index]!;
-      const before = table.local(cell);
-      const state = steps.state(index, before);
-      const inbox = this.#inboxOf(table, cell);
-      return { table, cell, shape, before, state, inbox };
-    });
+    const { instance, cells } = this.#sources;
+    const unit = instance.time!.resolution;
+    const remainders = [
+      ...new Set(cells.flatMap((_, node) => this.#remaindersAt(node, columns[node]!, messagesAge))),
+    ].toSorted((a, b) => a - b);
 
-    const later = nextRegion(
-      parts.flatMap(({ shape, state, inbox }) => [
-        ...runningCountdownsIn(shape, state),
-        ...(messagesAge ? messageDeadlinesOf(inbox) : []),
-      ]),
-      instance.time!.resolution,
-    );
-
-    for (const [node, { table, cell, shape, before, state, inbox }] of parts.entries()) {
-      const after = steps.internState(node, mapCountdowns(shape, state, later));
-      obsolete.recordChange(node, { before, after, rule: "the passing of time" });
-      const aged = messagesAge ? table.inboxes.intern(agedTo(inbox, later)) : table.inbox(cell);
-      columns[node] = table.next(cell, after, aged, table.isUp(cell));
+    // The next value of a clock depends only on its own value, and on the remainders of all clocks.
+    const key = `${messagesAge} ${remainders.join()}`;
+    const move = getOrCreate(this.#regionMoves, key, () => ({
+      id: this.#regionMoves.size,
+      later: nextRegion(remainders, unit),
+    }));
+    for (let node = 0; node < cells.length; node++) {
+      const cell = columns[node]!;
+      const known = this.#nextRegions[node]!.get(cell, move.id);
+      columns[node] = known >= 0 ? known : this.#retimed(node, cell, move.later, messagesAge);
+      if (known < 0) this.#nextRegions[node]!.set(cell, move.id, columns[node]!);
     }
+  }
+
+  /** Returns the times left on a node's countdowns and ageing messages, modulo the unit of time. */
+  #remaindersAt(node: number, cell: number, messagesAge: boolean): readonly number[] {
+    const { instance, cells, steps } = this.#sources;
+    const table = cells[node]!;
+    if (table.isStateless(table.coalition(cell))) return [];
+
+    return (this.#remainders[node]![2 * cell + Number(messagesAge)] ??= [
+      ...runningCountdownsIn(instance.nodes[node]!.shape, steps.state(node, table.local(cell))),
+      ...(messagesAge && table.isLoyal(cell) ? messageDeadlinesOf(this.#inboxOf(table, cell)) : []),
+    ].map((left) => left % instance.time!.resolution));
+  }
+
+  /** Returns a cell in which `later` has been applied to all countdowns and ageing messages. */
+  #retimed(node: number, cell: number, later: (left: number) => number, messagesAge: boolean) {
+    const { instance, cells, steps, obsolete } = this.#sources;
+    const table = cells[node]!;
+    if (table.isStateless(table.coalition(cell))) return cell;
+
+    const before = table.local(cell);
+    const state = mapCountdowns(instance.nodes[node]!.shape, steps.state(node, before), later);
+    const after = steps.internState(node, state);
+    obsolete.recordChange(node, { before, after, rule: "the passing of time" });
+    const inbox =
+      messagesAge && table.isLoyal(cell)
+        ? table.inboxes.intern(agedTo(this.#inboxOf(table, cell), later))
+        : table.inbox(cell);
+    return table.next(cell, after, inbox, table.isUp(cell));
   }
 
   #passageIn(columns: readonly number[]): Passage | null {

@@ -142,6 +142,9 @@ const expiriesIn = (node: Node, state: object): readonly Expiry[] =>
     return states.map((next) => ({ timer, next }));
   });
 
+/** Whether one of a node's timers is enabled and at its deadline. @throws InvalidModel */
+export const isDueIn = (node: Node, state: object): boolean => expiriesIn(node, state).length > 0;
+
 /** The most times that one node's timers may expire in a row, without time passing. */
 const MAX_EXPIRIES = 1_000;
 

@@ -4,6 +4,7 @@ import { check, replay, type CheckReport } from "../../../checks/index.ts";
 import { recordedOf } from "../../../checks/semantics/traces/recorded.ts";
 import {
   always,
+  alwaysStep,
   atQuiescence,
   become,
   countdown,
@@ -495,6 +496,114 @@ it("finds a window that lies within one unit", async () => {
     properties: { timely: always(observe({ holder: ({ late }) => late }), (it) => !it.holder[0]) },
   });
   expect(await outcomeOf(window)).toEqual(["violated", { resolution: 0.25 }]);
+});
+
+type Starter = "nothing" | "request" | "due timer" | "lie";
+
+/**
+ * A worker's lease must not end strictly between the instants 1 and 2, which a pacer marks. Every
+ * countdown is only compared with 0, so whole units are exact unless the lease starts between them.
+ * @param busy the time for which another countdown of the worker runs.
+ */
+const leasing = (starter: Starter, { busy = 0, lease = 1, forged = int(0, 1) } = {}): Model => {
+  const state = S.Struct({ left: countdown(2), other: countdown(2), phase: int(0, 2) });
+  const { model, observe, rules } = vocabulary({
+    parameters: S.Struct({ traitors: int(0, 1) }),
+    roles: {
+      pacer: { state: S.Struct({ first: countdown(1), second: countdown(2) }) },
+      stranger: { state: NONE },
+      worker: {
+        state,
+        durable: [],
+        requests: { Ask: {} },
+        timers: { Wake: {} },
+        receives: { Go: { forged } },
+      },
+    },
+  });
+  const start = (node: typeof state.Type) => become({ ...node, left: lease, phase: 2 });
+  const worker = rules.worker({
+    Ask: (node) => {
+      if (node.phase > 0) return null;
+      if (starter === "due timer") return become({ ...node, phase: 1 });
+      return starter === "request" ? start(node) : null;
+    },
+    Wake: timeout(
+      ({ left }) => left,
+      (node) => (node.phase === 1 ? start(node) : null),
+    ),
+    Go: (node) => (node.phase === 0 ? start(node) : null),
+  });
+  const running = observe({
+    pacer: ({ first, second }) => first === 0 && second > 0,
+    worker: ({ left }) => left > 0,
+  });
+  return model({
+    ...head,
+    scenarios: { one: { parameters: { traitors: 0 } } },
+    population: () => ({ pacer: 1, stranger: 1, worker: 1 }),
+    traitors: { stranger: "traitors" },
+    initial: {
+      pacer: () => [become({ first: 1, second: 2 })],
+      stranger: () => [become({})],
+      worker: () => [become({ left: starter === "nothing" ? lease : 0, other: busy, phase: 0 })],
+    },
+    rules: { pacer: {}, stranger: {}, worker },
+    properties: {
+      endsOnTime: alwaysStep(
+        running,
+        (before, after) =>
+          !(before.pacer[0] && after.pacer[0] && before.worker[0] && !after.worker[0]),
+      ),
+    },
+  });
+};
+
+describe("a strict comparison with 0", () => {
+  const LOYAL = { parameters: { traitors: 0 } };
+  const TRAITOR = { parameters: { traitors: 1 } };
+  const IN_HALVES = ["violated", { resolution: 0.5 }];
+
+  it("holds in dense time if countdowns start only at whole instants", async () => {
+    expect(await outcomeOf(leasing("nothing"), LOYAL)).toEqual([HOLDS]);
+  });
+
+  it.each([
+    ["request", 0, LOYAL],
+    ["request", 2, LOYAL],
+    ["due timer", 0, LOYAL],
+    ["due timer", 2, LOYAL],
+    ["lie", 0, TRAITOR],
+    ["lie", 2, TRAITOR],
+  ] as const)("is violated if a %s starts one, beside one of %i", async (starter, busy, bounds) => {
+    expect(await outcomeOf(leasing(starter, { busy }), bounds)).toEqual(IN_HALVES);
+  });
+
+  it.each([{ crash: { worker: 1 }, restart: { worker: 1 } }, { pause: { worker: 1 } }])(
+    "is not taken for aligned under %j",
+    async (faults) => {
+      const model = leasing("nothing");
+      const Wake = timeout(
+        ({ left }: { left: number }) => left,
+        (node: { left: number; phase: number }) =>
+          node.phase === 0 ? become({ ...node, left: 1, phase: 2 }) : null,
+      );
+      const worker = { ...model.rules.worker, Wake };
+      const initial = { ...model.initial, worker: () => [become({ left: 0, other: 0, phase: 0 })] };
+      const waking = { ...model, initial, rules: { ...model.rules, worker } } as Model;
+      expect(await outcomeOf(waking, LOYAL)).toEqual([HOLDS]);
+      expect(await outcomeOf(waking, { ...LOYAL, faults })).toEqual(IN_HALVES);
+    },
+  );
+
+  it("is decided by clock regions although a traitor starts a countdown", async () => {
+    expect(await outcomeOf(leasing("lie", { lease: 2 }), TRAITOR)).toEqual([HOLDS]);
+  });
+
+  it("stays an assumption if a traitor can forge a countdown", async () => {
+    const { assumed } = await checked(leasing("lie", { lease: 2, forged: countdown(1) }), TRAITOR);
+    expect(assumed).toMatchObject([{ kind: "time-unit-matters" }]);
+  });
 });
 
 it("finds a fractional offset that keeps a strongly fair step disabled", async () => {

@@ -5,7 +5,8 @@
  * 1. If the model compares a countdown with a value that is no multiple of the unit, the check is
  *    repeated in a unit that divides all such thresholds.
  * 2. If all constraints are closed, like `left <= 2`, whole units suffice. This is digitization
- *    (Henzinger, Manna and Pnueli, "What good are digital clocks?").
+ *    (Henzinger, Manna and Pnueli, "What good are digital clocks?"). They also suffice for
+ *    `left > 0`, if countdowns start only at whole instants (`digitization/aligned.ts`).
  * 3. Otherwise, as with `left > 5 && left < 6`, a search of clock regions decides (Alur and Dill,
  *    "A theory of timed automata").
  * 4. Regions give no traces. So if they show a violation or decide nothing, searches in half units,
@@ -15,10 +16,11 @@
  *    halving has stopped adding states that differ in more than their times. That is no proof, so
  *    the last unit is an assumption.
  */
-import { InvalidModel, OutsideSchema } from "../../../base/errors.ts";
+import { attempt, InvalidModel, OutsideSchema } from "../../../base/errors.ts";
 import { host } from "../../../base/host/host.ts";
 import { Pacer } from "../../../base/pacer.ts";
 import { gcd } from "../../../base/values.ts";
+import { keepsAlignment, mayBeAligned } from "../../../engine/reductions/digitization/aligned.ts";
 import {
   comparesWithUnits,
   isClosed,
@@ -28,7 +30,7 @@ import {
 import { probesOf, type TimedCall } from "../../../engine/reductions/digitization/probes.ts";
 import type { Search } from "../../../engine/search/search.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
-import { withTimeOverrides } from "../../../model/instance.ts";
+import { type Instance, withTimeOverrides } from "../../../model/instance.ts";
 import {
   driftsOf,
   MAX_UNITS,
@@ -172,6 +174,7 @@ class DenseTimeVerifier {
       (await this.#findFailingFunction(tables, isClosed)) ??
       (branching && `property ${branching.name}`);
     if (reader === undefined) return this.#first;
+    if (branching === undefined && (await this.#isAligned(tables))) return this.#first;
 
     const regions = await this.#searchRegions();
     if (regions === null) return this.#searchFractions(reader);
@@ -187,6 +190,15 @@ class DenseTimeVerifier {
       thresholds.isThorough &&
       (await this.#findFailingFunction(regions.tables, respectsRegions)) === undefined;
     return isExact ? this.#first : this.#searchFractions(reader);
+  }
+
+  /** Whether countdowns start only at whole instants, and the model may round them up. */
+  async #isAligned(tables: Tables): Promise<boolean> {
+    return (
+      !mayForgeCountdown(this.#task.instance) &&
+      attempt(() => mayBeAligned(tables)) === true &&
+      (await this.#findFailingFunction(tables, keepsAlignment)) === undefined
+    );
   }
 
   /**
@@ -239,13 +251,13 @@ class DenseTimeVerifier {
   /**
    * Checks the properties for all real-valued times, by searching Alur and Dill's clock regions:
    * finitely many classes of equivalent countdown values. Returns null if the result is
-   * inconclusive, or if regions cannot represent the scenario, as with traitors.
+   * inconclusive, or if regions cannot represent the scenario.
    * `isRefuted` is true if this search finds a violation or a witness that the search in whole
    * units of time has missed.
    */
   async #searchRegions(): Promise<{ tables: Tables; isRefuted: boolean } | null> {
     const { instance, options } = this.#task;
-    if (instance.traitors > 0 || options.from !== undefined) return null;
+    if (mayForgeCountdown(instance) || options.from !== undefined) return null;
 
     const task = {
       ...this.#task,
@@ -364,6 +376,13 @@ class DenseTimeVerifier {
     return assume("time-unit-matters", timeUnitsText(this.#unit), reader);
   }
 }
+
+/**
+ * Whether a traitor can send a countdown, whose value may be any fraction. Clock regions cannot
+ * represent that, since the fractions that stand for a region have no room between them.
+ */
+const mayForgeCountdown = ({ traitors, nodes }: Instance): boolean =>
+  traitors > 0 && nodes.some(({ receives }) => receives.some(({ shape }) => holdsCountdown(shape)));
 
 const SETTLED: ReadonlySet<unknown> = new Set(["violated", "met"]);
 

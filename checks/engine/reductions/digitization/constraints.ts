@@ -82,14 +82,22 @@ const SAMPLED_FRACTIONS = Array.from({ length: 15 }, (_, at) => (at + 1) / 16);
  * unequal in either order ([0.25, 0.5] and [0.5, 0.25]).
  */
 const leadsOf = (count: number, unit: number): readonly (readonly number[])[] => {
-  const innerLeads = count === 1 ? SAMPLED_FRACTIONS.map((share) => share * unit) : [unit / 2];
-  const equalLeads = [EPSILON, ...innerLeads, unit - EPSILON].map((lead) =>
+  if (count === 1) return leadsOfOneCountdown(unit).map((lead) => [lead]);
+
+  const equalLeads = [EPSILON, unit / 2, unit - EPSILON].map((lead) =>
     Array<number>(count).fill(lead),
   );
   const step = unit / 2 ** Math.ceil(Math.log2(count + 1));
   const ascending = Array.from({ length: count }, (_, at) => (at + 1) * step);
-  return count === 1 ? equalLeads : [...equalLeads, ascending, ascending.toReversed()];
+  return [...equalLeads, ascending, ascending.toReversed()];
 };
+
+/** Returns the amounts to subtract from a countdown, to sample it between two whole units. */
+export const leadsOfOneCountdown = (unit: number): readonly number[] => [
+  EPSILON,
+  ...SAMPLED_FRACTIONS.map((share) => share * unit),
+  unit - EPSILON,
+];
 
 /**
  * Limits the calls of a model's functions that are spent on finding hidden time constants, such as

@@ -37,6 +37,8 @@ type Effect = { readonly states: readonly object[]; readonly rest: unknown } | n
 export interface TimedCall {
   /** The function that is called, such as `server.Read`. */
   readonly name: string;
+  /** The node of each of `states`. */
+  readonly nodes: readonly Node[];
   /** The schema of each of `states`, widened so that countdowns may have fractions. */
   readonly shapes: readonly Shape[];
   readonly states: readonly object[];
@@ -125,7 +127,7 @@ export function* probesOf(
   const shapes = instance.nodes.map(({ shape }) => withFractions(shape, MAX_SCALE ** 2));
 
   for (const node of instance.nodes) {
-    const argumentsOf = (state: object) => ({ shapes: [shapes[node.index]!], states: [state] });
+    const argumentsOf = (state: object) => ({ nodes: [node], shapes: [shapes[node.index]!], states: [state] });
     const calls = [...localCalls(tables, node), ...observationCalls(tables, node, properties)];
     for (const state of instantsOf(tables, node))
       for (const call of calls) yield { ...argumentsOf(state), ...call };
@@ -137,6 +139,7 @@ export function* probesOf(
   yield* skippedCalls(tables, shapes);
 
   const jointArgumentsOf = ({ nodes }: JointStep, locals: readonly number[]) => ({
+    nodes: nodes.map((node) => instance.nodes[node]!),
     shapes: nodes.map((node) => shapes[node]!),
     states: nodes.map((node, at) => steps.state(node, locals[at]!)),
   });
@@ -151,7 +154,8 @@ export function* probesOf(
     const node = instance.nodes[steps.node(step)]!;
     const states = [steps.state(node.index, steps.before(step))];
     const event = steps.event(step);
-    yield { shapes: [shapes[node.index]!], states, ...recorderCall(tables, node, past, event) };
+    const call = recorderCall(tables, node, past, event);
+    yield { nodes: [node], shapes: [shapes[node.index]!], states, ...call };
   }
 
   const runsByEffect = new Map(tables.joint.timedRuns.map((run) => [run.result?.id, run]));
@@ -172,6 +176,7 @@ function* skippedCalls(tables: Tables, shapes: readonly Shape[]): Generator<Time
     const node = instance.nodes[envelopes.receiver(envelope)]!;
     const event = messageEvent(envelope);
     const callArguments = {
+      nodes: [node],
       shapes: [shapes[node.index]!],
       states: [steps.state(node.index, local)],
     };
