@@ -5,7 +5,7 @@
 import { UsageError } from "../base/errors.ts";
 import { failOnEarlyExit } from "../base/host/early-exit.ts";
 import { jestState } from "../base/host/jest-state.ts";
-import { latestTest, type VitestTask } from "../base/host/vitest-task.ts";
+import { latestTest, type VitestTask } from "../base/host/vitest-worker.ts";
 import { orNull } from "../base/values.ts";
 
 const testsIn = (task: VitestTask): readonly VitestTask[] => task.tasks?.flatMap(testsIn) ?? [task];

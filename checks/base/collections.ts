@@ -37,7 +37,10 @@ export const cached = <T, V>(compute: (value: V) => T): ((value: V) => T) => {
   return (value) => known.get(value) ?? known.set(value, compute(value)).get(value)!;
 };
 
-/** Groups items by key, in order of first appearance. */
+/**
+ * Groups items by key, in order of first appearance. It implements `Map.groupBy` for a model's code
+ * (`model/by-value.ts`), and so must not call that.
+ */
 export const groupedBy = <T, Key>(
   items: Iterable<T>,
   keyOf: (item: T) => Key,

@@ -3,10 +3,10 @@
 import * as nodeModule from "node:module";
 import { pruneCompileCaches } from "../base/host/cache-folders.ts";
 import { cacheFolder } from "../base/host/paths.ts";
+import { OLDEST_NODE } from "../base/oldest-node.ts";
 import { watchInterrupts } from "../io/process/interrupt.ts";
 import { exitWith, reportUnexpectedExits } from "../io/process/process-exit.ts";
 
-const OLDEST_NODE = 26;
 // npm only warns about `engines`, and an older Node would fail later with an obscure error.
 const { node, bun, deno } = process.versions;
 if (Number.parseInt(node) < OLDEST_NODE && (bun ?? deno) === undefined) {

@@ -9,6 +9,7 @@
 // Methods are moved between objects here, and are never called without their receiver.
 /* oxlint-disable typescript/unbound-method */
 import { ownKey } from "../../models/language/collections.ts";
+import { groupedBy } from "../base/collections.ts";
 
 type Method = (this: Set<unknown>, key: unknown, value?: unknown) => unknown;
 type Methods<Name extends string> = Record<Name, Method>;
@@ -90,15 +91,8 @@ const groupBy = <Key, Item>(
   items: Iterable<Item>,
   keyOf: (item: Item, at: number) => Key,
 ): Map<Key, Item[]> => {
-  const groups = new Map<Key, Item[]>();
   let at = 0;
-  for (const item of items) {
-    const key = keyOf(item, at++);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
+  return groupedBy(items, (item) => keyOf(item, at++)) as Map<Key, Item[]>;
 };
 
 const sets = Set.prototype as Methods<"has" | "add" | "delete"> & typeof SET_ALGEBRA;

@@ -10,7 +10,7 @@ import { orNull, writtenOf } from "../values.ts";
 import { internalProperty, withInspector } from "./inspector.ts";
 import { shownPath } from "./paths.ts";
 import { type CallSite, scriptPath, sitesBelow } from "./stack.ts";
-import { vitestMapOf } from "./vitest-maps.ts";
+import { vitestMapOf } from "./vitest-worker.ts";
 
 /**
  * The source location of each rule, such as `models/commit/two-phase-commit.ts:88`; null if

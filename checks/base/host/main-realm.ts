@@ -12,7 +12,11 @@ export const isInContext: boolean = mainGlobal.Object !== Object;
 
 const CONTEXT = Symbol.for("strategos.context");
 
-/** The global object of the tests. For a second copy, it is that of the context that has last loaded it. */
+/**
+ * Returns the global object of the realm in which the user's tests run, where a test runner keeps its
+ * state. That is `globalThis`, except in a copy of this package that `requireInMainRealm` has loaded:
+ * there it is the global object of the `vm` context that has last called that function.
+ */
 export const testGlobal = (): object =>
   (Reflect.get(globalThis, CONTEXT) as WeakRef<object> | undefined)?.deref() ?? globalThis;
 

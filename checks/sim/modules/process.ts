@@ -7,6 +7,7 @@ import { posix } from "node:path";
 import realProcess from "node:process";
 import { Readable } from "node:stream";
 import { parseEnv } from "node:util";
+import { OLDEST_NODE } from "../../base/oldest-node.ts";
 import { createOutputStream } from "../builtins/console.ts";
 import { replacementAdvice } from "../builtins/refusing.ts";
 import { fsModule } from "../disk/fs-module.ts";
@@ -17,9 +18,8 @@ import { createLoadError, tryReportLoadError, Unloadable } from "./load-error.ts
 import { refusingModule } from "./stand-ins.ts";
 
 /** Hosts see the oldest Node that Strategos supports, so that packages use no newer features. */
-export const NODE_MAJOR = 26;
 const VERSIONS = {
-  node: `${NODE_MAJOR}.0.0`,
+  node: `${OLDEST_NODE}.0.0`,
   v8: "14.6.202.34",
   uv: "1.52.1",
   modules: "147",

@@ -28,7 +28,10 @@ interface Snapshot {
 }
 
 const originals = new Map<object, Snapshot>();
-/** The keys of `originals`. While a model's code runs, a `Map` would compare them by value. */
+/**
+ * The built-in objects that have a snapshot, for a test by identity. `originals.has` cannot serve: the
+ * test may run inside a model's rule, where `Map` is patched to compare keys by value (`by-value.ts`).
+ */
 const builtIns = new WeakSet<object>();
 /** The built-in objects that some run of the current search has changed. */
 const changed = new Set<object>();

@@ -1,7 +1,7 @@
 /** The globals that Node has taken from browsers, and that would show or reach the real machine. */
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { CORES } from "./os.ts";
-import { NODE_MAJOR } from "./process.ts";
+import { OLDEST_NODE } from "../../base/oldest-node.ts";
 import { refusingModule } from "./stand-ins.ts";
 
 /**
@@ -16,7 +16,7 @@ const createNavigator = (): object => ({
   languages: ["en-US"],
   locks: createLocks(),
   platform: "Linux x86_64",
-  userAgent: `Node.js/${NODE_MAJOR}`,
+  userAgent: `Node.js/${OLDEST_NODE}`,
 });
 
 /** Node's own client would open a real socket, whereas that of a package opens a simulated one. */
