@@ -58,12 +58,18 @@ export const guardedNodes = <T extends object>(nodes: T, parameters: object): T 
  * Makes a context that is passed to model code record a warning for each missing field that is
  * read. Unlike parameters and roles, its fields are the same in all models.
  */
-export const guardedContext = <T extends object>(context: T): T => {
+export const guardedContext = <T extends object>(context: T): T =>
+  Object.setPrototypeOf(context, guardOfContext(context)) as T;
+
+/** Returns the prototype that `guardedContext` sets. It is faster to create an object with it. */
+export const guardOfContext = (context: object): object => {
   const misspeltReads = misspeltReadsOf((context as { parameters?: unknown }).parameters ?? {});
   const known = contextPrototypes.get(misspeltReads);
-  const guard = known ?? guardPrototypeOf("context", PROBED_NAMES, misspeltReads, contextHint);
+  if (known !== undefined) return known;
+
+  const guard = guardPrototypeOf("context", PROBED_NAMES, misspeltReads, contextHint);
   contextPrototypes.set(misspeltReads, guard);
-  return Object.setPrototypeOf(context, guard) as T;
+  return guard;
 };
 
 /** The names that JavaScript itself looks for, in promises and in `JSON.stringify`. */

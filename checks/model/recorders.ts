@@ -2,7 +2,7 @@
 import type { Model, Recorder } from "../../models/language/protocol.ts";
 import type { Instance, Node } from "./instance.ts";
 import type { JointStep } from "./instance/joint-steps.ts";
-import { guardedContext } from "./misspelt-reads.ts";
+import { guardOfContext } from "./misspelt-reads.ts";
 
 /** A node's step, as passed to the function that updates the history variable. */
 interface RecordedStep {
@@ -39,11 +39,13 @@ export const bindRecorder = (
   { node, tag, event, before, after, choice }: RecordedStep,
   onTagRead?: () => void,
 ) => {
+  const guard = guardOfContext(node.context);
   // An object with getters of its own is slower to create than a plain one.
   const fields =
     onTagRead === undefined
-      ? { before, after, ...node.context, tag, outcome: choice }
+      ? { __proto__: guard, before, after, ...node.context, tag, outcome: choice }
       : {
+          __proto__: guard,
           before,
           after,
           ...node.context,
@@ -56,7 +58,7 @@ export const bindRecorder = (
             return choice;
           },
         };
-  const context = Object.freeze(guardedContext(fields));
+  const context = Object.freeze(fields);
   return (history: object): object => recorder(history, event, context);
 };
 

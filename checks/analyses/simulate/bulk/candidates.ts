@@ -4,6 +4,7 @@
  */
 import { storedIn } from "../../../../models/language/merged-votes.ts";
 import { getOrCreate, range } from "../../../base/collections.ts";
+import type { Fields } from "../../../base/values.ts";
 import type { Instance } from "../../../model/instance.ts";
 import {
   type Literal,
@@ -52,7 +53,7 @@ export class Candidates {
     if (value instanceof Set || value instanceof Map || Array.isArray(value))
       for (const item of value instanceof Set ? storedIn(value) : value.values())
         bits |= this.mentionedIn(item, field);
-    else for (const [name, part] of Object.entries(value)) bits |= this.mentionedIn(part, name);
+    else for (const name in value) bits |= this.mentionedIn((value as Fields)[name], name);
     return bits;
   }
 
