@@ -584,7 +584,7 @@ describe("a strict comparison with 0", () => {
     async (faults) => {
       const model = leasing("nothing");
       const Wake = timeout(
-        ({ left }: { left: number }) => left,
+        ({ left }: { left: number; phase: number }) => left,
         (node: { left: number; phase: number }) =>
           node.phase === 0 ? become({ ...node, left: 1, phase: 2 }) : null,
       );

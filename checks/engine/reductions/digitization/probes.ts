@@ -127,7 +127,11 @@ export function* probesOf(
   const shapes = instance.nodes.map(({ shape }) => withFractions(shape, MAX_SCALE ** 2));
 
   for (const node of instance.nodes) {
-    const argumentsOf = (state: object) => ({ nodes: [node], shapes: [shapes[node.index]!], states: [state] });
+    const argumentsOf = (state: object) => ({
+      nodes: [node],
+      shapes: [shapes[node.index]!],
+      states: [state],
+    });
     const calls = [...localCalls(tables, node), ...observationCalls(tables, node, properties)];
     for (const state of instantsOf(tables, node))
       for (const call of calls) yield { ...argumentsOf(state), ...call };
