@@ -46,6 +46,8 @@ export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOption
   readonly shortTurn?: boolean;
   /** Skips the search for the counterexample with the fewest lies, for a caller that shows no trace. */
   readonly anyLies?: true;
+  /** Skips the notes on what a pass has not exercised, and the search for the run to a model's error. */
+  readonly verdictOnly?: true;
   readonly request?: MethodRequest;
   /** Called with the search of the scenario itself once it has ended, but not with those that verify it. */
   readonly onSearched?: (search: CheckingSearch) => void;
@@ -115,6 +117,7 @@ const SETTINGS = [
     "goOn",
     "counterexamples",
     "anyLies",
+    "verdictOnly",
   ] as const),
   ...(["method", "reduce", "fastest", "versions", "maxStrategies", "probeProperties"] as const),
   ...(["verifyReductions", "symmetryFactor", "hasAddedSymmetry"] as const),

@@ -183,7 +183,10 @@ export class MutantJudge {
 
   async #check(baseline: MutationBaseline, effort = effortAgainst(baseline)) {
     this.#mutant ??= this.#build();
-    return checkWithin(await this.#mutant, baseline, this.#deadline, effort);
+    return checkWithin(await this.#mutant, baseline, this.#deadline, {
+      ...effort,
+      verdictOnly: true,
+    });
   }
 
   #differing(baselines: readonly MutationBaseline[]): readonly MutationBaseline[] {

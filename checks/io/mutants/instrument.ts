@@ -10,14 +10,18 @@ import { type Slip, STATE_ARGUMENT } from "./slips.ts";
 
 export const SWITCH_MODULE = "strategos:mutation";
 
-type Evaluation = (...operands: readonly unknown[]) => unknown;
+type Evaluation = (left: unknown, right: unknown) => unknown;
 
-/** Gives the value of a rewritten expression: it calls `mutated` if the slip `index` is on, else `correct`. */
+/**
+ * Gives the value of a rewritten expression: it calls `mutated` if the slip `index` is on, else `correct`.
+ * @param left the original expression's value, or the first of its two operands.
+ */
 export type SiteSwitch = (
   index: number,
   correct: Evaluation,
   mutated: Evaluation,
-  ...operands: readonly unknown[]
+  left: unknown,
+  right?: unknown,
 ) => unknown;
 
 /** Text to put before and after a node. */

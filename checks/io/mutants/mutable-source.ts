@@ -46,14 +46,14 @@ export const mutableSourceOf = async (
     sites,
     withSlip: (site) => {
       const active = sites.indexOf(site);
-      return modelWith((index, correct, mutated, ...operands) =>
-        (index === active ? mutated : correct)(...operands),
+      return modelWith((index, correct, mutated, left, right) =>
+        (index === active ? mutated : correct)(left, right),
       );
     },
     withProbes: (onSite) =>
-      modelWith((index, correct, mutated, ...operands) => {
-        const value = correct(...operands);
-        onSite(sites[index]!, mutated(...operands) !== value);
+      modelWith((index, correct, mutated, left, right) => {
+        const value = correct(left, right);
+        onSite(sites[index]!, mutated(left, right) !== value);
         return value;
       }),
   };

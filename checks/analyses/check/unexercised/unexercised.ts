@@ -62,7 +62,8 @@ export const withUnexercised = (
 ): InstanceResult => {
   const { instance, properties, options } = task;
   const isPartial = (options.seek ?? options.from) !== undefined;
-  if (!isCompleteWithoutViolation(result) || isPartial) return result;
+  if (!isCompleteWithoutViolation(result) || isPartial || options.verdictOnly === true)
+    return result;
 
   // A reduced search skips transitions, so its counts cannot show that an action never happens.
   const counts = search === null || search instanceof ReducedSearch ? null : result;
