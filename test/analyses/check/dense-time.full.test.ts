@@ -503,7 +503,7 @@ type Starter = "nothing" | "request" | "due timer" | "lie";
 /**
  * A worker's lease must not end strictly between the instants 1 and 2, which a pacer marks. Every
  * countdown is only compared with 0, so whole units are exact unless the lease starts between them.
- * @param busy the time for which another countdown of the worker runs.
+ * @param busy if positive, the lease starts only while another countdown of this length runs.
  */
 const leasing = (starter: Starter, { busy = 0, lease = 1, forged = int(0, 1) } = {}): Model => {
   const state = S.Struct({ left: countdown(2), other: countdown(2), phase: int(0, 2) });
@@ -522,9 +522,11 @@ const leasing = (starter: Starter, { busy = 0, lease = 1, forged = int(0, 1) } =
     },
   });
   const start = (node: typeof state.Type) => become({ ...node, left: lease, phase: 2 });
+  const mayStart = ({ phase, other }: typeof state.Type) =>
+    phase === 0 && (busy === 0 || other > 0);
   const worker = rules.worker({
     Ask: (node) => {
-      if (node.phase > 0) return null;
+      if (!mayStart(node)) return null;
       if (starter === "due timer") return become({ ...node, phase: 1 });
       return starter === "request" ? start(node) : null;
     },
@@ -532,7 +534,7 @@ const leasing = (starter: Starter, { busy = 0, lease = 1, forged = int(0, 1) } =
       ({ left }) => left,
       (node) => (node.phase === 1 ? start(node) : null),
     ),
-    Go: (node) => (node.phase === 0 ? start(node) : null),
+    Go: (node) => (mayStart(node) ? start(node) : null),
   });
   const running = observe({
     pacer: ({ first, second }) => first === 0 && second > 0,
