@@ -14,11 +14,13 @@ import { executeSymbolically } from "../../../checks/proofs/prove/symbolic/evalu
 import type { Oracle } from "../../../checks/proofs/prove/symbolic/execution.ts";
 import {
   giveUp,
+  UnsupportedOperation,
+} from "../../../checks/model/functions/syntax/unsupported.ts";
+import {
   mapLeaves,
   numberOf,
   OpaqueNumber,
   ROUND_MARK,
-  UnsupportedOperation,
 } from "../../../checks/proofs/prove/symbolic/opaque.ts";
 import { runs, SEED } from "../../support/tiers.ts";
 import { PRELUDE, randomFunction } from "./programs.ts";

@@ -1,7 +1,7 @@
 /** Compares the interpreter of symbolic execution with V8, on plain values. */
 import { describe, expect, it } from "vitest";
 import { executeSymbolically } from "../../../checks/proofs/prove/symbolic/evaluator.ts";
-import { giveUp } from "../../../checks/proofs/prove/symbolic/opaque.ts";
+import { giveUp } from "../../../checks/model/functions/syntax/unsupported.ts";
 import { Sources } from "../../../checks/model/functions/syntax/sources.ts";
 import { functionOf } from "../../model/functions/compiled.ts";
 

@@ -1,4 +1,5 @@
-/** What is known of JavaScript's built-in functions, which have no source to read. */
+/** What is known of JavaScript's built-in functions and operators, and of `ts-pattern`. */
+import { locateRules } from "../../../base/host/host.ts";
 
 /** The methods of arrays, sets and maps that change their receiver. */
 export const MUTATING_METHODS: readonly string[] = [
@@ -32,3 +33,35 @@ export const LISTING_NATIVES: ReadonlySet<unknown> = new Set([
   Object.getOwnPropertySymbols,
   Reflect.ownKeys,
 ]);
+
+/**
+ * The native binary operators. Their operands are typed as numbers, but may be any concrete data.
+ */
+const BINARY: Readonly<Record<string, (left: number, right: number) => unknown>> = {
+  "+": (left, right) => left + right,
+  "-": (left, right) => left - right,
+  "*": (left, right) => left * right,
+  "/": (left, right) => left / right,
+  "%": (left, right) => left % right,
+  "**": (left, right) => left ** right,
+  "<": (left, right) => left < right,
+  "<=": (left, right) => left <= right,
+  ">": (left, right) => left > right,
+  ">=": (left, right) => left >= right,
+  "&": (left, right) => left & right,
+  "|": (left, right) => left | right,
+  "^": (left, right) => left ^ right,
+  "<<": (left, right) => left << right,
+  ">>": (left, right) => left >> right,
+  ">>>": (left, right) => left >>> right,
+  // oxlint-disable-next-line eqeqeq
+  "==": (left, right) => left == right,
+};
+
+/** Applies a binary operator to concrete numbers. Returns undefined for an unsupported operator. */
+export const computeConstant = (operator: string, left: number, right: number): unknown =>
+  BINARY[operator]?.(left, right);
+
+/** Whether a function belongs to `ts-pattern`, whose `match` models use in place of `switch`. */
+export const isOfTsPattern = (callee: object): boolean =>
+  /node_modules.ts-pattern[/\\]/.test(locateRules([callee])[0] ?? "");

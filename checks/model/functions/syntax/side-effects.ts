@@ -10,9 +10,9 @@
  * This covers all paths without running the function. The interpreter of `prove` sees each write
  * on the paths that it runs, so it refuses side effects by itself.
  */
-import { globalScope, locateRules } from "../../../base/host/host.ts";
+import { globalScope } from "../../../base/host/host.ts";
 import { orNull } from "../../../base/values.ts";
-import { LISTING_NATIVES, MUTATING_METHODS, PURE_NATIVES } from "./natives.ts";
+import { isOfTsPattern, LISTING_NATIVES, MUTATING_METHODS, PURE_NATIVES } from "./natives.ts";
 import { builtInOf } from "./built-ins.ts";
 import { Sources } from "./sources.ts";
 import {
@@ -130,7 +130,7 @@ const fieldsOf = (holder: object): readonly unknown[] =>
 const isPatternMatcher = (node: SyntaxNode, value: unknown): boolean =>
   (node.type === "Identifier" ? node.name : memberNameOf(node)) === "match" &&
   typeof value === "function" &&
-  /node_modules.ts-pattern[/\\]/.test(locateRules([value])[0] ?? "");
+  isOfTsPattern(value);
 
 /** Whether a field has the name of a list's method, and may hold a function. */
 const mayImitateListMethod = (

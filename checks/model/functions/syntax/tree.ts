@@ -125,6 +125,7 @@ export type StatementNode =
       ExpressionStatement: { expression: Expression };
       ReturnStatement: { argument: Expression | null };
       BreakStatement: object;
+      ThrowStatement: object;
       ContinueStatement: object;
       IfStatement: { test: Expression; consequent: StatementNode; alternate: StatementNode | null };
       SwitchStatement: {
@@ -189,6 +190,17 @@ export const targetsIn = (pattern: PatternNode | null): readonly (Identifier | M
 
 export const identifiersIn = (pattern: PatternNode | null): readonly Identifier[] =>
   targetsIn(pattern).filter((target) => target.type === "Identifier");
+
+/** The names that some statements declare with one of the keywords `kinds`, such as `const`. */
+export const namesDeclaredBy = (
+  nodes: readonly SyntaxNode[],
+  ...kinds: string[]
+): readonly string[] =>
+  nodes.flatMap((node) =>
+    node.type === "VariableDeclaration" && kinds.includes(node.kind)
+      ? node.declarations.flatMap(({ id }) => identifiersIn(id)).map(({ name }) => name)
+      : [],
+  );
 
 export const childrenOf = (node: object): readonly SyntaxNode[] =>
   Object.values(node)

@@ -17,7 +17,7 @@ import {
   samplingRefusal,
 } from "../symbolic/sampling.ts";
 import { countSteps } from "../symbolic/evaluator.ts";
-import { giveUp, UnsupportedOperation } from "../symbolic/opaque.ts";
+import { giveUp, UnsupportedOperation } from "../../../model/functions/syntax/unsupported.ts";
 import { type DecisionTree, decisionOf } from "../symbolic/predicates.ts";
 import { hasOneNode } from "../family.ts";
 import type { SizeShape } from "../symbolic/size-flow.ts";

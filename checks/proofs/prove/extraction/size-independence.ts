@@ -21,7 +21,7 @@ import {
   samplingCauseOf,
   samplingRefusal,
 } from "../symbolic/sampling.ts";
-import { UnsupportedOperation } from "../symbolic/opaque.ts";
+import { UnsupportedOperation } from "../../../model/functions/syntax/unsupported.ts";
 import { verifyPopulation } from "../symbolic/population.ts";
 import { RuleCalls } from "../symbolic/rule-calls.ts";
 import { Sources } from "../../../model/functions/syntax/sources.ts";

@@ -8,7 +8,7 @@ import { getOrCreate } from "../../../base/collections.ts";
 import { globalScope, locateRules } from "../../../base/host/host.ts";
 import { type Fields, orNull } from "../../../base/values.ts";
 import { isObject } from "./opaque.ts";
-import { computeConstant } from "./operators.ts";
+import { computeConstant } from "../../../model/functions/syntax/natives.ts";
 import { builtInOf } from "../../../model/functions/syntax/built-ins.ts";
 import type { Sources } from "../../../model/functions/syntax/sources.ts";
 import {

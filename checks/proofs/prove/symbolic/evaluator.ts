@@ -28,6 +28,10 @@ import {
 } from "./natives.ts";
 import {
   giveUp,
+  giveUpAt,
+  UnsupportedOperation,
+} from "../../../model/functions/syntax/unsupported.ts";
+import {
   isOpaqueRound,
   listOfItems,
   OpaqueItems,
@@ -35,13 +39,12 @@ import {
   OpaqueSet,
   requirePlain,
   requirePlainKeys,
-  UnsupportedOperation,
 } from "./opaque.ts";
 import { applyBinary, applyUnary, typeOf } from "./operators.ts";
 import { type ScopeOrigin, Scope } from "./scope.ts";
 import { type BuiltIn, builtInOf } from "../../../model/functions/syntax/built-ins.ts";
 import type { Sources } from "../../../model/functions/syntax/sources.ts";
-import { type Expressions, giveUpAt, Statements, withSite } from "./statements.ts";
+import { type Expressions, Statements, withSite } from "./statements.ts";
 import type {
   CallNode,
   Expression,

@@ -5,8 +5,8 @@
  */
 import { type Linear, minus, plus, type Term, variablesOf } from "../../../base/linear.ts";
 import type { BuiltIn } from "../../../model/functions/syntax/built-ins.ts";
+import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 import {
-  giveUp,
   isObject,
   mayBeIdOf,
   Opaque,

@@ -5,7 +5,8 @@
 import { knownVotesOf } from "../extraction/opaque-votes.ts";
 import type { Execution } from "./execution.ts";
 import { type Apply, opaqueLengthOf } from "./lists.ts";
-import { giveUp, LazyField, Opaque, OpaqueList, requirePlain, requirePlainKeys } from "./opaque.ts";
+import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
+import { LazyField, Opaque, OpaqueList, requirePlain, requirePlainKeys } from "./opaque.ts";
 
 /** Finds a field in an object or its prototypes. */
 const descriptorOf = (target: unknown, key: PropertyKey): PropertyDescriptor | undefined => {

@@ -9,7 +9,8 @@
 import { type Linear, plus, type Term, times, variablesOf } from "../../../base/linear.ts";
 import { gcd } from "../../../base/values.ts";
 import { type Execution, PARTIAL_SUM, termOf } from "./execution.ts";
-import { giveUp, numberOf, OpaqueQuotient } from "./opaque.ts";
+import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
+import { numberOf, OpaqueQuotient } from "./opaque.ts";
 
 /** No list of nodes is longer, since no array is. */
 const MAX_LENGTH = 2 ** 32;

@@ -14,9 +14,9 @@ import type { Execution } from "./execution.ts";
 import { copiedKeysOf, hasInternalSlots, writeField } from "./fields.ts";
 import { roundFraction, ROUNDING_NATIVES } from "./fractions.ts";
 import { type Apply, flatten, isSameItem, setOf } from "./lists.ts";
+import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 import {
   entriesOf,
-  giveUp,
   isAnyList,
   isObject,
   isOpaqueRound,

@@ -5,24 +5,7 @@
  */
 import { type Linear, plus, type Term, variablesOf } from "../../../base/linear.ts";
 import { knownVotesOf } from "../extraction/opaque-votes.ts";
-import type { TextPosition } from "../../../model/functions/syntax/tree.ts";
-
-/** A place in the text of one of the model's functions. */
-interface Site extends TextPosition {
-  readonly owner: object;
-}
-
-/** Ends a symbolic execution at an operation whose result it cannot know for all sizes. */
-export class UnsupportedOperation extends Error {
-  /**
-   * The stack trace in the interpreted code: a position in each active function, innermost first.
-   */
-  readonly sites: Site[] = [];
-}
-
-export const giveUp = (reason: string): never => {
-  throw new UnsupportedOperation(reason);
-};
+import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 
 /** A symbolic value, which stands for something that differs between sizes of the system. */
 export abstract class Opaque {

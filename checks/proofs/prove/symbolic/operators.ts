@@ -4,10 +4,11 @@
  * the execution.
  */
 import { minus, plus, type Term, times } from "../../../base/linear.ts";
+import { computeConstant } from "../../../model/functions/syntax/natives.ts";
 import { type Execution, termOf } from "./execution.ts";
 import { computeFraction, differenceOfFractions } from "./fractions.ts";
+import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 import {
-  giveUp,
   isObject,
   isOpaqueRound,
   numberOf,
@@ -21,38 +22,10 @@ import {
 } from "./opaque.ts";
 
 /**
- * The native binary operators. Their operands are typed as numbers, but may be any concrete data.
- */
-const BINARY: Readonly<Record<string, (left: number, right: number) => unknown>> = {
-  "+": (left, right) => left + right,
-  "-": (left, right) => left - right,
-  "*": (left, right) => left * right,
-  "/": (left, right) => left / right,
-  "%": (left, right) => left % right,
-  "**": (left, right) => left ** right,
-  "<": (left, right) => left < right,
-  "<=": (left, right) => left <= right,
-  ">": (left, right) => left > right,
-  ">=": (left, right) => left >= right,
-  "&": (left, right) => left & right,
-  "|": (left, right) => left | right,
-  "^": (left, right) => left ^ right,
-  "<<": (left, right) => left << right,
-  ">>": (left, right) => left >> right,
-  ">>>": (left, right) => left >>> right,
-  // oxlint-disable-next-line eqeqeq
-  "==": (left, right) => left == right,
-};
-
-/**
  * The limit on the coefficients of a symbolic number. Beyond it, JavaScript's floating-point
  * arithmetic could differ from the solver's exact integers.
  */
 const MAX_FACTOR = 2 ** 31;
-
-/** Applies a binary operator to concrete numbers. Returns undefined for an unsupported operator. */
-export const computeConstant = (operator: string, left: number, right: number): unknown =>
-  BINARY[operator]?.(left, right);
 
 export const applyBinary = (
   execution: Execution,

@@ -8,7 +8,8 @@ import { sizeParametersOf } from "../../../model/instance/thresholds.ts";
 import type { Family } from "../family.ts";
 import { executeSymbolically } from "./evaluator.ts";
 import { type Oracle, termOf } from "./execution.ts";
-import { giveUp, numberOf } from "./opaque.ts";
+import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
+import { numberOf } from "./opaque.ts";
 import { unknownNumber } from "./rule-calls.ts";
 import type { Sources } from "../../../model/functions/syntax/sources.ts";
 

@@ -8,7 +8,8 @@ import { type Linear, plus, variablesOf } from "../../../base/linear.ts";
 import { type Quotient, type WithQuotients } from "../../../base/quotients.ts";
 import { executeSymbolically } from "./evaluator.ts";
 import type { Oracle } from "./execution.ts";
-import { giveUp, OpaqueList, requirePlain } from "./opaque.ts";
+import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
+import { OpaqueList, requirePlain } from "./opaque.ts";
 import type { Sources } from "../../../model/functions/syntax/sources.ts";
 
 /**

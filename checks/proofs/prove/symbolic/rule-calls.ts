@@ -19,9 +19,9 @@ import { type Family, type FamilyRole, hasOneNode } from "../family.ts";
 import { executeSymbolically } from "./evaluator.ts";
 import type { Oracle } from "./execution.ts";
 import { requireNoSpread } from "./natives.ts";
+import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 import {
   entriesOf,
-  giveUp,
   isAnyList,
   isObject,
   listOfItems,

@@ -4,10 +4,13 @@
  * the numbers around which to sample.
  */
 import { grouped } from "../../../base/text.ts";
-import { locateRules, locateWithin } from "../../../base/host/host.ts";
+import { locateRules } from "../../../base/host/host.ts";
 import type { Sampled } from "../../../results/prove-report.ts";
 import { type ModelPart, OutsideFragment } from "../fragment.ts";
-import type { UnsupportedOperation } from "./opaque.ts";
+import {
+  locateSites,
+  type UnsupportedOperation,
+} from "../../../model/functions/syntax/unsupported.ts";
 
 /**
  * Names a function of the model that is only tested at sample sizes, with the source line at which
@@ -30,10 +33,7 @@ export const samplingCauseOf = (
   { name, rule }: ModelPart,
   { message, sites }: UnsupportedOperation,
 ): SamplingCause => {
-  // Convert to zero-based lines within the function: subtract 1 since the parser counts from 1, and
-  // 1 for the line with an opening bracket that was put before the function's source.
-  const places = sites.map(({ owner, line, column }) => locateWithin(owner, line - 2, column));
-  const place = places.find((found) => found !== null) ?? locateRules([rule ?? {}])[0] ?? null;
+  const place = locateSites(sites) ?? locateRules([rule ?? {}])[0] ?? null;
   return { part: name, place, reason: message };
 };
 

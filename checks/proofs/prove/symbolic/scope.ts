@@ -5,7 +5,7 @@
  */
 import { globalScope } from "../../../base/host/host.ts";
 import type { Execution } from "./execution.ts";
-import { giveUp } from "./opaque.ts";
+import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 
 /**
  * The model's function (`owner`) whose source is being interpreted, and the real values of the

@@ -8,12 +8,10 @@ import { type Execution, termOf } from "./execution.ts";
 import { itemsOf, requireFields, requireNoSpread } from "./natives.ts";
 import {
   giveUp,
-  isObject,
-  isOpaqueRound,
-  listOfItems,
-  OpaqueList,
+  giveUpAt,
   UnsupportedOperation,
-} from "./opaque.ts";
+} from "../../../model/functions/syntax/unsupported.ts";
+import { isObject, isOpaqueRound, listOfItems, OpaqueList } from "./opaque.ts";
 import { type Scope, UNINITIALISED } from "./scope.ts";
 import {
   type BlockNode,
@@ -24,6 +22,7 @@ import {
   type Identifier,
   identifiersIn,
   isFunctionNode,
+  namesDeclaredBy,
   type PatternNode,
   type StatementNode,
   type SyntaxNode,
@@ -66,21 +65,11 @@ export const withSite = (
   return failure;
 };
 
-export const giveUpAt = ({ type }: { readonly type: string }): never =>
-  giveUp(`it uses a ${type.replaceAll(/\B[A-Z]/g, " $&").toLowerCase()}; write it without`);
-
 /** The end of a variable's scope runs no code here, although it does after `using`. */
 const requireOrdinaryVariable = (kind: string): void => {
   if (kind !== "const" && kind !== "let" && kind !== "var")
     giveUp(`it declares a variable with ${kind}; use const, and try with finally`);
 };
-
-const namesDeclaredBy = (nodes: readonly SyntaxNode[], ...kinds: string[]): readonly string[] =>
-  nodes.flatMap((node) =>
-    node.type === "VariableDeclaration" && kinds.includes(node.kind)
-      ? node.declarations.flatMap(({ id }) => identifiersIn(id)).map(({ name }) => name)
-      : [],
-  );
 
 const PARAMETERS = new WeakMap<readonly PatternNode[], readonly Identifier[]>();
 
@@ -277,6 +266,7 @@ export class Statements {
       case "WhileStatement":
       case "ForStatement":
         return this.#loop(node, scope);
+      case "ThrowStatement":
       default:
         return giveUpAt(node);
     }

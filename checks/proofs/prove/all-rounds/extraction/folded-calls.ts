@@ -21,7 +21,8 @@ import {
 import { type ModelPart, OutsideFragment } from "../../fragment.ts";
 import { executeSymbolically } from "../../symbolic/evaluator.ts";
 import { requireFields } from "../../symbolic/natives.ts";
-import { giveUp, LazyField, UnsupportedOperation } from "../../symbolic/opaque.ts";
+import { giveUp, UnsupportedOperation } from "../../../../model/functions/syntax/unsupported.ts";
+import { LazyField } from "../../symbolic/opaque.ts";
 import type { FoldedLocation, FoldedModel, FoldedStep } from "../folded-automaton.ts";
 import { mapFeasiblePaths, ROUND_BOUND, RoundPath } from "../rounds/round-path.ts";
 import { FoldedOracle } from "./folded-oracle.ts";

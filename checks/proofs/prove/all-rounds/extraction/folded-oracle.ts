@@ -31,8 +31,8 @@ import { areEqualData } from "../../symbolic/equality.ts";
 import { Execution, type Oracle, termOf } from "../../symbolic/execution.ts";
 import type { Apply } from "../../symbolic/lists.ts";
 import { requireFields, requireNoSpread } from "../../symbolic/natives.ts";
+import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
 import {
-  giveUp,
   isOpaqueRound,
   isRoundVariable,
   OpaqueNumber,

@@ -28,13 +28,8 @@ import { requireKnownVote } from "../../flows/extraction/symbolic-votes.ts";
 import type { ModelPart } from "../../fragment.ts";
 import { termOf } from "../../symbolic/execution.ts";
 import { requireFields, requireLazyFields } from "../../symbolic/natives.ts";
-import {
-  giveUp,
-  isObject,
-  isOpaqueRound,
-  LazyField,
-  type OpaqueNumber,
-} from "../../symbolic/opaque.ts";
+import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
+import { isObject, isOpaqueRound, LazyField, type OpaqueNumber } from "../../symbolic/opaque.ts";
 import { valuesOfList } from "../../symbolic/rule-calls.ts";
 import type {
   FoldedAddition,

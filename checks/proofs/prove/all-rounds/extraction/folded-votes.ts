@@ -2,7 +2,8 @@
 import type { KnownVote, NamedNode, VoteSet, VoteValue } from "../../flows/automaton.ts";
 import type { Cast } from "../../flows/extraction/cast.ts";
 import { requireKnownVote } from "../../flows/extraction/symbolic-votes.ts";
-import { giveUp, OpaqueSet } from "../../symbolic/opaque.ts";
+import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
+import { OpaqueSet } from "../../symbolic/opaque.ts";
 
 /** The unknown members of a set, from before the step. A path narrows them as it learns more. */
 export class EarlierVotes {

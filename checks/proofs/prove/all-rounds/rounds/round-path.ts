@@ -15,13 +15,12 @@ import {
 } from "../../../../base/linear.ts";
 import { type Chooser, mapPaths } from "../../flows/extraction/choices.ts";
 import { type RoundOracle, termOf } from "../../symbolic/execution.ts";
+import { giveUp, UnsupportedOperation } from "../../../../model/functions/syntax/unsupported.ts";
 import {
-  giveUp,
   isOpaqueRound,
   type OpaqueNumber,
   requirePlain,
   ROUND_MARK,
-  UnsupportedOperation,
 } from "../../symbolic/opaque.ts";
 import { unknownNumber } from "../../symbolic/rule-calls.ts";
 import { isExactClass, isRoundClass, mapFields, ROUND_D, type RoundClass } from "./classes.ts";

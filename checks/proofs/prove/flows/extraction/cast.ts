@@ -5,8 +5,8 @@
 import { getOrCreate, range } from "../../../../base/collections.ts";
 import type { Fields } from "../../../../base/values.ts";
 import type { Family } from "../../family.ts";
+import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
 import {
-  giveUp,
   type ListEntry,
   OpaqueList,
   OpaqueNode,

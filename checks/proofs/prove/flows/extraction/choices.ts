@@ -1,6 +1,6 @@
 /** Enumerates the execution paths of a function, by calling it once for each sequence of choices. */
 import { getOrCreate } from "../../../../base/collections.ts";
-import { giveUp } from "../../symbolic/opaque.ts";
+import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
 
 const MAX_PATHS = 2_000;
 

@@ -4,7 +4,7 @@
  */
 import { equal } from "../../../../../models/language/protocol.ts";
 import { print } from "../../../../model/schema/print.ts";
-import { giveUp } from "../../symbolic/opaque.ts";
+import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
 import {
   arrivingSignatureOf,
   type CertifiedStatement,

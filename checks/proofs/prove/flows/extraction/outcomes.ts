@@ -5,7 +5,8 @@ import type { Fields } from "../../../../base/values.ts";
 import { checkedState } from "../../../../model/instance.ts";
 import { isSignedShape, structFields } from "../../../../model/schema/shape.ts";
 import { requireFields } from "../../symbolic/natives.ts";
-import { giveUp, isObject, requirePlain } from "../../symbolic/opaque.ts";
+import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
+import { isObject, requirePlain } from "../../symbolic/opaque.ts";
 import { valuesOfList } from "../../symbolic/rule-calls.ts";
 import type {
   AddedVote,

@@ -13,7 +13,8 @@ import type { Linear } from "../../../../base/linear.ts";
 import type { Oracle } from "../../symbolic/execution.ts";
 import type { Apply } from "../../symbolic/lists.ts";
 import { requireFields, requireNoSpread } from "../../symbolic/natives.ts";
-import { giveUp, isObject, OpaqueNode, OpaqueNumber, requirePlain } from "../../symbolic/opaque.ts";
+import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
+import { isObject, OpaqueNode, OpaqueNumber, requirePlain } from "../../symbolic/opaque.ts";
 import { buildOutcomePart, refuseSizeTest } from "../../symbolic/rule-calls.ts";
 import type { BuiltIn } from "../../../../model/functions/syntax/built-ins.ts";
 import {

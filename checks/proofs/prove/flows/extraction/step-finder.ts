@@ -18,7 +18,8 @@ import {
 import type { Family } from "../../family.ts";
 import { type ModelPart, OutsideFragment } from "../../fragment.ts";
 import { executeSymbolically } from "../../symbolic/evaluator.ts";
-import { giveUp, Opaque, requirePlain, UnsupportedOperation } from "../../symbolic/opaque.ts";
+import { giveUp, UnsupportedOperation } from "../../../../model/functions/syntax/unsupported.ts";
+import { Opaque, requirePlain } from "../../symbolic/opaque.ts";
 import { samplingCauseOf } from "../../symbolic/sampling.ts";
 import type { Sources } from "../../../../model/functions/syntax/sources.ts";
 import type { FlowEvent, FlowLocation, NamedNode, Party, VoteSet } from "../automaton.ts";

@@ -1,13 +1,7 @@
 /** The value that stands for a set of votes, of any size, while a rule is executed symbolically. */
 import type { Fields } from "../../../../base/values.ts";
-import {
-  giveUp,
-  isObject,
-  isOpaqueRound,
-  Opaque,
-  OpaqueSet,
-  requirePlain,
-} from "../../symbolic/opaque.ts";
+import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
+import { isObject, isOpaqueRound, Opaque, OpaqueSet, requirePlain } from "../../symbolic/opaque.ts";
 import { requireFields } from "../../symbolic/natives.ts";
 import type { KnownVote, VoteSet, VoteValue } from "../automaton.ts";
 import type { Cast } from "./cast.ts";
