@@ -100,6 +100,10 @@ export const propertyScope = ({ definition }: CheckedProperty): PropertyScope =>
 export const isTerminal = (property: CheckedProperty): boolean =>
   ["final", "deadlock"].includes(propertyScope(property));
 
+/** Whether a property is violated by a state or a step, and so can be a goal of lemmas. */
+export const isSafetyGoal = ({ definition: { kind }, outOfReach }: CheckedProperty): boolean =>
+  kind === "always" || kind === "alwaysStep" || (kind === "sometimes" && outOfReach);
+
 /** Whether a property is a witness: a goal that must be reached within the bounds. */
 export const isWitness = ({ definition, outOfReach }: CheckedProperty): boolean =>
   KINDS[definition.kind].isWitness && !outOfReach;

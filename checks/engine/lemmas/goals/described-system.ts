@@ -1,12 +1,12 @@
 /** A local system, with the states and events that its vertices and edges stand for. */
 import { cached, range } from "../../../base/collections.ts";
-import type { BuiltNode, BuiltSystem } from "../graphs/built-system.ts";
+import type { DescribedNode, GraphsOfNodes } from "../graphs/built-system.ts";
 import type { LocalGraph, LocalSystem } from "../local-system.ts";
 
 /** Nodes are numbered as in `system.nodes`. Tables are filled when they are first needed. */
 export interface DescribedSystem {
   readonly system: LocalSystem;
-  readonly nodes: readonly BuiltNode[];
+  readonly nodes: readonly DescribedNode[];
   /** The state at each vertex of a node; null for vertex 0, and after a rule has failed. */
   readonly statesOf: (node: number) => readonly (object | null)[];
   /** For each symmetry, the image of a node and of each of its vertices. */
@@ -14,7 +14,7 @@ export interface DescribedSystem {
 }
 
 export const describeBuiltSystem = (
-  { system, nodes, symmetries }: BuiltSystem,
+  { system, nodes, symmetries }: GraphsOfNodes,
   poll: () => void,
 ): DescribedSystem => {
   const tabulate = <T>(at: number, valueAt: (vertex: number) => T): readonly T[] =>

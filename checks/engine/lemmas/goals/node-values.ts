@@ -59,7 +59,8 @@ export const valuesOfNode = (
   at: number,
   observe: ObserveFunction,
 ): ValuesByVertex => {
-  const [{ node }, states] = [nodes[at]!, statesOf(at)];
+  const [{ node, forgottenFields = [], summaryOf }, states] = [nodes[at]!, statesOf(at)];
+  const summary = summaryOf?.(observe);
   const reads = new Set<string>();
   const [whileUp, whileDown] = [true, false].map((isUp) =>
     guardedContext({
@@ -83,13 +84,15 @@ export const valuesOfNode = (
   for (const [vertex, plain] of states.entries()) {
     if (vertex % 1024 === 0) poll();
     if (plain === null) continue;
-    const state = counted.length === 0 ? plain : fields.watch(plain);
-    values.add(vertex, () => observe(state, whileUp!));
+    const state = counted.length + forgottenFields.length === 0 ? plain : fields.watch(plain);
+    values.add(vertex, () => (summary ? summary(vertex) : observe(state, whileUp!)));
     if (reads.delete("up") && mayBeDown(node)) values.add(vertex, () => observe(state, whileDown!));
     if (reads.has("inboxEmpty")) throw new NoGoals("reads inboxEmpty");
   }
   const hidden = counted.find((field) => fields.has(field));
   if (hidden !== undefined) throw new NoGoals(`reads ${hidden}, whose votes are only counted`);
+  const forgotten = forgottenFields.find((field) => fields.has(field));
+  if (forgotten !== undefined) throw new NoGoals(`reads ${forgotten}, whose votes lemmas forget`);
   return values;
 };
 

@@ -5,9 +5,9 @@ import { locateProperty } from "../../../base/host/host.ts";
 import { Sources } from "../../../model/functions/syntax/sources.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
-import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { type CheckedProperty, isSafetyGoal } from "../../../model/properties/checked-property.ts";
 import { type Assumption, listAssumptions } from "../../../results/assumptions.ts";
-import type { BuiltSystem } from "../graphs/built-system.ts";
+import type { GraphsOfNodes } from "../graphs/built-system.ts";
 import { type AtomGoal, type LocalSystem, TRUE_ATOM } from "../local-system.ts";
 import { goalsOfDefects } from "./defect-goals.ts";
 import { describeBuiltSystem, NoGoals } from "./described-system.ts";
@@ -26,10 +26,6 @@ export interface SystemWithGoals {
   readonly assumptions: readonly Assumption[];
 }
 
-/** Whether a property is of a kind that can have goals. */
-export const isSafetyGoal = ({ definition: { kind }, outOfReach }: CheckedProperty): boolean =>
-  kind === "always" || kind === "alwaysStep" || (kind === "sometimes" && outOfReach);
-
 /**
  * Adds the goals of some properties to a system, whose atoms keep their numbers.
  * @param settled the check's other properties, such as witnesses that a run has already met.
@@ -37,7 +33,7 @@ export const isSafetyGoal = ({ definition: { kind }, outOfReach }: CheckedProper
  */
 export const withPropertyGoals = (
   instance: Instance,
-  built: BuiltSystem,
+  built: GraphsOfNodes,
   properties: readonly CheckedProperty[],
   poll: () => void,
   settled: readonly CheckedProperty[] = [],

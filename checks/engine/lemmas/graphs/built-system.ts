@@ -1,6 +1,8 @@
 /** Packs explored graphs into a `LocalSystem`, with maps back to states, events and messages. */
+import type { Observed } from "../../../../models/language/protocol.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { Permutation } from "../../../model/instance/permutations.ts";
+import type { ObserveFunction } from "../../../model/observed.ts";
 import type { Assumption } from "../../../results/assumptions.ts";
 import { NONE } from "../../../semantics/network/events.ts";
 import type { AtomId, LocalGraph, LocalSystem } from "../local-system.ts";
@@ -22,7 +24,7 @@ export interface EdgeCall {
 }
 
 /** The states and events of a loyal node, renamed for it if it shares its graph. */
-export interface BuiltNode {
+export interface DescribedNode {
   readonly node: Node;
   /**
    * Returns null before the initial states, and after a rule has failed. With `countsVotes`, a
@@ -35,6 +37,13 @@ export interface BuiltNode {
     readonly event: object;
     readonly choice: string | undefined;
   } | null;
+  /** The fields of which `stateAt` does not have the real value. */
+  readonly forgottenFields?: readonly string[];
+  /** Returns what an observation of forgotten fields sees at each vertex; null if that is not known. */
+  readonly summaryOf?: (observe: ObserveFunction) => ((vertex: number) => Observed) | null;
+}
+
+interface BuiltNode extends DescribedNode {
   /** Returns the rule call of an edge, even if the rule throws. `vertex` must have a local state. */
   readonly callAt: (vertex: number, edge: number) => EdgeCall;
 }
@@ -45,15 +54,14 @@ interface BuiltSymmetry {
   readonly vertexImage: (node: number, vertex: number) => number;
 }
 
-export interface BuiltSystem {
+/** What the goals of properties are made from. */
+export interface GraphsOfNodes {
   /** The system without the properties' goals. Its only goals are failures of rules. */
   readonly system: LocalSystem;
   /** In the order of `system.nodes`. */
-  readonly nodes: readonly BuiltNode[];
+  readonly nodes: readonly DescribedNode[];
   /** In the order of `system.symmetries`. */
   readonly symmetries: readonly BuiltSymmetry[];
-  /** The assumptions that a passing verdict must report. */
-  readonly assumptions: readonly Assumption[];
   /**
    * For each node, the steps that contradict `obsolete`, as `from * vertices + to`. The model is
    * invalid if a run takes such a step. The list is empty if `obsolete` is not verified.
@@ -61,6 +69,12 @@ export interface BuiltSystem {
   readonly invalidSteps: readonly (readonly number[])[];
   /** The number of states in all graphs. A shared graph counts once. */
   readonly localStates: number;
+}
+
+export interface BuiltSystem extends GraphsOfNodes {
+  readonly nodes: readonly BuiltNode[];
+  /** The assumptions that a passing verdict must report. */
+  readonly assumptions: readonly Assumption[];
   /** The envelopes of loyal nodes that atoms stand for. */
   readonly messagesOf: (atoms: readonly AtomId[]) => readonly number[];
 }

@@ -14,7 +14,7 @@ import { SatSolver } from "./sat/solver.ts";
 import { findViolatedLemmas } from "./violated-lemmas.ts";
 
 /** A solution that reaches a goal and violates no lemma found. Only a search can confirm it. */
-interface GoalCandidate {
+export interface GoalCandidate {
   readonly goal: AtomGoal;
   readonly atoms: readonly AtomId[];
 }

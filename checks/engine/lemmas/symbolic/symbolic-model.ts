@@ -1,0 +1,169 @@
+/**
+ * Builds the local graphs of lemmas for protocols that store votes, without listing a set of votes or
+ * a certificate:
+ *
+ *     forget the collections of votes, and the mixed certificates     state-layout.ts
+ *     run each rule once, on decision diagrams                        rule-calls.ts, ../guarded
+ *     enumerate the states of the kept fields, and their edges        symbolic-node.ts
+ *     give each edge a gate over signatures and messages              availability.ts
+ *     keep what one coalition of traitors can reach                   coalition-system.ts
+ *
+ * A whole quorum is then a single edge. For example, a replica moves from view 1 to view 2 on an edge
+ * that needs five nodes to have signed a timeout for view 1, where a traitor's signature is free.
+ *
+ * Invariant: every real step either changes no kept field and emits no new atom, or is an edge whose
+ * gate is true before it. A step that makes the model invalid is an edge to a goal. The converse need
+ * not hold, so forgetting too much only costs proofs.
+ */
+import { cached } from "../../../base/collections.ts";
+import { OutsideSchema } from "../../../base/errors.ts";
+import { Sources } from "../../../model/functions/syntax/sources.ts";
+import { locateSites } from "../../../model/functions/syntax/unsupported.ts";
+import { initialOutcomes } from "../../../model/initial.ts";
+import type { Instance, Node } from "../../../model/instance.ts";
+import type { ObserveFunction } from "../../../model/observed.ts";
+import type { Observation } from "../../../../models/language/protocol.ts";
+import { holdsMixedCertificate } from "../../../model/schema/counted-certificates.ts";
+import { OutsideLocalGraphs } from "../graphs/support.ts";
+import { Diagrams } from "../guarded/bdd.ts";
+import { NodeGates, SharedGates } from "./availability.ts";
+import { GateCircuit } from "./circuit.ts";
+import { layOutNode } from "./node-layout.ts";
+import {
+  type CallSetting,
+  callSymbolically,
+  following,
+  type RuleTrigger,
+  triggersOf,
+  UnfollowedCode,
+} from "./rule-calls.ts";
+import { Audiences } from "./sends.ts";
+import { Guesses, GuessRevised } from "./state-layout.ts";
+import { symbolicStepOf, type StepSetting, type VerifiedCall, verifyCall } from "./steps.ts";
+import { summariesOf } from "./summaries.ts";
+import { SymbolicNode } from "./symbolic-node.ts";
+
+export interface InterpretedModel {
+  readonly shared: SharedGates;
+  /** In the order of the instance's nodes. */
+  readonly nodes: readonly { readonly graph: SymbolicNode; readonly gates: NodeGates }[];
+  /** Whether `keepsOwnVotes` would make a difference. */
+  readonly mayKeepMore: boolean;
+}
+
+export interface SymbolicOptions {
+  /** The observations that goals will need. */
+  readonly observations: readonly Observation[];
+  readonly keepsOwnVotes: boolean;
+  /** Whether to give up early, since other graphs are waiting for their turn. */
+  readonly isBrief?: boolean;
+  /** Is called often, and may throw to cancel. */
+  readonly poll: () => void;
+}
+
+/** The most nodes of all decision diagrams. A million nodes take about two seconds, and 20 MB. */
+const MAX_NODES = { brief: 2 ** 20, full: 2 ** 24 };
+
+/**
+ * Runs all rules of an instance that delivers votes singly. Yields wherever the caller may pause.
+ * @throws OutsideLocalGraphs with the line that the interpreter does not follow.
+ */
+export function* interpretModel(
+  instance: Instance,
+  options: SymbolicOptions,
+): Generator<void, InterpretedModel> {
+  if (instance.signatures.flaws.length > 0)
+    throw new OutsideLocalGraphs("its bug is a flaw of signatures");
+  const guesses = new Guesses(options.keepsOwnVotes);
+  const shared = {
+    instance,
+    bdd: new Diagrams(options.poll, options.isBrief ? MAX_NODES.brief : MAX_NODES.full),
+    sources: new Sources(),
+  };
+  // This ends, since a key only grows, and every other guess is revised at most twice.
+  for (;;)
+    try {
+      return yield* interpretWith(shared, guesses, options.observations);
+    } catch (error) {
+      if (error instanceof GuessRevised) continue;
+      if (error instanceof OutsideSchema)
+        throw new OutsideLocalGraphs(`a rule may leave its schema: ${error.message}`);
+      if (!(error instanceof UnfollowedCode)) throw error;
+      const place = locateSites(error.sites);
+      throw new OutsideLocalGraphs(
+        `lemmas cannot follow ${error.subject}${place === null ? "" : ` (${place})`}: ${error.message}`,
+      );
+    }
+}
+
+function* interpretWith(
+  shared: Pick<CallSetting, "instance" | "bdd" | "sources">,
+  guesses: Guesses,
+  observations: readonly Observation[],
+): Generator<void, InterpretedModel> {
+  const { instance, bdd } = shared;
+  const starts = initialOutcomes(instance);
+  const layoutOf = cached((node: Node) =>
+    following(node.role, undefined, () => layOutNode(instance, bdd, node, guesses)),
+  );
+  const settings = instance.nodes.map((node): CallSetting => {
+    const first = guesses.keepsOwnVotes
+      ? node
+      : instance.nodes.find(({ role }) => role === node.role)!;
+    return { ...shared, node, layout: layoutOf(first), starts: starts[node.index]! };
+  });
+
+  // The rules that get certificates cost the most, and seldom refute a guess, so they go last.
+  const isCostly = (trigger: RuleTrigger): number =>
+    Number(trigger.kind === "message" && holdsMixedCertificate(trigger.message.type.shape));
+  const work = settings.flatMap((setting) =>
+    triggersOf(setting).map((trigger) => ({ setting, trigger })),
+  );
+  const calls = settings.map((): VerifiedCall[] => []);
+  for (const { setting, trigger } of work.toSorted(
+    (a, b) => isCostly(a.trigger) - isCostly(b.trigger),
+  )) {
+    calls[setting.node.index]!.push(
+      verifyCall(setting, guesses, callSymbolically(setting, trigger)),
+    );
+    yield;
+  }
+
+  const circuit = new GateCircuit();
+  const audiences = new Audiences();
+  const messageAt: StepSetting["messageAt"] = (role, tag) => {
+    const receivers = settings.filter(({ node }) => node.role === role);
+    const all = receivers.flatMap(({ layout }) =>
+      layout.messages.filter(({ type }) => type.tag === tag),
+    );
+    return all.find((message) => message.needsSender()) ?? all[0];
+  };
+  const graphs: SymbolicNode[] = [];
+  for (const setting of settings) {
+    const { role, index } = setting.node;
+    const own = new Set(
+      observations.flatMap(
+        (observation) => (observation[role] as ObserveFunction | undefined) ?? [],
+      ),
+    );
+    const summaries = summariesOf(setting, [...own], guesses);
+    const withSteps = { ...setting, guesses, circuit, audiences, messageAt, summaries };
+    graphs.push(
+      new SymbolicNode(
+        withSteps,
+        calls[index]!.map((call) => symbolicStepOf(withSteps, call)),
+      ),
+    );
+    yield;
+  }
+
+  const gates = new SharedGates(instance, bdd, circuit, audiences);
+  const mayKeepMore =
+    !guesses.keepsOwnVotes &&
+    graphs.some(({ steps }) => steps.some(({ next }) => next.added.length > 0));
+  return {
+    shared: gates,
+    mayKeepMore,
+    nodes: graphs.map((graph) => ({ graph, gates: new NodeGates(gates, graph) })),
+  };
+}
