@@ -21,10 +21,11 @@ const mutantFields = {
    * - `unneeded`: it never differs, or only changes a test while the nodes reach the same states;
    * - `progress`: the nodes reach no new state, and every rule still fires, but a run may get stuck;
    * - `unnoticed`: it changes what happens, and no property notices;
+   * - `proved`: by a checked proof, it violates no property in `scenario`, which is too large to see what it changes;
    * - `survived`: no violation was found, but some scenario was only sampled, or not searched to its end. It has a `reason` if it changes what happens in `scenario`;
    * - `undecided`: a check has reached its limit.
    *
-   * `unneeded`, `progress` and `unnoticed` rest on complete searches of all the scenarios.
+   * `unneeded`, `progress` and `unnoticed` rest on complete searches or proofs of all the scenarios.
    */
   outcome: S.Literal(
     "violated",
@@ -34,6 +35,7 @@ const mutantFields = {
     "unneeded",
     "progress",
     "unnoticed",
+    "proved",
     "survived",
     "undecided",
   ),

@@ -67,6 +67,8 @@ const findingOf = ({ outcome, scenario, property, beyond, reason }: MutantReport
       return `reaches nothing new in ${bounds}, but a run may get stuck`;
     case "unnoticed":
       return `changes what happens in ${bounds}, but no property notices`;
+    case "proved":
+      return `violates no property in ${bounds}, by a checked proof`;
     case "survived":
       return reason === undefined
         ? "was not found to violate a property, but not every scenario was searched whole"

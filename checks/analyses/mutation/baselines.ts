@@ -1,20 +1,26 @@
 /**
  * A *baseline* is a check of the correct rules with which mutants are compared. There is one for each
  * passing scenario, and one for each trial: the user's scenario with a further fault or a larger bound.
- * It is a search, or else a sample of random runs if the scenario asks for that or is too large.
+ * It is a search, or else a sample of random runs if the scenario asks for that or is too large. If
+ * lemmas have decided a large Byzantine scenario, they decide its mutants too.
  */
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import type { Deadline } from "../../base/deadline.ts";
 import { nonEmptyTexts } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
+import { instanceOf } from "../../model/instance.ts";
 import { type MutableSource, withRulesOf } from "../../model/mutant.ts";
+import { propertiesOf } from "../../model/properties/checked-property.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import { isPassVerdict } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { UNCHANGED } from "../check/diagnosis/variant.ts";
 import { widerVariants } from "../check/diagnosis/wider-variants.ts";
+import { selectionOf } from "../check/identity.ts";
+import { suitsSymbolicGraphs } from "../check/lemmas/applicability.ts";
 import type { InternalCheckOptions } from "../check/options.ts";
 import { unsampled } from "../check/scenario-method.ts";
+import { hasTooManyForgeries } from "../simulate/forgery-estimate.ts";
 import type { Behaviour } from "./behaviour.ts";
 import {
   briefSampleOf,
@@ -39,9 +45,10 @@ export interface MutationBaseline extends MutationBounds {
    * - `complete`: a search of all states;
    * - `partial`: a search of the user's scenario that has reached its limit;
    * - `brief`: a brief sample of a scenario that is too large to search;
-   * - `declared`: the sample of a scenario whose method is simulation, with its own seed and runs.
+   * - `declared`: the sample of a scenario whose method is simulation, with its own seed and runs;
+   * - `proof`: the pass by lemmas of the user's scenario, which is too large to search.
    */
-  readonly kind: "complete" | "partial" | "brief" | "declared";
+  readonly kind: "complete" | "partial" | "brief" | "declared" | "proof";
   readonly report: CheckReport;
   /** Set for the complete search of a scenario. */
   readonly behaviour?: Behaviour;
@@ -53,7 +60,7 @@ export interface MutationBaseline extends MutationBounds {
 }
 
 export interface Baselines {
-  /** The baseline of the user's scenario, which is also among `searches` or `samples`. */
+  /** The baseline of the user's scenario. Unless there is a `proof`, it is among `searches` or `samples`. */
   readonly own: MutationBaseline;
   /** The complete searches: of the user's scenario, and then of the others, the smallest first. */
   readonly searches: readonly MutationBaseline[];
@@ -61,6 +68,8 @@ export interface Baselines {
   readonly samples: readonly MutationBaseline[];
   /** The search of the user's scenario, if it has reached its limit. */
   readonly partial: MutationBaseline | undefined;
+  /** Takes the place of `partial`. */
+  readonly proof: MutationBaseline | undefined;
   readonly trials: readonly MutationBaseline[];
   /** The passing scenarios in which not even random runs of the correct rules have passed. */
   readonly untriedScenarios: readonly string[];
@@ -74,6 +83,7 @@ export const effortAgainst = ({
   report,
   options,
 }: MutationBaseline): InternalCheckOptions => {
+  const timeout = Math.max(MAX_SECONDS, MAX_GROWTH * report.seconds);
   switch (kind) {
     case "complete":
       return {
@@ -84,7 +94,9 @@ export const effortAgainst = ({
     case "brief":
       return briefSampleOf(SAMPLE_WORK);
     case "declared":
-      return { timeout: Math.max(MAX_SECONDS, MAX_GROWTH * report.seconds) };
+      return { timeout };
+    case "proof":
+      return { timeout, request: { method: "lemmas", maxWork: Infinity, replacesSearch: true } };
   }
 };
 
@@ -112,9 +124,21 @@ export const baselinesOf = async (
       ...(isSampled ? { method: "simulation" } : unsampled(model, { scenario: pass.scenario })),
     },
   };
-  const first = await (isSampled ? sample(bounds, "declared") : search(bounds, maxStates));
-  const partial = first?.kind === "partial" && first.report.verdict === "budget-exceeded";
-  const own = partial ? await sample(bounds, "brief") : first;
+  const instance = instanceOf(model, selectionOf(options));
+  const isProved =
+    pass.method === "lemmas" &&
+    suitsSymbolicGraphs({
+      instance,
+      properties: propertiesOf(instance, options.properties, false),
+    });
+  const isHopeless = isProved && hasTooManyForgeries(instance);
+  const first = isHopeless
+    ? null
+    : await (isSampled ? sample(bounds, "declared") : search(bounds, maxStates));
+  const isLarge =
+    isHopeless || (first?.kind === "partial" && first.report.verdict === "budget-exceeded");
+  const own = isLarge ? await sample(bounds, "brief") : first;
+  const hasProof = isLarge && isProved;
   if (!hasPassed(own))
     return `without the hints for the engines, the scenario is ${failureText(own)}`;
 
@@ -142,12 +166,15 @@ export const baselinesOf = async (
   }
 
   const ofKind = (kind: MutationBaseline["kind"]) =>
-    [own, ...smallestFirst(others)].filter((baseline) => baseline.kind === kind);
+    [...(hasProof ? [] : [own]), ...smallestFirst(others)].filter(
+      (baseline) => baseline.kind === kind,
+    );
   return {
     own,
     searches: ofKind("complete"),
     samples: [...ofKind("brief"), ...ofKind("declared")],
-    partial: partial ? first : undefined,
+    partial: isLarge && !hasProof ? first! : undefined,
+    proof: hasProof ? { ...own, kind: "proof", report: pass } : undefined,
     trials: smallestFirst(trials),
     untriedScenarios,
     untriedTrials,

@@ -1,6 +1,7 @@
 /**
  * Decides what needs one site of a model's rules. Its mutant is searched in the small scenarios, then
- * sampled in the large ones, and then searched in the trials, until it is violated or vacuous in one.
+ * sampled in the large ones, then given to lemmas if they have decided the user's scenario, and then
+ * searched in the trials, until it is violated or vacuous in one.
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import type { Deadline } from "../../base/deadline.ts";
@@ -63,12 +64,14 @@ export class MutantJudge {
   }
 
   async judge(): Promise<MutantFinding> {
-    const refutation = (await this.#search()) ?? (await this.#sample());
+    const refutation = (await this.#search()) ?? (await this.#sample()) ?? (await this.#prove());
     if (refutation !== null) return refutation;
     if (this.#worst().outcome === "invalid") return this.#worst();
 
     const open = this.#survivals.find(({ outcome }) => outcome === "undecided");
-    const unfinished = open && `its search of ${open.scenario} did not finish`;
+    const unfinished =
+      open &&
+      `its ${open.scenario === this.#baselines.proof?.scenario ? "proof" : "search"} of ${open.scenario} did not finish`;
     const beyond = await this.#tryTrials();
     if (beyond !== null) return { ...beyond, ...(unfinished && { reason: unfinished }) };
     return this.#conclude(unfinished);
@@ -118,15 +121,26 @@ export class MutantJudge {
     return null;
   }
 
+  async #prove(): Promise<MutantFinding | null> {
+    const { proof } = this.#baselines;
+    if (proof === undefined || this.#worst().outcome === "invalid") return null;
+    const failure = failureOfMutant(await this.#check(proof), proof);
+    if (refutes(failure)) return failure;
+    if (failure !== null) this.#survivals.push(failure);
+    return null;
+  }
+
   /**
    * Lists the mutant's samples with their efforts. Of many large scenarios, it chooses those whose
    * runs have met the slip most often.
    */
   #planSamples() {
-    const { own, samples } = this.#baselines;
-    const isOwnOpen = this.#survivals.some(
-      ({ scenario, outcome }) => scenario === own.scenario && outcome === "undecided",
-    );
+    const { own, samples, proof } = this.#baselines;
+    const isOwnOpen =
+      proof !== undefined ||
+      this.#survivals.some(
+        ({ scenario, outcome }) => scenario === own.scenario && outcome === "undecided",
+      );
     const ofOwn = this.#differing(isOwnOpen ? [{ ...own, kind: "brief" }] : []);
 
     const timesIn = ({ reached }: MutationBaseline): number => reached.get(this.#site.id) ?? 0;
@@ -159,11 +173,11 @@ export class MutantJudge {
 
   /**
    * To call a mutant unnoticed or unneeded claims that no scenario refutes it, which only complete
-   * searches of all scenarios can show. Without them, it has merely survived.
+   * searches or proofs of all scenarios can show. Without them, it has merely survived.
    * @param unfinished says which of the mutant's searches has reached a limit, if any has.
    */
   #conclude(unfinished: string | undefined): MutantFinding {
-    const { searches, samples, untriedScenarios } = this.#baselines;
+    const { searches, samples, proof, untriedScenarios } = this.#baselines;
     const worst = this.#worst();
     const { outcome, scenario, reason } = worst;
     const isExhaustive = samples.length + untriedScenarios.length === 0 && unfinished === undefined;
@@ -176,6 +190,7 @@ export class MutantJudge {
       };
     if (outcome !== "unneeded" && outcome !== "progress") return worst;
     if (!isExhaustive) return { outcome: "survived", scenario };
+    if (proof !== undefined) return { outcome: "proved", scenario: proof.scenario };
 
     const isUntried = this.#site.kind === "durable" && this.#differing(searches).length === 0;
     return isUntried ? { ...worst, reason: NO_RESTART } : worst;

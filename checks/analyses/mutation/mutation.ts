@@ -191,7 +191,9 @@ class Mutation {
   }
 }
 
+/** A proof is left out, since the sample of its scenario costs far less. */
 const everyBaselineOf = ({
+  own,
   searches,
   partial,
   samples,
@@ -200,6 +202,7 @@ const everyBaselineOf = ({
   ...searches,
   ...(partial ? [partial] : []),
   ...samples,
+  own,
   ...trials,
 ];
 

@@ -29,6 +29,7 @@ const FOLDED: Partial<Record<MutantReport["outcome"], string>> = {
   invalid: "Needed to keep the model within its schemas, or a rule from throwing",
   progress: "Needed at most for progress that no property checks",
   unneeded: "Not needed here, since the nodes reach the same states without them",
+  proved: "Not needed by a property here, since a checked proof holds without them",
   survived: "Survived what was tried, but may be needed in a scenario that was not searched whole",
 };
 
@@ -145,8 +146,10 @@ export const mutationParts = (
   const survived = mutants.filter(
     ({ outcome, accepted }) => outcome === "survived" && accepted === undefined,
   );
+  const proved = mutants.filter(({ outcome }) => outcome === "proved");
   const passed = nonEmptyTexts([
-    (unnoticed.length > 0 || (survived.length === 0 && sampled.length === 0)) &&
+    proved.length > 0 && `${proved.length} passed by a proof`,
+    (unnoticed.length > 0 || survived.length + sampled.length + proved.length === 0) &&
       `${unnoticed.length} passed unnoticed`,
     (survived.length > 0 || sampled.length > 0) && `${survived.length} survived what was tried`,
   ]);
