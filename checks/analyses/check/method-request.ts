@@ -18,6 +18,10 @@ export interface LemmaRequest extends WorkShare {
   readonly method: "lemmas";
   /** Whether a pass may replace a long search. Lemmas then verify more, and assume less. */
   readonly replacesSearch: boolean;
+  /** Set if the user gets the report even without a verdict, so that it must explain what is open. */
+  readonly isAlone?: true;
+  /** Set if graphs that list the votes are not to be tried after the symbolic ones. */
+  readonly isOnlySymbolic?: true;
 }
 
 /** A check with a request runs only that method, and ignores the scenario's `method` and `skip`. */

@@ -9,6 +9,7 @@ import { verifyVersionUse } from "../../engine/reductions/versions/verification.
 import { instanceWithout } from "../../model/instance.ts";
 import { type CheckedProperty, readsHistory } from "../../model/properties/checked-property.ts";
 import type { Reduction } from "../../results/constants.ts";
+import type { Problem } from "../../results/report.ts";
 import type { CheckObservers, CheckResources, CheckQuestion } from "./options.ts";
 import type { InstanceResult } from "./result.ts";
 
@@ -21,6 +22,8 @@ export interface CheckContext extends CheckResources {
   readonly checkVariant: (variant: CheckVariant) => Promise<InstanceResult>;
   /** Called as each search starts. If the model then fails, that search's states give the run. */
   readonly onSearch?: ((task: CheckTask, search: CheckingSearch) => void) | undefined;
+  /** Called before an error of the model is thrown by a method that knows the run to it. */
+  readonly onFailingRun: (trace: () => Partial<Problem>) => void;
 }
 
 /** A further check within a check, which may have a lower limit on its states. */

@@ -6,8 +6,18 @@ import type { Instance } from "../../model/instance.ts";
 import { signedFieldsOf } from "../../model/schema/counted-certificates.ts";
 import { type Field, isCertificate, isSignedShape, type Shape } from "../../model/schema/shape.ts";
 
+/** Single steps seldom complete the quorums of more nodes than this. */
+export const FEW_NODES = 4;
 /** The number of values for which the loyal nodes of a run are assumed to have signed a quorum. */
 const CERTIFIED_VALUES = 3;
+
+/** The engine lists the messages that traitors can forge, and gets nowhere if there are more. */
+export const MAX_FORGERIES = 100_000;
+
+/** Without traitors, such large messages come with so many states that a search does not end either. */
+export const hasTooManyForgeries = (instance: Instance): boolean =>
+  estimateForgeries(instance) > MAX_FORGERIES &&
+  (instance.traitors > 0 || instance.nodes.length > FEW_NODES);
 
 /** Assumes at least one traitor. Returns `Infinity` if a message has no bound. */
 export const estimateForgeries = ({ nodes, traitors }: Instance): number => {

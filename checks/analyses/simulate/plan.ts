@@ -4,7 +4,7 @@
  * result on every machine.
  */
 import type { Instance } from "../../model/instance.ts";
-import { estimateForgeries } from "./forgery-estimate.ts";
+import { estimateForgeries, FEW_NODES, MAX_FORGERIES } from "./forgery-estimate.ts";
 
 export interface SimulationPlan {
   /** The default number of runs. */
@@ -27,12 +27,8 @@ export const SEARCH_SIZE = 10_000;
 const SHORT_RUNS = { runs: GUIDED_BUDGET.runs, searchSize: SEARCH_SIZE };
 /** A bulk run takes about ten times the steps of a run of the search by novelty. */
 const LONG_RUNS = { runs: 10_000, searchSize: 500 };
-/** The search by novelty lists the messages that traitors can forge, so it is left out if there are more. */
-const MAX_FORGERIES = 100_000;
 /** Listing forgeries slows the search by novelty, so `bulkShare` grows by 1 for each this many. */
 const FORGERIES_PER_STEP = 250;
-/** Single steps seldom complete the quorums of more nodes than this. */
-const FEW_NODES = 4;
 
 export const planOf = (instance: Instance): SimulationPlan => {
   const { inRounds, model, nodes, traitors, time, connections, joint } = instance;

@@ -6,10 +6,12 @@
 import { chosenScenario } from "../../model/validation/named.ts";
 import { diagnose } from "../check/diagnosis/diagnose.ts";
 import { pinnedResultOf } from "../check/pinned-result.ts";
+import { statesBeforeProof } from "../check/portfolio/proof-plan.ts";
 import type { CheckOutcome, CheckRunner, SuiteCheck } from "./runner.ts";
 
 /** The time limits of a check's plain search, and of its repetition with `fastest`. */
 export const ATTEMPT_SECONDS = { search: 5, fastest: 10 };
+const PROOF_SECONDS = 120;
 
 export const withSecondAttempts = (runner: CheckRunner, seconds = ATTEMPT_SECONDS): CheckRunner =>
   async function* (checks, signal) {
@@ -23,6 +25,10 @@ export const withSecondAttempts = (runner: CheckRunner, seconds = ATTEMPT_SECOND
       // Pinned counts, or a chosen method, show that the model's author has seen the check finish.
       if (pinnedResultOf(model, scenario, options) === "counts") return check;
       if (model.scenarios[scenario]?.method !== undefined) return check;
+
+      // Such a check starts with a proof, which is its only hope, and which a second attempt would repeat.
+      if (statesBeforeProof(model, options) === 0)
+        return { ...check, options: { ...options, timeout: PROOF_SECONDS } };
 
       if (options.fastest) return secondAttemptOf(check);
       return { ...check, options: { ...options, timeout: seconds.search } };
@@ -38,7 +44,10 @@ export const withSecondAttempts = (runner: CheckRunner, seconds = ATTEMPT_SECOND
     }
 
     const unfinished = waiting.filter(({ outcome }) => hasTimedOut(outcome));
-    const repeated = unfinished.filter(({ check }) => !check.options.fastest);
+    const repeated = unfinished.filter(
+      ({ check: { model, options } }) =>
+        !options.fastest && statesBeforeProof(model, options) !== 0,
+    );
     const secondAttempts = repeated.map(({ check }) => secondAttemptOf(check));
     if (repeated.length > 0 && !signal?.aborted)
       for await (const outcome of runner(secondAttempts, signal)) {

@@ -1,19 +1,25 @@
 /** What a check by lemmas has established so far, and the result that follows from it. */
-import { passReliesOnObsolete } from "../../../engine/reductions/assumptions.ts";
 import { memoryLimitOf } from "../../../engine/search/limits.ts";
-import type { Tables } from "../../../engine/states/tables.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
-import { type Assumption, assume } from "../../../results/assumptions.ts";
+import type { Assumption } from "../../../results/assumptions.ts";
 import type { CheckReport, Counterexample } from "../../../results/report.ts";
 import type { Ledger } from "../evidence/ledger.ts";
 import { type Confirmation, type Evidence, NO_EVIDENCE, openLedger } from "../evidence/ledger.ts";
 import { type Obligation, isPropertyObligation } from "../evidence/obligations.ts";
-import { reductionsOfTables } from "../evidence/techniques.ts";
+import type { Technique } from "../evidence/techniques.ts";
 import { openObligations } from "../evidence/verdict.ts";
 import { type InstanceResult, isCompleteWithoutViolation, resultOfLedger } from "../result.ts";
 import type { CheckTask } from "../task.ts";
 import type { PassNotes } from "./pass-notes.ts";
-import type { RealRunFinder } from "./run-finder.ts";
+
+interface RealRuns {
+  readonly hasMoved: boolean;
+  /** The budgets that some run has used. */
+  readonly spent: { has(pool: number): boolean };
+  /** The reductions with which the runs were taken, and the confirmations that they are real. */
+  readonly reductions: readonly Technique[];
+  readonly confirmations: readonly Confirmation[];
+}
 
 export class LemmaFindings {
   /** The properties that no run violates or meets, by a checked proof for every coalition. */
@@ -24,11 +30,13 @@ export class LemmaFindings {
   readonly reasons = new Map<CheckedProperty, string>();
   /** Whether the proofs of all coalitions have ended. They also show that no rule fails. */
   hasEndedProofs = false;
+  /** Whether graphs that forget less might refute the candidates for which no run was found. */
+  mayGainFromPrecision = false;
   /** What the local graphs and the goals of those proofs assume. */
   readonly assumptions: Assumption[] = [];
   readonly confirmations: Confirmation[] = [];
-  /** The source of the real runs; null until the first is taken. */
-  runs: Pick<RealRunFinder, "tables" | "hasMoved"> | null = null;
+  /** Says what the real runs have done so far; null until the first is taken. */
+  runs: (() => RealRuns) | null = null;
   violation: { readonly property: string; readonly counterexample: Counterexample } | null = null;
   /** Why the check cannot pass, even if every property is proved. */
   obstacle: string | null = null;
@@ -64,8 +72,8 @@ export class LemmaFindings {
   }
 
   #ledgerOf(task: CheckTask): Ledger {
-    const { runs } = this;
-    if (runs === null) return openLedger(task);
+    const runs = this.runs?.();
+    if (runs === undefined) return openLedger(task);
 
     const propertyOf = (obligation: Obligation): CheckedProperty | undefined =>
       task.properties.find(
@@ -74,7 +82,7 @@ export class LemmaFindings {
     const hasRun = (obligation: Obligation): boolean => {
       const property = propertyOf(obligation);
       if (property !== undefined) return this.settled.has(property);
-      if (obligation.kind === "budget") return runs.tables.environment.spent.has(obligation.pool!);
+      if (obligation.kind === "budget") return runs.spent.has(obligation.pool!);
       return obligation.kind === "activity" && runs.hasMoved;
     };
     const proofOf = (obligation: Obligation): Evidence => {
@@ -92,26 +100,13 @@ export class LemmaFindings {
     };
 
     return openLedger(task)
-      .record(["lemmas", ...reductionsOfTables(runs.tables)], (obligation) =>
+      .record(["lemmas", ...runs.reductions], (obligation) =>
         hasRun(obligation) ? { answer: "run" } : NO_EVIDENCE,
       )
       .record(["lemmas"], proofOf)
-      .confirm(...this.confirmations, ...confirmDeliveries(runs.tables));
+      .confirm(...this.confirmations, ...runs.confirmations);
   }
 }
-
-/**
- * Confirms the runs of lemmas for `lossy` and `obsolete`. They settle no property that depends on
- * quiescence or on `inboxEmpty`, so only a failure detector can notice which messages are in flight.
- */
-const confirmDeliveries = (tables: Tables): readonly Confirmation[] => [
-  { technique: "lossy", answer: "run" },
-  {
-    technique: "obsolete",
-    answer: "run",
-    assumes: passReliesOnObsolete(tables, []) ? [assume("obsolete-not-in-flight")] : [],
-  },
-];
 
 /** If the proofs have ended, says which run is still missing to rule out a vacuous verdict. */
 const doubtOfVacuity = (ledger: Ledger): string | null => {

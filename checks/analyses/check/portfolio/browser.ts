@@ -2,7 +2,7 @@
 import { UsageError } from "../../../base/errors.ts";
 import type * as node from "./entry.ts";
 
-const searchAlone: typeof node.checkByPortfolio = (options, check) => check(options);
+const searchAlone: typeof node.checkByPortfolio = (_, options, check) => check(options);
 const refuseLemmas: typeof node.checkByLemmas = () =>
   Promise.reject(new UsageError("method lemmas: it needs Node"));
 const refuseSample: typeof node.checkBySample = () =>

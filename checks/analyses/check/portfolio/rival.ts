@@ -8,7 +8,7 @@ import type { Progress } from "../../../results/check-options.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { splitEvidence } from "../evidence/evidenced-report.ts";
 import type { Standing } from "../evidence/ledger.ts";
-import type { MethodRequest } from "../method-request.ts";
+import type { LemmaRequest, MethodRequest } from "../method-request.ts";
 import type { InternalCheckOptions, PortfolioServices } from "../options.ts";
 import type { TimedSearch } from "./timed-search.ts";
 import type { RivalMethod } from "./tuning.ts";
@@ -35,6 +35,7 @@ export class Rival {
   hasMoved = false;
   readonly #search: TimedSearch;
   readonly #maxWork: number;
+  readonly #ofLemmas: Pick<LemmaRequest, "isOnlySymbolic">;
   /** Aborts the method's current run. Unless the rival was stopped, a new run follows from the beginning. */
   #run = new AbortController();
   #isStopped = false;
@@ -43,7 +44,13 @@ export class Rival {
   #resume = (): void => {};
   #onPause = (): void => {};
 
-  constructor(method: RivalMethod, search: TimedSearch, maxWork: number) {
+  constructor(
+    method: RivalMethod,
+    search: TimedSearch,
+    maxWork: number,
+    ofLemmas: Pick<LemmaRequest, "isOnlySymbolic"> = {},
+  ) {
+    this.#ofLemmas = ofLemmas;
     this.method = method;
     this.#search = search;
     this.#maxWork = maxWork;
@@ -175,7 +182,7 @@ export class Rival {
   get #request(): MethodRequest {
     const maxWork = this.#maxWork;
     return this.method === "lemmas"
-      ? { method: "lemmas", maxWork, replacesSearch: true }
+      ? { method: "lemmas", maxWork, replacesSearch: true, ...this.#ofLemmas }
       : { method: "simulation", maxWork };
   }
 

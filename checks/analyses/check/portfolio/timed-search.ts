@@ -6,7 +6,7 @@ import { splitEvidence } from "../evidence/evidenced-report.ts";
 import type { Standing } from "../evidence/ledger.ts";
 import type { InternalCheckOptions } from "../options.ts";
 import type { CheckContext, CheckTask } from "../task.ts";
-import { PORTFOLIO_TUNING, type PortfolioTuning } from "./tuning.ts";
+import { PORTFOLIO_TUNING, type PortfolioTuning, type RivalMethod } from "./tuning.ts";
 
 /** Checks the model by one method, and calls `onSearch` whenever that starts a search. */
 export type CheckByOneMethod = (
@@ -35,10 +35,19 @@ export class TimedSearch {
   #task: CheckTask | null = null;
   #search: CheckingSearch | null = null;
 
-  constructor(options: InternalCheckOptions, check: CheckByOneMethod) {
+  /** @param tried the methods that have had their turn before the search. */
+  constructor(
+    options: InternalCheckOptions,
+    check: CheckByOneMethod,
+    tried: readonly RivalMethod[] = [],
+  ) {
     this.options = options;
     this.check = check;
-    this.tuning = { ...PORTFOLIO_TUNING, ...options.tuning?.portfolio };
+    const tuning = { ...PORTFOLIO_TUNING, ...options.tuning?.portfolio };
+    this.tuning = {
+      ...tuning,
+      methods: tuning.methods.filter((method) => !tried.includes(method)),
+    };
   }
 
   /** @param takeTurn called between time slices, from the end of the head start until a violation. */
@@ -50,8 +59,8 @@ export class TimedSearch {
       if (this.#isOpen && this.#isPastHeadStart) await takeTurn();
       resumedAt = host.now();
     };
-    const signal = this.options.fastest === true && { signal: this.signalOf(this.end) };
-    const options = { ...this.options, ...signal, onSlice, withEvidence: true } as const;
+    const signal = this.signalOf(this.end);
+    const options = { ...this.options, signal, onSlice, withEvidence: true } as const;
     const result = await this.check(options, (task, search) => {
       this.#task ??= task;
       this.#search = search;
@@ -61,6 +70,11 @@ export class TimedSearch {
     const { report, evidence } = splitEvidence(result);
     this.evidence = evidence;
     return report;
+  }
+
+  /** The number of states that the running search has stored. */
+  get states(): number {
+    return this.#search?.found.size ?? 0;
   }
 
   /** False if another method, such as composition, has checked the scenario instead. */

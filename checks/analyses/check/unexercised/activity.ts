@@ -46,7 +46,18 @@ export const rulesThatNeverFire = (
   { instance, steps }: Tables,
   fired: ReadonlySet<string>,
 ): readonly Unexercised[] =>
-  steps.coverage.rules.flatMap(({ rule: name }) => {
+  unfiredAmong(
+    instance,
+    steps.coverage.rules.map(({ rule }) => rule),
+    fired,
+  );
+
+export const unfiredAmong = (
+  instance: Instance,
+  rules: readonly string[],
+  fired: ReadonlySet<string>,
+): readonly Unexercised[] =>
+  rules.flatMap((name) => {
     const [role = "", tag = ""] = name.split(".");
     return isUserRule(instance, role, tag) && !fired.has(name) ? [{ kind: "unfired", name }] : [];
   });

@@ -48,7 +48,7 @@ export class BulkEnvironment {
     const { left } = this.#run.point.position.world;
     if (this.#run.isOver || !this.#faultPools.some((pool) => left[pool]! > 0)) return;
     const node = this.#dice.pick(this.#run.loyal)?.node;
-    const faults = [...(node ? this.#actionsAt(node) : []), ...this.#globalActions()].filter(
+    const faults = [...(node ? this.actionsAt(node) : []), ...this.#globalActions()].filter(
       isFault,
     );
     const kinds = groupedBy(faults, (action) => actionClassOf(this.#instance, action));
@@ -69,9 +69,9 @@ export class BulkEnvironment {
     for (const { node } of run.loyal) {
       const isDetector = ({ kind, subject }: Action): boolean =>
         kind === "timer" && node.inputs[subject]!.detects !== null;
-      if (!isRunning(run.point.position.world, node.index)) takeOne(() => this.#actionsAt(node));
+      if (!isRunning(run.point.position.world, node.index)) takeOne(() => this.actionsAt(node));
       else if (node.inputs.some(({ detects }) => detects !== null))
-        takeOne(() => this.#actionsAt(node).filter(isDetector));
+        takeOne(() => this.actionsAt(node).filter(isDetector));
     }
     const rounds = this.#instance.joint.length > 0 ? run.loyal.length : 1;
     for (let round = 0; round < rounds; round++)
@@ -93,7 +93,7 @@ export class BulkEnvironment {
   }
 
   /** Lists the actions of a node but for lies, which cutting the traitors' links leaves out. */
-  #actionsAt(node: Node): readonly Action[] {
+  actionsAt(node: Node): readonly Action[] {
     const { world } = this.#run.point.position;
     const links = world.traitors.map((traitor) => traitor * world.states.length + node.index);
     return this.#enabled.at({ ...world, cut: new Set([...world.cut, ...links]) }, node);

@@ -1,0 +1,153 @@
+/** The real runs beside symbolic graphs. They meet witnesses, use budgets, and violate properties. */
+import { InvalidModel } from "../../../../base/errors.ts";
+import {
+  type CheckedProperty,
+  isWitness,
+  readsHistory,
+} from "../../../../model/properties/checked-property.ts";
+import { Interpreter } from "../../../../semantics/interpreter/interpreter.ts";
+import { pathTextOf, runOfPathText } from "../../../../semantics/traces/path-text.ts";
+import { Dice } from "../../../simulate/bulk/dice.ts";
+import type { BulkRun } from "../../../simulate/bulk/run.ts";
+import { BulkSearch, type ViolatingBulkRun } from "../../../simulate/bulk/search.ts";
+import { BulkStage } from "../../../simulate/bulk/stage.ts";
+import { explainActions } from "../../../simulate/explain-run.ts";
+import { type FailingSchedule, traceScheduleFailure } from "../../../simulate/failing-schedule.ts";
+import { GUIDED_BUDGET } from "../../../simulate/plan.ts";
+import { requiredBudgets } from "../../evidence/obligations.ts";
+import { isRefutableByBulkRun } from "../../portfolio/refutable.ts";
+import type { LemmaSession } from "../session.ts";
+
+/** Random runs end after this many, even if they have missed a witness or a budget. */
+const MAX_RUNS = 300;
+/** While graphs are built and proofs are sought, random runs get this fraction of the work. */
+const SHARE_OF_RUNS = 1 / 20;
+/** A unit of the work of lemmas takes about as long as this many steps of a random run. */
+const STEPS_PER_WORK = 4;
+
+export class BulkRuns {
+  readonly stage: BulkStage;
+  readonly dice = new Dice(1, 0);
+  readonly #session: LemmaSession;
+  readonly #search: BulkSearch;
+  #work = 0;
+
+  constructor(session: LemmaSession) {
+    const { task, findings } = session;
+    this.#session = session;
+    // A run ends at its first violation, so it watches only what lemmas are to decide.
+    const watched = session.open.map((property) => ({ ...property, decides: true }));
+    this.stage = new BulkStage(task.instance, watched);
+    this.#search = new BulkSearch(this.stage, new Dice(1, -1), GUIDED_BUDGET.steps);
+    const { counts } = this.#search;
+    findings.runs = () => ({
+      hasMoved: counts.states > 1,
+      spent: { has: (pool) => (counts.spending.get(pool) ?? 0) > 0 },
+      reductions: [],
+      confirmations: [],
+    });
+  }
+
+  /** Takes random runs until they have met the witnesses, have taken a step, and have used every budget. */
+  exercise(): Generator<void, void> {
+    const session = this.#session;
+    const budgets = requiredBudgets(this.stage.instance).filter(({ amount }) => amount > 0);
+    return this.sample(() => {
+      const { hasMoved, spent } = session.findings.runs!();
+      return (
+        hasMoved && !session.open.some(isWitness) && budgets.every(({ pool }) => spent.has(pool))
+      );
+    });
+  }
+
+  /** Takes random runs until a condition holds, or none is left. */
+  *sample(isDone: () => boolean): Generator<void, void> {
+    while (this.#search.counts.schedules < MAX_RUNS && !isDone() && !this.#session.isOver) {
+      this.#play();
+      yield;
+    }
+  }
+
+  /** Interleaves some work with random runs, which find a shallow bug long before a hard proof fails. */
+  *alongside<T>(steps: Generator<void, T>): Generator<void, T> {
+    const { findings } = this.#session;
+    for (;;) {
+      const step = steps.next();
+      if (step.done === true) return step.value;
+      if (this.#work < SHARE_OF_RUNS * findings.work && !this.#session.isOver) {
+        this.#play();
+        this.#work += 1 + this.#search.latestRun!.path.actions.length / STEPS_PER_WORK;
+      }
+      yield;
+    }
+  }
+
+  /** Runs code that takes steps, and tells the check of the run in which the model fails. */
+  watching<T>(latestRun: () => FailingSchedule | null, takeSteps: () => T): T {
+    try {
+      return takeSteps();
+    } catch (error) {
+      const { properties, onFailingRun } = this.#session.task;
+      const run = latestRun();
+      if (error instanceof InvalidModel)
+        onFailingRun(() => traceScheduleFailure(this.stage.instance, run, properties, error));
+      throw error;
+    }
+  }
+
+  /** Records what a steered run has met or violated. */
+  review({ point, memos, path }: BulkRun): void {
+    const { met, violated } = point.status;
+    this.#settleWitnesses(
+      met.map(({ name }) => name),
+      memos.monitor.hasSeenInbox,
+    );
+    if (violated !== null)
+      this.#settleViolation(
+        { property: violated.name, path: pathTextOf(memos.machine, path) },
+        memos.monitor.hasSeenInbox,
+      );
+  }
+
+  #play(): void {
+    const search = this.#search;
+    const found = this.watching(
+      () => search.latestRun,
+      () => search.play(),
+    );
+    this.#settleWitnesses([...search.counts.witnesses.keys()], search.hasSeenInbox);
+    if (found !== null) this.#settleViolation(found, search.hasSeenInbox);
+  }
+
+  #openProperty(name: string, seesInbox: boolean): CheckedProperty | undefined {
+    const property = this.#session.open.find((open) => open.name === name);
+    return property && isRefutableByBulkRun(this.stage.instance, property, seesInbox)
+      ? property
+      : undefined;
+  }
+
+  #settleWitnesses(names: readonly string[], seesInbox: boolean): void {
+    for (const name of names) {
+      const witness = this.#openProperty(name, seesInbox);
+      if (witness !== undefined) this.#session.findings.settled.add(witness);
+    }
+  }
+
+  /** Shrinks and replays a violation. */
+  #settleViolation({ property: name, path }: ViolatingBulkRun, seesInbox: boolean): void {
+    const { findings, task } = this.#session;
+    const { instance } = this.stage;
+    const property = this.#openProperty(name, seesInbox);
+    if (property === undefined) return;
+
+    const interpreter = new Interpreter(instance, readsHistory(instance, task.properties));
+    const violation = explainActions(
+      interpreter,
+      task.properties,
+      property,
+      runOfPathText(interpreter, path),
+    );
+    if (property.decides) findings.violation ??= violation;
+    findings.settled.add(property);
+  }
+}
