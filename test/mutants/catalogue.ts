@@ -28,6 +28,7 @@ import { REPORTS } from "./of-reports.ts";
 import { LARGE_ROUNDS } from "./of-large-rounds.ts";
 import { ROUNDS } from "./of-rounds.ts";
 import { SAMPLING } from "./of-sampling.ts";
+import { SYMBOLIC_GRAPHS } from "./of-symbolic-graphs.ts";
 import { TABLES } from "./of-tables.ts";
 import { TIME } from "./of-time.ts";
 import { TRAITORS } from "./of-traitors.ts";
@@ -71,6 +72,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...FLOWS,
   ...ALL_ROUNDS,
   ...LEMMAS,
+  ...SYMBOLIC_GRAPHS,
   ...METHODS,
   ...COMPOSITION,
   ...REPORTS,

@@ -59,7 +59,7 @@ export const EVIDENCE: readonly Mutant[] = [
   },
   {
     name: "recounted-votes-use-a-budget-of-lemmas",
-    ...inCheck("lemmas/lemma-check", "test/engine/reductions/recounted-votes"),
+    ...inCheck("lemmas/listed-check", "test/engine/reductions/recounted-votes"),
     find: "await confirmUsage(this.#task, tables, null)",
     replace: "[]",
   },

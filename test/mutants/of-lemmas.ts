@@ -91,7 +91,7 @@ export const LEMMAS: readonly Mutant[] = [
   {
     name: "lemmas-pass-with-an-unused-budget",
     ...inCheck("findings", REPORTS),
-    find: "runs.tables.environment.spent.has(obligation.pool!)",
+    find: "runs.spent.has(obligation.pool!)",
     replace: "true",
   },
   {
@@ -102,13 +102,13 @@ export const LEMMAS: readonly Mutant[] = [
   },
   {
     name: "lemmas-ignore-an-unconfirmed-run",
-    ...inCheck("lemma-check", REPORTS),
+    ...inCheck("listed-check", REPORTS),
     find: "=> attempts.has(name)",
     replace: "=> false",
   },
   {
     name: "lemmas-ignore-a-rule-that-may-fail",
-    ...inCheck("lemma-check", REPORTS),
+    ...inCheck("listed-check", REPORTS),
     find: "if (attempts.has(null))",
     replace: "if (false)",
   },
@@ -126,13 +126,13 @@ export const LEMMAS: readonly Mutant[] = [
   },
   {
     name: "lemmas-trust-a-run-with-counted-votes",
-    ...inCheck("lemma-check", "test/engine/reductions/recounted-votes.test.ts"),
+    ...inCheck("listed-check", "test/engine/reductions/recounted-votes.test.ts"),
     find: "confirmPath(tables, property, path);",
     replace: "",
   },
   {
     name: "lemmas-trust-an-empty-inbox",
-    ...inCheck("lemma-check", REPORTS),
+    ...inCheck("listed-check", REPORTS),
     find: "if (tables.observed.dependsOnInbox)",
     replace: "if (false)",
   },

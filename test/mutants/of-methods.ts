@@ -84,7 +84,7 @@ export const METHODS: readonly Mutant[] = [
   },
   {
     name: "added-run-uses-a-budget-of-lemmas",
-    ...inCheck("lemmas/lemma-check"),
+    ...inCheck("lemmas/listed-check"),
     find: "await confirmUsage(this.#task, tables, null)",
     replace: "[]",
   },

@@ -24,7 +24,7 @@ export const PORTFOLIO: readonly Mutant[] = [
   {
     name: "verdict-at-max-states-depends-on-the-head-start",
     ...inPortfolio("entry"),
-    find: " && !needsRivals",
-    replace: "",
+    find: 'fastest && report.stopped === "states"',
+    replace: "false",
   },
 ];
