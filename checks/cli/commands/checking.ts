@@ -177,8 +177,9 @@ const check = {
   ],
   note: `
 With one MODEL, it checks one scenario. With none, a folder or several, it checks every scenario and
-bug of each model. A check without pinned counts then gets 5 s of search and 10 s of --fastest;
---all or --timeout lifts that limit. Limits apply to each check.
+bug of each model. A check without pinned counts then gets 5 s of search and 10 s of --fastest,
+or two minutes if only a proof can decide it; --all or --timeout lifts that limit.
+Limits apply to each check.
 `,
   examples: ["check two-phase-commit --bug decides-on-first-vote --out trace"],
 } satisfies DeclaredCommand;

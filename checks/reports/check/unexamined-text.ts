@@ -9,6 +9,6 @@ export const unexaminedNotes = ({
   if (unexamined === undefined) return [];
 
   const reduction = reduced === undefined ? "countsVotes" : "reduce";
-  const technique = method === "search" || method === "lemmas" ? reduction : method;
+  const technique = method === "search" ? reduction : method;
   return [`with ${technique}, unused parts of the model may go unnoticed`];
 };

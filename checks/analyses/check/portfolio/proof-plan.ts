@@ -31,7 +31,8 @@ export const statesBeforeProof = (model: Model, options: InternalCheckOptions): 
     onSearched,
     fastest,
   } = options;
-  if (model.traitors === undefined || maxStates < minStateLimit.shortTurn) return null;
+  if (model.traitors === undefined || states === null || maxStates < minStateLimit.shortTurn)
+    return null;
   if (
     needsGlobalStates(options) ||
     goOn ||

@@ -29,8 +29,8 @@ export interface PortfolioTuning {
   readonly shortTurnWork: Readonly<Record<RivalMethod, number>>;
   /** If the option `maxStates` is below this, the search ends soon, so no other method joins it. */
   readonly minStateLimit: Readonly<Record<"race" | "shortTurn", number>>;
-  /** The states of a Byzantine design's search after which lemmas on symbolic graphs may end it. */
-  readonly statesBeforeProof: number;
+  /** The states of a Byzantine design's search after which lemmas on symbolic graphs may end it; null for never. */
+  readonly statesBeforeProof: number | null;
   /** Converts the option `maxStates` into a limit on the work of each method in a race. */
   readonly workPerState: number;
 }
@@ -43,6 +43,9 @@ export const PORTFOLIO_TUNING: PortfolioTuning = {
   shortTurnAfter: 3,
   shortTurnWork: { simulation: 800, lemmas: 1_500 },
   minStateLimit: { race: 1_000, shortTurn: 2 ** 20 },
-  statesBeforeProof: 60_000,
+  statesBeforeProof: 200_000,
   workPerState: 1 / 32,
 };
+
+/** The option for a caller that needs the search of a large Byzantine design, and not just its verdict. */
+export const WITHOUT_EARLY_PROOF = { tuning: { portfolio: { statesBeforeProof: null } } };

@@ -21,7 +21,6 @@ export interface CoalitionSystem extends GraphsOfNodes {
   readonly fired: ReadonlySet<string>;
 }
 
-const MAX_EDGES = 20_000_000;
 const STATES_PER_PAUSE = 16;
 
 /** A loyal node, and the states that it can reach. */
@@ -68,7 +67,7 @@ export function* systemOfCoalition(
     for (let next; (next = ready.pop());) take(...next);
 
     count += edges.length;
-    if (count > MAX_EDGES)
+    if (count > model.maxEdges)
       throw new OutsideLocalGraphs(
         `even without its votes, ${graph.node.role} has over ${grouped(node.vertexOf.size)} states`,
       );

@@ -49,6 +49,8 @@ export interface InterpretedModel {
   readonly nodes: readonly { readonly graph: SymbolicNode; readonly gates: NodeGates }[];
   /** Whether `keepsOwnVotes` would make a difference. */
   readonly mayKeepMore: boolean;
+  /** The most edges in the graphs of one coalition. */
+  readonly maxEdges: number;
 }
 
 export interface SymbolicOptions {
@@ -61,8 +63,9 @@ export interface SymbolicOptions {
   readonly poll: () => void;
 }
 
-/** The most nodes of all decision diagrams. A million nodes take about two seconds, and 20 MB. */
-const MAX_NODES = { brief: 2 ** 20, full: 2 ** 24 };
+/** A million nodes of decision diagrams take about two seconds, and a million edges about ten. */
+const BRIEF_LIMITS = { nodes: 2 ** 20, edges: 500_000 };
+const FULL_LIMITS = { nodes: 2 ** 24, edges: 20_000_000 };
 
 /**
  * Runs all rules of an instance that delivers votes singly. Yields wherever the caller may pause.
@@ -74,16 +77,20 @@ export function* interpretModel(
 ): Generator<void, InterpretedModel> {
   if (instance.signatures.flaws.length > 0)
     throw new OutsideLocalGraphs("its bug is a flaw of signatures");
+  const limits = options.isBrief ? BRIEF_LIMITS : FULL_LIMITS;
   const guesses = new Guesses(options.keepsOwnVotes);
   const shared = {
     instance,
-    bdd: new Diagrams(options.poll, options.isBrief ? MAX_NODES.brief : MAX_NODES.full),
+    bdd: new Diagrams(options.poll, limits.nodes),
     sources: new Sources(),
   };
   // This ends, since a key only grows, and every other guess is revised at most twice.
   for (;;)
     try {
-      return yield* interpretWith(shared, guesses, options.observations);
+      return {
+        ...(yield* interpretWith(shared, guesses, options.observations)),
+        maxEdges: limits.edges,
+      };
     } catch (error) {
       if (error instanceof GuessRevised) continue;
       if (error instanceof OutsideSchema)
@@ -100,7 +107,7 @@ function* interpretWith(
   shared: Pick<CallSetting, "instance" | "bdd" | "sources">,
   guesses: Guesses,
   observations: readonly Observation[],
-): Generator<void, InterpretedModel> {
+): Generator<void, Omit<InterpretedModel, "maxEdges">> {
   const { instance, bdd } = shared;
   const starts = initialOutcomes(instance);
   const layoutOf = cached((node: Node) =>
