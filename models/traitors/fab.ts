@@ -170,6 +170,8 @@ export default model({
       parameters: { nodes: 2, traitors: 0, rounds: 2 },
       expect: { verdict: "holds-within-bounds", states: 350 },
     },
+    /** The fewest replicas that tolerate a traitor. A search would have to list every certificate. */
+    "six-by-lemmas": { parameters: { nodes: 6, traitors: 1, rounds: 3 }, method: "lemmas" },
   },
   bugs: {
     /** A value is decided by so few replicas that it lacks a majority in the next certificate. */

@@ -294,6 +294,13 @@ export default model({
       network: "set",
       expect: { verdict: "holds-within-bounds", states: 126_293 },
     },
+    /** Two view changes with a traitor, which are too many to search. */
+    "three-views-by-lemmas": {
+      parameters: { nodes: 4, traitors: 1, views: 3 },
+      network: "set",
+      method: "lemmas",
+      skip: ["progress"],
+    },
     /** Among three replicas, two quorums may share only the traitor. */
     "three-replicas": {
       parameters: { nodes: 3, traitors: 1, views: 1 },
