@@ -7,6 +7,7 @@ import { host, locateProperty } from "../../../base/host/host.ts";
 import { isAborted, Pacer } from "../../../base/pacer.ts";
 import { grouped } from "../../../base/text.ts";
 import { flawInProof } from "../../../engine/lemmas/checker/check-proof.ts";
+import { withJoinedGoals } from "../../../engine/lemmas/goals/joined-goals.ts";
 import { withPropertyGoals } from "../../../engine/lemmas/goals/property-goals.ts";
 import type { LocalSystemBuilder } from "../../../engine/lemmas/graphs/builder.ts";
 import type { GraphsOfNodes } from "../../../engine/lemmas/graphs/built-system.ts";
@@ -137,8 +138,16 @@ export class LemmaSession {
     return built;
   }
 
-  /** Turns the open properties into goals, or gives them up, and starts the prover on these goals. */
-  async prepareProof(instance: Instance, traitors: ReadonlySet<number>, built: GraphsOfNodes) {
+  /**
+   * Turns the open properties into goals, or gives them up, and starts the prover on these goals.
+   * @param joinsGoals whether each property gets one goal, which needs graphs without symmetries.
+   */
+  async prepareProof(
+    instance: Instance,
+    traitors: ReadonlySet<number>,
+    built: GraphsOfNodes,
+    joinsGoals = false,
+  ) {
     const { findings, open, poll } = this;
     this.enter("evaluating the properties on local states", traitors);
     // A witness that random runs have missed becomes a goal too: a proposal then leads to it, or a
@@ -155,10 +164,11 @@ export class LemmaSession {
       );
     findings.assumptions.push(...goals.assumptions);
 
-    const system = withHubs(goals.system, poll);
+    const withGoals = joinsGoals ? withJoinedGoals(goals.system) : goals.system;
+    const system = withHubs(withGoals, poll);
     this.enter("searching for a proof", traitors);
     const prover = await this.runPhase(() => new LemmaProver(system, poll));
-    return { withGoals: goals.system, system, prover };
+    return { withGoals, system, prover };
   }
 
   /** @throws OutsideLocalGraphs if the goals rest on an assumption that a search would not need. */

@@ -112,6 +112,7 @@ export class SymbolicLemmaCheck {
       runs.stage.instance,
       traitors,
       built,
+      true,
     );
 
     const misses = new Map<string | null, number>();
