@@ -4,6 +4,7 @@
  */
 import type { Property } from "../../../../models/language/protocol.ts";
 import { unlessThrows } from "../../../base/errors.ts";
+import { factReadersOf } from "../../../model/facts/fact-property.ts";
 import type { ObserveFunction } from "../../../model/observed.ts";
 import { type CheckedProperty, readsHistory } from "../../../model/properties/checked-property.ts";
 import { type Assumption, assume } from "../../../results/assumptions.ts";
@@ -42,13 +43,34 @@ export const goalsOfDefects = (
 
   if (instance.history !== null && readsHistory(instance, [...translated, ...settled])) {
     const { failing, isComplete } = history.recorderFailures();
-    const assumptions = isComplete ? [] : [assume("valid-recorders")];
+    const assumptions =
+      isComplete && !recordsForgottenFields(context) ? [] : [assume("valid-recorders")];
     parts.push({ failing, assumptions });
   }
   return {
     failing: parts.flatMap(({ failing }) => failing),
     assumptions: parts.flatMap(({ assumptions }) => assumptions),
   };
+};
+
+/** Whether a fact reads a field that the graphs forget, so that its recorder gets no real states. */
+const recordsForgottenFields = (context: GoalContext): boolean => {
+  const { instance, nodes } = context;
+  const readers = Object.entries(instance.model.properties).flatMap(([name, { claim }]) =>
+    claim === undefined ? [] : [factReadersOf(instance, name)],
+  );
+  return nodes.some(
+    ({ node, forgottenFields = [] }, at) =>
+      forgottenFields.length > 0 &&
+      readers
+        .flatMap((ofRoles) => ofRoles.get(node.role) ?? [])
+        .some(
+          (read) =>
+            !unlessThrows(NoGoals, () =>
+              valuesOfNode(context, at, (state) => read(state, node.context)),
+            ),
+        ),
+  );
 };
 
 /** Falls back on an assumption if some code cannot be tried on all of its inputs. */

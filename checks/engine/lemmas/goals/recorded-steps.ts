@@ -44,7 +44,7 @@ export class RecordedSteps {
 
   #group(at: number): readonly StepGroup[] {
     const { instance, system, nodes, statesOf, poll } = this.#context;
-    const [{ node, eventAt }, states] = [nodes[at]!, statesOf(at)];
+    const [{ node, eventAt, forgottenFields = [] }, states] = [nodes[at]!, statesOf(at)];
     if (instance.model.history?.record[node.role] === undefined) return [];
 
     const [sources, targets] = [classesOf(states, this.#before), classesOf(states, this.#after)];
@@ -57,7 +57,10 @@ export class RecordedSteps {
     };
 
     // A search gives a recorder a fresh copy as `before`. Do the same, so that `===` agrees.
-    const copyAt = cached((vertex: number) => canonicalCopy(node.state, states[vertex]!));
+    // A forgotten field may be outside its schema. Only facts are recorded then, which need no copy.
+    const copyAt = cached((vertex: number) =>
+      forgottenFields.length > 0 ? states[vertex]! : canonicalCopy(node.state, states[vertex]!),
+    );
     const groups = new Map<number | string, StepGroup>();
     forEachLocalEdge(system.nodes[at]!.graph, (from, to, edge) => {
       if (edge % 16_384 === 0) poll();

@@ -128,9 +128,13 @@ export const whereSame = (run: GuardedRun, a: Guarded, b: Guarded): Bdd => {
 
 /** The names of the fields that a record has for some input. */
 export const fieldNamesIn = ({ fields }: GuardedRecord): readonly string[] => {
-  const prototype: unknown = Object.getPrototypeOf(fields);
+  const prototype = Object.getPrototypeOf(fields) as object | null;
+  // The prototype of a context, which notes misspelt reads, passes for that of a plain record.
   const isPlain =
-    prototype === null || Object.prototype.toString.call(fields) === "[object Object]";
+    prototype === null ||
+    (prototype.constructor === Object &&
+      Object.keys(prototype).length === 0 &&
+      Object.prototype.toString.call(fields) === "[object Object]");
   if (!isPlain || Object.getOwnPropertySymbols(fields).length > 0)
     giveUp("it uses an object that is no plain record");
   return Object.keys(fields);

@@ -63,6 +63,8 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
   readonly #sources: Sources;
   readonly #statements = new GuardedStatements(this);
   readonly #functions = new Map<Function, GuardedFunction>();
+  /** The expressions whose values are called at once, as `votes.has` is in `votes.has(vote)`. */
+  readonly #callees = new WeakSet<Expression>();
 
   constructor(run: GuardedRun, sources: Sources, keepsCounts: boolean) {
     this.run = run;
@@ -93,10 +95,24 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
     return !isComputed && key.type === "Identifier" ? key.name : this.evaluate(key, scope);
   }
 
-  /** Returns `target[key]`. A method of a collection or a text is bound to it. */
-  member(target: Guarded, key: Guarded): Guarded {
+  /**
+   * Returns `target[key]`. A method of a collection or a text is bound to it.
+   * @param isCalled whether the result is called at once. Otherwise a real method loses its receiver.
+   */
+  member(target: Guarded, key: Guarded, isCalled = false): Guarded {
     const { run } = this;
-    return run.each(target, (one) => run.each(key, (name) => this.#member(one, fieldNameOf(name))));
+    return run.each(target, (one) =>
+      run.each(key, (name) => {
+        const member = this.#member(one, fieldNameOf(name));
+        const isMethod =
+          member instanceof GuardedFunction &&
+          !(one instanceof GuardedRecord) &&
+          !Number.isInteger(Number(name));
+        return isMethod && !isCalled
+          ? giveUp(`it uses the method ${fieldNameOf(name)} without calling it`)
+          : member;
+      }),
+    );
   }
 
   closureOf(node: FunctionNode, outer: GuardedScope): GuardedFunction {
@@ -204,10 +220,15 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
       case "MemberExpression":
       case "OptionalMemberExpression":
         return this.#inChain(node, node.object, scope, (target) =>
-          this.member(target, this.keyOf(node.property, node.computed, scope)),
+          this.member(
+            target,
+            this.keyOf(node.property, node.computed, scope),
+            this.#callees.has(node),
+          ),
         );
       case "CallExpression":
       case "OptionalCallExpression":
+        this.#callees.add(node.callee);
         return this.#inChain(node, node.callee, scope, (callee) => {
           const given = this.#itemsOf(node.arguments, scope);
           run.visit(node);

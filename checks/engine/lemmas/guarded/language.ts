@@ -17,6 +17,7 @@ import {
   type GuardedCase,
   guardedCases,
   COPY_NUMBER,
+  forbidChanges,
   type Definite,
   type Guarded,
   type GuardedEntry,
@@ -243,8 +244,8 @@ const contentsOf: LanguageFunction = ({ run, keepsCounts }, votes) =>
     const contents = source.map(([guard, { value, rank }], at): GuardedEntry => {
       const content = withoutVoter(run, value);
       // The signatures are verified on the votes, which must therefore stay as they are.
-      for (const [, one] of [...guardedCases(value), [guard, content]])
-        if (one instanceof GuardedRecord) one.creation = null;
+      forbidChanges(value);
+      forbidChanges(content);
       return [guard, { value: content, rank: set.isOrdered ? () => [[ALWAYS, [0, at]]] : rank }];
     });
     return mixedCertificateOf(contents, { isMerged: !keepsCounts, source });

@@ -3,7 +3,7 @@ import { PURE_NATIVES } from "../../../model/functions/syntax/natives.ts";
 import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 import { entriesInOrder, guardedField, requireVisible } from "./access.ts";
 import { fieldNamesIn } from "./equality.ts";
-import { asOneList, itemAt, setOfArray, slotOfPair, spreadOf, withItem } from "./lists.ts";
+import { asOneList, itemAt, originOfPair, setOfArray, spreadOf, withItem } from "./lists.ts";
 import { created, type GuardedCalls, mapItems } from "./methods.ts";
 import { callOnReals, combine } from "./operators.ts";
 import { newRecord, setField, spreadInto } from "./records.ts";
@@ -169,16 +169,18 @@ const mapOfPairs = (run: GuardedRun, array: GuardedList): GuardedList => {
     return { key, value };
   };
   // The leading pairs that come unchanged from one map of the state have distinct keys.
-  const slots = array.entries.map(([, { value }]) =>
-    value instanceof GuardedList ? slotOfPair(value) : undefined,
+  const origins = array.entries.map(([, { value }]) =>
+    value instanceof GuardedList ? originOfPair(value) : undefined,
   );
-  const firstNew = slots.findIndex((slot, at) => slot === undefined || at >= array.distinct);
-  const stored = firstNew < 0 ? slots.length : firstNew;
+  const firstNew = origins.findIndex(
+    (origin, at) => origin === undefined || origin.map !== origins[0]?.map || at >= array.distinct,
+  );
+  const stored = firstNew < 0 ? origins.length : firstNew;
   const kept = array.entries
     .slice(0, stored)
     .map(([guard, { value, rank }], at): GuardedEntry => [
       guard,
-      { ...itemOf(value), rank, slot: slots[at] },
+      { ...itemOf(value), rank, slot: origins[at]!.slot },
     ]);
 
   let map = new GuardedList("map", kept, array.isOrdered || stored === 0);

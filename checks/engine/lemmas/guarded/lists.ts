@@ -7,6 +7,7 @@ import { positionsOf, whereEqual } from "./equality.ts";
 import type { GuardedRun } from "./run.ts";
 import {
   arrayOf,
+  forbidChanges,
   type GuardedCase,
   guardedCases,
   type Guarded,
@@ -27,22 +28,28 @@ export const countOf = (run: GuardedRun, entries: readonly GuardedEntry[]): Guar
 /** Returns the array `[...list]`, which the code must not change. */
 export const spreadOf = (run: GuardedRun, list: GuardedList): GuardedList => {
   const entries = guardedEntries(run, list);
-  const items = list.kind === "map" ? entries.map(asPair) : entries;
+  const items = list.kind === "map" ? entries.map((entry) => asPair(entry, entries)) : entries;
   const spread = derivedList(list, "array", items);
   spread.distinct = Math.min(list.distinct, entries.length);
   return spread;
 };
 
-const asPair = ([guard, { key, value, rank, slot }]: GuardedEntry): GuardedEntry => {
+const asPair = ([guard, { key, value, rank, slot }]: GuardedEntry, map: object): GuardedEntry => {
   const pair = arrayOf([key, value]);
-  if (slot !== undefined) STORED_PAIRS.set(pair, slot);
+  if (slot !== undefined) STORED_PAIRS.set(pair, { map, slot });
   return [guard, { value: pair, rank }];
 };
 
-/** The slot of each `[key, value]` of a map in the state, so that `new Map(pairs)` can keep it. */
-const STORED_PAIRS = new WeakMap<object, object>();
+interface PairOrigin {
+  /** The entries of the map that was spread. */
+  readonly map: object;
+  readonly slot: object;
+}
 
-export const slotOfPair = (pair: GuardedList): object | undefined => STORED_PAIRS.get(pair);
+/** The slot of each `[key, value]` of a map in the state, so that `new Map(pairs)` can keep it. */
+const STORED_PAIRS = new WeakMap<object, PairOrigin>();
+
+export const originOfPair = (pair: GuardedList): PairOrigin | undefined => STORED_PAIRS.get(pair);
 
 /** Gives the entries of a list ranks that start with `prefix`. */
 const rankedAfter = (list: GuardedList, prefix: number): readonly GuardedEntry[] =>
@@ -134,7 +141,10 @@ export const withItem = (
 ): GuardedList => {
   const { bdd } = run;
   const isMap = list.kind === "map";
-  const held = whereHeld(run, list, isMap ? item.key : item.value);
+  const identity = isMap ? item.key : item.value;
+  // A later change could make it equal to another member or key.
+  forbidChanges(identity);
+  const held = whereHeld(run, list, identity);
   const isNew = run.isPossible(bdd.and(when, held)) ? bdd.unless(when, held) : when;
 
   const updated = ([guard, old]: GuardedEntry): readonly GuardedEntry[] => {
@@ -159,6 +169,8 @@ export const setOfArray = (run: GuardedRun, array: GuardedList): GuardedList => 
   const { bdd } = run;
   const { entries, distinct, isOrdered } = array;
   if (distinct >= entries.length) return derivedList(array, "set", entries);
+  // A later change could make two members equal.
+  for (const [, { value }] of entries.slice(distinct)) forbidChanges(value);
 
   /** A member is where its first occurrence is. */
   const firstRank = (value: Guarded) => (): readonly GuardedCase<Rank>[] => {

@@ -30,7 +30,9 @@ export const isMatchFunction = (callee: Function): boolean =>
 const whereMatches = (run: GuardedRun, value: Guarded, pattern: Guarded): Bdd => {
   const { bdd } = run;
   const test = (one: Definite, wanted: Definite): Bdd => {
-    if (isScalarValue(wanted)) return one === wanted ? ALWAYS : NEVER;
+    if (one === 0 && wanted === 0 && run.hasMergedNegativeZero)
+      giveUp("it matches a number that may be -0, which the pattern 0 does not match");
+    if (isScalarValue(wanted)) return Object.is(one, wanted) ? ALWAYS : NEVER;
     if (isScalarValue(one)) return NEVER;
     if (wanted instanceof GuardedRecord && one instanceof GuardedRecord)
       return bdd.all(
@@ -67,7 +69,7 @@ const requireLiteral = (pattern: Guarded): void => {
       for (const name of fieldNamesIn(one)) requireLiteral(one.fieldOf(name));
     else if (one instanceof GuardedList)
       for (const [, { value }] of one.entries) requireLiteral(value);
-    else if (!isScalarValue(one) || one === undefined)
+    else if (!isScalarValue(one) || one === undefined || one === NOT_THERE)
       giveUp("it matches a pattern that is no literal");
 };
 

@@ -22,6 +22,7 @@ import {
   arrayOf,
   type GuardedCase,
   guardedCases,
+  type Definite,
   type Guarded,
   type GuardedEntry,
   GuardedFunction,
@@ -57,14 +58,20 @@ const replaceEntries = (
 };
 
 /** Runs code that reads collections step by step, and so must not change them. */
-export const whileIterating = <T>(value: Guarded, iterate: () => T): T => {
-  const lists = guardedCases(value).flatMap(([, one]) =>
-    one instanceof GuardedList ? [one.iteration?.source ?? one] : [],
-  );
-  const creations = lists.map(({ creation }) => creation);
-  for (const list of lists) list.creation = null;
+export const whileIterating = <T>(run: GuardedRun, value: Guarded, iterate: () => T): T => {
+  const lists = guardedCases(value).flatMap(([, one]) => (one instanceof GuardedList ? [one] : []));
+  const creations = lists.flatMap((list) => (list.iteration?.source ?? list).creation ?? []);
+  const isLazy = lists.some(({ iteration }) => iteration?.isLazy);
+  const { mutations } = run;
+
+  for (const creation of creations) creation.readers++;
   const result = iterate();
-  for (const [at, list] of lists.entries()) list.creation = creations[at]!;
+  for (const creation of creations) creation.readers--;
+  // The callback has run for all items already, so it has missed the changes between them.
+  if (isLazy && run.mutations !== mutations)
+    giveUp(
+      "it changes a value while it reads an iterator with a callback; spread that into an array",
+    );
   return result;
 };
 
@@ -189,7 +196,7 @@ const visitItems = (
   seesIndex: boolean,
   visit: (guard: Bdd, given: readonly Guarded[]) => void,
 ): void =>
-  whileIterating(array, () => {
+  whileIterating(run, array, () => {
     if (!seesIndex)
       for (const [guard, { value }] of entriesInOrder(run, array)) visit(guard, [value]);
     else
@@ -305,15 +312,19 @@ const OF_ARRAYS: Readonly<Record<string, Method>> = {
   reverse: inPlace(({ run }, array) => reversedArray(run, array)),
 };
 
-/** Returns `new Set([...set].filter(test))`. */
+const otherSetOf = (run: GuardedRun, other: Guarded): GuardedList => {
+  const members = asOneList(run, other);
+  return members.kind === "set" ? members : giveUp("it combines a set with another kind of value");
+};
+
+/** Returns the members of a set that another set has, or else those that it lacks. */
 const subsetOf = (
   run: GuardedRun,
   set: GuardedList,
   other: Guarded,
   isShared: boolean,
 ): GuardedList => {
-  const members = asOneList(run, other);
-  if (members.kind !== "set") giveUp("it combines a set with another kind of value");
+  const members = otherSetOf(run, other);
   const entries = guardedEntries(run, set).map(([guard, item]): GuardedEntry => {
     const held = whereHeld(run, members, item.value);
     return [
@@ -346,7 +357,7 @@ const OF_SETS: Readonly<Record<string, Method>> = {
       run,
       concatenate(run, "set", [
         spreadOf(run, set),
-        subsetOf(run, asOneList(run, other), set, false),
+        subsetOf(run, otherSetOf(run, other), set, false),
       ]),
     ),
   forEach: (calls, set, visit) =>
@@ -370,17 +381,22 @@ const OF_MAPS: Readonly<Record<string, Method>> = {
   set: ({ run }, map, key, value) =>
     replaceEntries(map, withItem(run, map, { key, value }, run.mutate(map.creation))),
   forEach: (calls, map, visit) =>
-    whileIterating(map, () => {
+    whileIterating(calls.run, map, () => {
       for (const [guard, { key, value }] of entriesInOrder(calls.run, map))
         calls.run.under(guard, () => calls.call(visit, [value, key, map]));
       return undefined;
     }),
 };
 
-const iteratorOf = (run: GuardedRun, source: GuardedList, items: GuardedList): GuardedList => {
+const iteratorOf = (
+  run: GuardedRun,
+  source: GuardedList,
+  items: GuardedList,
+  isLazy: boolean,
+): GuardedList => {
   const iterator = derivedList(items, "iterator", items.entries);
   iterator.distinct = items.distinct;
-  iterator.iteration = { source, mutations: run.mutations };
+  iterator.iteration = { source, mutations: run.mutations, isLazy };
   return iterator;
 };
 
@@ -413,6 +429,19 @@ const MAX_ARGUMENTS: Readonly<Record<string, number>> = {
   slice: 2,
 };
 
+/** The methods that throw unless they get a function, even if they would never call it. */
+const TAKES_CALLBACK = /^(?:some|every|find\w*|filter|map|flatMap|reduce|forEach|sort|toSorted)$/;
+
+const requireCallback = (run: GuardedRun, name: string, callback: Guarded): void => {
+  const isOptional = name === "sort" || name === "toSorted";
+  const isValid = (one: Definite): boolean =>
+    one === undefined ? isOptional : one instanceof GuardedFunction || typeof one === "function";
+  run.fail(
+    `pass ${name} no function`,
+    run.where(callback, (one) => !isValid(one)),
+  );
+};
+
 const methodOf = (calls: GuardedCalls, list: GuardedList, name: string): Method | undefined => {
   const { run } = calls;
   const own = (table: Readonly<Record<string, Method>>) =>
@@ -427,15 +456,15 @@ const methodOf = (calls: GuardedCalls, list: GuardedList, name: string): Method 
       if (calls.arityOf(callback) > (name === "reduce" ? 3 : 2))
         giveUp(`it passes ${name} a callback with many parameters`);
       const source = list.iteration?.source ?? list;
-      const result = whileIterating(list, () =>
+      const result = whileIterating(run, list, () =>
         (search ?? helper)!(calls, spreadOf(run, list), callback, ...rest),
       );
-      return helper ? iteratorOf(run, source, result as GuardedList) : result;
+      return helper ? iteratorOf(run, source, result as GuardedList, true) : result;
     };
   }
 
   if (["values", "keys", "entries"].includes(name))
-    return () => iteratorOf(run, list, viewOf(run, list, name));
+    return () => iteratorOf(run, list, viewOf(run, list, name), false);
   if (list.kind !== "array") return own(list.kind === "set" ? OF_SETS : OF_MAPS);
   const copy = own(COPIES);
   return copy ? (...given) => created(run, copy(...given) as GuardedList) : own(OF_ARRAYS);
@@ -464,9 +493,9 @@ export const memberOfList = (calls: GuardedCalls, list: GuardedList, key: string
     );
 
   const method = methodOf(calls, list, key) ?? giveUp(`it uses ${key} of a collection`);
-  return new GuardedFunction((given) =>
-    given.length > (MAX_ARGUMENTS[key] ?? 1)
-      ? giveUp(`it passes ${key} a further argument`)
-      : method(calls, list, ...given),
-  );
+  return new GuardedFunction((given) => {
+    if (given.length > (MAX_ARGUMENTS[key] ?? 1)) giveUp(`it passes ${key} a further argument`);
+    if (TAKES_CALLBACK.test(key)) requireCallback(run, key, given[0]);
+    return method(calls, list, ...given);
+  });
 };

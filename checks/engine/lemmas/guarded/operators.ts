@@ -93,7 +93,7 @@ const isInstance = (value: Definite, constructor: Definite): Guarded =>
 export const unaryOperation = (run: GuardedRun, operator: string, operand: Guarded): Guarded => {
   if (operator === "!") return run.boolean(run.bdd.not(run.where(operand)));
   if (operator === "void") return undefined;
-  if (operator === "-") return binaryOperation(run, "-", 0, operand);
+  if (operator === "-") return binaryOperation(run, "*", operand, -1);
   if (operator === "+") return binaryOperation(run, "-", operand, 0);
   if (operator === "~") return binaryOperation(run, "^", operand, -1);
   if (operator !== "typeof") return giveUp(`it uses ${operator}`);

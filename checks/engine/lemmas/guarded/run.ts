@@ -50,6 +50,8 @@ export class GuardedRun {
   /** The item that each position of an unordered list has got, so that all reads agree. */
   readonly picks = new WeakMap<readonly GuardedEntry[], Map<number, Guarded>>();
   mutations = 0;
+  /** Whether some 0 may really be -0, since merging does not keep the two apart. */
+  hasMergedNegativeZero = false;
   readonly #frames: Frame[];
   #frame: Frame = { owner: null, enteredAt: 0, outer: ALWAYS, path: ALWAYS, node: null };
   readonly #firstChoice: number;
@@ -141,7 +143,9 @@ export class GuardedRun {
     for (const [outer, value] of cases)
       for (const [inner, one] of outer === NEVER ? [] : guardedCases(value)) {
         const guard = bdd.and(outer, inner);
-        if (guard !== NEVER) guards.set(one, bdd.or(guards.get(one) ?? NEVER, guard));
+        if (guard === NEVER) continue;
+        guards.set(one, bdd.or(guards.get(one) ?? NEVER, guard));
+        if (Object.is(one, -0)) this.hasMergedNegativeZero = true;
       }
     if (guards.size === 1) return guards.keys().next().value;
     return new Cases(Array.from(guards, ([one, guard]) => [guard, one]));
@@ -200,12 +204,13 @@ export class GuardedRun {
   }
 
   create(): Creation {
-    return { time: this.now(), path: this.path };
+    return { time: this.now(), path: this.path, readers: 0 };
   }
 
   /** Announces a change of a variable or object, and returns the inputs for which it happens. */
   mutate(creation: Creation | null): Bdd {
     if (creation === null) return giveUp("it changes a value that it has not just created");
+    if (creation.readers > 0) return giveUp("it changes a collection while it loops over that");
     if (creation.time < this.#frozenUntil)
       return giveUp("it changes a value in a callback; use a loop instead");
 

@@ -27,7 +27,7 @@ import { arrayOf, type GuardedCase, type Guarded, type GuardedList } from "./val
 export interface GuardedExpressions extends GuardedCalls {
   evaluate(node: Expression, scope: GuardedScope): Guarded;
   keyOf(key: Expression, isComputed: boolean, scope: GuardedScope): Guarded;
-  member(target: Guarded, key: Guarded): Guarded;
+  member(target: Guarded, key: Guarded, isCalled?: boolean): Guarded;
   closureOf(node: FunctionNode, scope: GuardedScope): Guarded;
 }
 
@@ -99,7 +99,7 @@ export class GuardedStatements {
         const array = withSpread(run, value, (items) => items);
         const parts = pattern.elements.map((element, at) =>
           element?.type === "RestElement"
-            ? expressions.call(expressions.member(array, "slice"), [at])
+            ? expressions.call(expressions.member(array, "slice", true), [at])
             : element && expressions.member(array, at),
         );
         for (const [at, element] of pattern.elements.entries())
@@ -268,7 +268,7 @@ export class GuardedStatements {
     const names = namesDeclaredBy([left], "let", "const");
     const iterable = this.#expressions.evaluate(right, outer.child(names));
     const breaks: Bdd[] = [];
-    whileIterating(iterable, () => {
+    whileIterating(run, iterable, () => {
       for (const [guard, { value }] of entriesInOrder(run, spreadOf(run, asOneList(run, iterable))))
         this.#branch(guard, () => {
           const scope = outer.child(names);

@@ -60,6 +60,8 @@ export class GuardedFunction {
 export interface Creation {
   readonly time: number;
   readonly path: Bdd;
+  /** The number of loops that are reading the collection, which must not change meanwhile. */
+  readers: number;
 }
 
 export class GuardedRecord {
@@ -121,8 +123,14 @@ export class GuardedList {
   /** Null if the interpreted code must not change the list. */
   creation: Creation | null = null;
   certificate: MixedCertificate | null = null;
-  /** For an iterator, what it iterates over, and the number of mutations before it was made. */
-  iteration: { readonly source: GuardedList; readonly mutations: number } | null = null;
+  /** For an iterator that has not been used up, what it iterates over. */
+  iteration: {
+    readonly source: GuardedList;
+    /** The number of mutations before the iterator was made. */
+    readonly mutations: number;
+    /** Whether it has a callback, which JavaScript calls only when the next item is asked for. */
+    readonly isLazy: boolean;
+  } | null = null;
 
   constructor(kind: GuardedList["kind"], entries: readonly GuardedEntry[], isOrdered = true) {
     this.kind = kind;
@@ -143,6 +151,18 @@ export const arrayOf = (values: readonly Guarded[]): GuardedList =>
     values.map((value) => [ALWAYS, { value }]),
   );
 
+/** Forbids the interpreted code to change a value, or any of its parts. */
+export const forbidChanges = (value: unknown): void => {
+  if (value instanceof Cases) for (const [, one] of value.cases) forbidChanges(one);
+  if (!(value instanceof GuardedRecord || value instanceof GuardedList)) return;
+  value.creation = null;
+  const parts =
+    value instanceof GuardedRecord
+      ? Object.values(value.fields)
+      : value.entries.flatMap(([, item]) => [item.key, item.value]);
+  for (const part of parts) forbidChanges(part);
+};
+
 /** Turns a real value into a guarded one that cannot be changed. A guarded value stays as it is. */
 export const lift = (value: unknown): Guarded => {
   if (typeof value === "bigint") return giveUp("it uses a bigint");
@@ -150,7 +170,10 @@ export const lift = (value: unknown): Guarded => {
   if (value instanceof Cases || value instanceof GuardedRecord) return value;
   if (value instanceof GuardedList || value instanceof GuardedFunction) return value;
 
-  if (Array.isArray(value)) return arrayOf(Array.from(value, lift));
+  if (Array.isArray(value))
+    return Object.keys(value).length === value.length
+      ? arrayOf(Array.from(value, lift))
+      : giveUp("it uses a list with holes, or with further fields");
   if (value instanceof Set) return new GuardedList("set", arrayOf(Array.from(value, lift)).entries);
   if (value instanceof Map)
     return new GuardedList(

@@ -1,10 +1,8 @@
 /** The encodings of all that a node's rules get. The nodes of a role mostly share them. */
 import { groupedBy } from "../../../base/collections.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
-import { structFields } from "../../../model/schema/shape.ts";
 import type { Diagrams } from "../guarded/bdd.ts";
 import { GuardedRun } from "../guarded/run.ts";
-import { guardedCases, type Guarded, GuardedList, GuardedRecord } from "../guarded/values.ts";
 import { BlockEncoder, type ValueBlock } from "./blocks.ts";
 import { type Digit, DigitAllocator, FIRST_LEVELS } from "./digits.ts";
 import { layOutMessage, type MessageLayout } from "./event-layout.ts";
@@ -25,8 +23,6 @@ export interface NodeLayout {
   readonly blockAt: ReadonlyMap<number, ValueBlock>;
   /** The signed values of the state, and of each of `messages`. */
   readonly held: ReadonlyMap<StateLayout | MessageLayout, HeldSignatures>;
-  /** The records and collections within the state and the messages. */
-  readonly objects: ReadonlySet<object>;
 }
 
 export const layOutNode = (
@@ -54,19 +50,6 @@ export const layOutNode = (
         [message, new HeldSignatures(blocks, instance, message.type.shape, message.event)] as const,
     ),
   ]);
-  const payloadFields = messages.flatMap(({ event, type }) =>
-    structFields(type.shape).map(({ name }) => event.fieldOf(name)),
-  );
-  const objects = new Set([state.encoding.value, ...payloadFields].flatMap(objectsIn));
   const unchanged = new NextState(blocks, state, state.encoding.value);
-  return { state, unchanged, messages, inFlight, payloads, blockAt: blocks.blockAt, held, objects };
+  return { state, unchanged, messages, inFlight, payloads, blockAt: blocks.blockAt, held };
 };
-
-const objectsIn = (value: Guarded): readonly object[] =>
-  guardedCases(value).flatMap(([, one]) => {
-    if (one instanceof GuardedList)
-      return [one, ...one.entries.flatMap(([, item]) => objectsIn(item.value))];
-    return one instanceof GuardedRecord
-      ? [one, ...Object.keys(one.fields).flatMap((name) => objectsIn(one.fieldOf(name)))]
-      : [];
-  });

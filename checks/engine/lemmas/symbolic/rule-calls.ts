@@ -85,7 +85,9 @@ export const triggersOf = ({ node, layout, starts }: CallSetting): readonly Rule
 export const callSymbolically = (setting: CallSetting, trigger: RuleTrigger): SymbolicCall => {
   const { instance, bdd, sources, node } = setting;
   const run = new GuardedRun(bdd, FIRST_LEVELS.choice);
-  const evaluator = new GuardedEvaluator(run, sources, instance.signatures.keepsCounts);
+  // The checker leaves the rules of a model without signatures unwrapped, so their equal votes merge.
+  const { keepsCounts, isEmpty } = instance.signatures;
+  const evaluator = new GuardedEvaluator(run, sources, keepsCounts && !isEmpty);
   const tag =
     trigger.kind === "message"
       ? trigger.message.type.tag

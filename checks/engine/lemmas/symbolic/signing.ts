@@ -31,7 +31,13 @@ import {
 } from "../guarded/values.ts";
 import { voteShapeOf } from "./blocks.ts";
 import { isMixedShape } from "./forgotten.ts";
-import { forEachCase, mapEntriesOf, membersFitting, type SchemaContext } from "./fits.ts";
+import {
+  forEachCase,
+  mapEntriesOf,
+  membersFitting,
+  type SchemaContext,
+  whereFits,
+} from "./fits.ts";
 import { GuessRevised, type Guesses, type VoteSlot } from "./state-layout.ts";
 
 export const signsName = (key: string): string => `signs ${key}`;
@@ -234,9 +240,16 @@ const followCertificate = (
   if (typeof source === "number")
     return giveUp("it passes a certificate on as one of another schema");
 
+  const vote = voteShapeOf(shape);
   const votesOf = new Map<Definite, Bdd[]>();
   for (const [has, { value }] of source) {
-    followSignatures(setting, voteShapeOf(shape), value, bdd.and(guard, has));
+    const isUsed = bdd.and(guard, has);
+    // Nothing else validates these values, since the certificate has only their contents.
+    run.fail(
+      "build a certificate of a value that is no vote",
+      bdd.unless(isUsed, whereFits(setting, vote, value)),
+    );
+    followSignatures(setting, vote, value, isUsed);
     for (const [is, voter] of guardedCases(voterIn(run, value)))
       getOrCreate(votesOf, voter, () => []).push(bdd.and(has, is));
   }

@@ -189,7 +189,11 @@ const layOutCollection = (
 ): VoteCollection => {
   const { ids, run } = blocks;
   const voter = isMap ? "key" : voterFieldOf(vote);
-  const key = voter === null ? null : [...(guesses.keys.get(path) ?? []), voter];
+  // The items of a tuple, and the members of a union, share a path but may have different votes.
+  const guessed = (isMap ? [] : (guesses.keys.get(path) ?? [])).filter(
+    (name) => name !== voter && structFields(vote).some((field) => field.name === name),
+  );
+  const key = voter === null ? null : [...guessed, voter];
   const codec = codecOf(vote, ids);
   const textOf = (value: unknown): string => codec.encode(value).join();
 

@@ -13,7 +13,7 @@ import { Selector } from "./selector.ts";
 import { followSends, type SendSetting } from "./sends.ts";
 import { followSignatures } from "./signing.ts";
 import { type Guesses, type VoteCollection, voterOfVote } from "./state-layout.ts";
-import { asStored, followObsolete, type StateSummary } from "./summaries.ts";
+import { asStored, evaluatorOutsideRules, followObsolete, type StateSummary } from "./summaries.ts";
 import { isSignedShape } from "../../../model/schema/shape.ts";
 
 export interface SymbolicStep {
@@ -214,12 +214,13 @@ const summaryChangesOf = (
   call: VerifiedCall,
 ): Pick<SymbolicStep, "conditions" | "moves"> => {
   const { bdd, layout, guesses, summaries } = setting;
-  const { trigger, evaluator, isTaken, possible } = call;
-  const { run } = evaluator;
+  const { trigger, isTaken, possible } = call;
+  const { run } = call.evaluator;
   const isStart = trigger.kind === "start";
   if (summaries.length + layout.inFlight.length === 0) return { conditions: [], moves: [] };
 
-  const after = asStored(run, call.after, layout.objects);
+  const evaluator = evaluatorOutsideRules(run, setting);
+  const after = asStored(run, call.after, layout.state.encoding.value);
   if (!isStart)
     followObsolete(evaluator, setting, {
       received: trigger.kind === "message" ? trigger.message : null,

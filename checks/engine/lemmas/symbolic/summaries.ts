@@ -8,7 +8,9 @@
 import type { Observed } from "../../../../models/language/protocol.ts";
 import { getOrCreate } from "../../../base/collections.ts";
 import { attempt, catchError, InvalidModel } from "../../../base/errors.ts";
-import { UnsupportedOperation } from "../../../model/functions/syntax/unsupported.ts";
+import { giveUp, UnsupportedOperation } from "../../../model/functions/syntax/unsupported.ts";
+import type { Node } from "../../../model/instance.ts";
+import { guardedContext } from "../../../model/misspelt-reads.ts";
 import { type ObserveFunction, runObservationWithKey } from "../../../model/observed.ts";
 import { ALWAYS, type Bdd, NEVER } from "../guarded/bdd.ts";
 import { expand } from "../guarded/equality.ts";
@@ -23,6 +25,7 @@ import {
   GuardedList,
   GuardedRecord,
   lift,
+  NOT_THERE,
 } from "../guarded/values.ts";
 import { FIRST_LEVELS } from "./digits.ts";
 import type { MessageLayout } from "./event-layout.ts";
@@ -30,6 +33,26 @@ import type { CallSetting } from "./rule-calls.ts";
 import { GuessRevised, type Guesses } from "./state-layout.ts";
 
 const MAX_SUMMARY_VALUES = 64;
+
+/** Outside a rule, `contentsOf` always merges equal votes. */
+export const evaluatorOutsideRules = (
+  run: GuardedRun,
+  { sources }: CallSetting,
+): GuardedEvaluator => new GuardedEvaluator(run, sources, false);
+
+const unknownField = (name: string) => ({
+  enumerable: true,
+  get: () => giveUp(`it reads ${name}, which changes without a rule`),
+});
+
+/** The context of an observation. Its further fields are there, so that a copy cannot hide a read. */
+const observingContextOf = ({ context }: Node): Guarded =>
+  lift(
+    Object.defineProperties(guardedContext({ ...context, timely: false }), {
+      up: unknownField("up"),
+      inboxEmpty: unknownField("inboxEmpty"),
+    }),
+  );
 
 export class StateSummary {
   readonly observe: ObserveFunction;
@@ -62,7 +85,7 @@ export class StateSummary {
     const observed = catchError(UnsupportedOperation, () =>
       expand(
         run,
-        run.under(guard, () => evaluator.call(this.observe, [state, lift(node.context)])),
+        run.under(guard, () => evaluator.call(this.observe, [state, observingContextOf(node)])),
       ),
     );
     if (observed instanceof UnsupportedOperation || observed.length > MAX_SUMMARY_VALUES) {
@@ -87,7 +110,7 @@ export const summariesOf = (
   observations: readonly ObserveFunction[],
   guesses: Guesses,
 ): readonly StateSummary[] => {
-  const { instance, bdd, sources, node, layout } = setting;
+  const { bdd, node, layout } = setting;
   const { encoding, forgottenFields } = layout.state;
   const { fields } = encoding.value as GuardedRecord;
   return observations.flatMap((observe) => {
@@ -99,13 +122,9 @@ export const summariesOf = (
         get: () => ((readsForgotten = true), fields[name]),
       });
 
-    const evaluator = new GuardedEvaluator(
-      new GuardedRun(bdd, FIRST_LEVELS.choice),
-      sources,
-      instance.signatures.keepsCounts,
-    );
+    const evaluator = evaluatorOutsideRules(new GuardedRun(bdd, FIRST_LEVELS.choice), setting);
     const result = catchError(UnsupportedOperation, () =>
-      evaluator.call(observe, [new GuardedRecord(watched), lift(node.context)]),
+      evaluator.call(observe, [new GuardedRecord(watched), observingContextOf(node)]),
     );
     return readsForgotten &&
       !(result instanceof UnsupportedOperation) &&
@@ -116,33 +135,45 @@ export const summariesOf = (
 };
 
 /**
- * Returns a state as the next call gets it. The checker stores it in between, which sorts the sets,
- * maps and fields that the step has built.
- * @param given the objects that the step got, and which are sorted already.
+ * Returns a state as the next call gets it. The checker stores it in between, which sorts its sets, maps
+ * and fields by their schemas, and drops the fields that are undefined.
+ * @param old what the same place had before the step. Elsewhere, its schema may give it another order.
  */
-export const asStored = (run: GuardedRun, value: Guarded, given: ReadonlySet<object>): Guarded =>
-  run.merge(
+export const asStored = (run: GuardedRun, value: Guarded, old?: Guarded): Guarded => {
+  const olds = guardedCases(old).map(([, one]) => one);
+  // Several records belong to different members of a union, whose fields have different schemas.
+  const [oldRecord, another] = olds.filter((one) => one instanceof GuardedRecord);
+  const storedField = (record: GuardedRecord, name: string): Guarded => {
+    const field = asStored(
+      run,
+      record.fieldOf(name),
+      another ? undefined : oldRecord?.fieldOf(name),
+    );
+    return run.select(
+      run.where(field, (one) => one === undefined),
+      NOT_THERE,
+      field,
+    );
+  };
+
+  return run.merge(
     guardedCases(value).map(([guard, one]): GuardedCase<Guarded> => {
-      if (one instanceof GuardedRecord && !given.has(one)) {
-        const fields = Object.keys(one.fields).map((name) => [
-          name,
-          asStored(run, one.fieldOf(name), given),
-        ]);
-        return [
-          guard,
-          Object.assign(new GuardedRecord(Object.fromEntries(fields) as object), {
-            isOrdered: false,
-          }),
-        ];
+      if (olds.includes(one)) return [guard, one];
+      if (one instanceof GuardedRecord) {
+        const fields = Object.keys(one.fields).map((name) => [name, storedField(one, name)]);
+        const record = new GuardedRecord(Object.fromEntries(fields) as object);
+        return [guard, Object.assign(record, { isOrdered: false })];
       }
-      if (!(one instanceof GuardedList) || given.has(one)) return [guard, one];
+      // A certificate that is passed on keeps its schema, and so its order.
+      if (!(one instanceof GuardedList) || typeof one.certificate?.source === "number")
+        return [guard, one];
 
       const isArray = one.kind === "array";
       const entries = one.entries.map(([has, { key, value: item, rank }]): GuardedEntry => [
         has,
         {
-          key: asStored(run, key, given),
-          value: asStored(run, item, given),
+          key: asStored(run, key),
+          value: asStored(run, item),
           rank: isArray ? rank : undefined,
         },
       ]);
@@ -154,6 +185,7 @@ export const asStored = (run: GuardedRun, value: Guarded, given: ReadonlySet<obj
       ];
     }),
   );
+};
 
 /**
  * Records as failures the inputs for which a step contradicts `obsolete`, which a search rejects too:

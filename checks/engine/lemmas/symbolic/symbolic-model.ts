@@ -15,7 +15,7 @@
  * gate is true before it. A step that makes the model invalid is an edge to a goal. The converse need
  * not hold, so forgetting too much only costs proofs.
  */
-import { cached } from "../../../base/collections.ts";
+import { areEqual, cached } from "../../../base/collections.ts";
 import { OutsideSchema } from "../../../base/errors.ts";
 import { Sources } from "../../../model/functions/syntax/sources.ts";
 import { locateSites } from "../../../model/functions/syntax/unsupported.ts";
@@ -64,6 +64,12 @@ export interface SymbolicOptions {
 /** The most nodes of all decision diagrams. A million nodes take about two seconds, and 20 MB. */
 const MAX_NODES = { brief: 2 ** 20, full: 2 ** 24 };
 
+/** Walks of a diagram recurse once for each bit that it tests, so thousands of slots exhaust the stack. */
+export const explainOverflow = (error: unknown): unknown =>
+  error instanceof RangeError && /call stack/i.test(error.message)
+    ? new OutsideLocalGraphs("a rule reads too many possible votes at once")
+    : error;
+
 /**
  * Runs all rules of an instance that delivers votes singly. Yields wherever the caller may pause.
  * @throws OutsideLocalGraphs with the line that the interpreter does not follow.
@@ -88,13 +94,21 @@ export function* interpretModel(
       if (error instanceof GuessRevised) continue;
       if (error instanceof OutsideSchema)
         throw new OutsideLocalGraphs(`a rule may leave its schema: ${error.message}`);
-      if (!(error instanceof UnfollowedCode)) throw error;
+      if (!(error instanceof UnfollowedCode)) throw explainOverflow(error);
       const place = locateSites(error.sites);
       throw new OutsideLocalGraphs(
         `lemmas cannot follow ${error.subject}${place === null ? "" : ` (${place})`}: ${error.message}`,
       );
     }
 }
+
+/** A filter on a `Peer` can give the nodes of one role different numbers of payloads. */
+const mayShareLayout = (one: Node, other: Node): boolean =>
+  one.role === other.role &&
+  areEqual(
+    one.inputs.map(({ tag }) => tag),
+    other.inputs.map(({ tag }) => tag),
+  );
 
 function* interpretWith(
   shared: Pick<CallSetting, "instance" | "bdd" | "sources">,
@@ -109,7 +123,7 @@ function* interpretWith(
   const settings = instance.nodes.map((node): CallSetting => {
     const first = guesses.keepsOwnVotes
       ? node
-      : instance.nodes.find(({ role }) => role === node.role)!;
+      : instance.nodes.find((other) => mayShareLayout(other, node))!;
     return { ...shared, node, layout: layoutOf(first), starts: starts[node.index]! };
   });
 
