@@ -107,7 +107,10 @@ const successOf = async (
   runCheck: typeof check,
 ): Promise<WitnessRun | null> => {
   const reports = scenarios.map(({ report }) => report);
-  const holding = reports.filter(({ verdict }) => verdict === "holds-within-bounds");
+  // Only a search finds a shortest run, and the few local states of lemmas say nothing of its size.
+  const holding = reports.filter(
+    ({ verdict, method }) => verdict === "holds-within-bounds" && method !== "lemmas",
+  );
   for (const witness of Object.keys(model.properties)) {
     const meeting = holding.filter((report) => statusOf(report, witness) === "met");
     const first = meeting.find(({ states }) => states < FEW_STATES) ?? meeting[0];

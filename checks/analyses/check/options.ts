@@ -62,6 +62,8 @@ interface CheckTuning {
   readonly search?: SearchTuning;
   readonly earlyLiveness?: EarlyLivenessTuning;
   readonly portfolio?: Partial<PortfolioTuning>;
+  /** If false, lemmas on symbolic graphs take no random runs, which would hide a false proof of a tiny model. */
+  readonly randomRuns?: false;
 }
 
 /** What only the CLI can do for simulation and lemmas: start a process, and print an early answer. */

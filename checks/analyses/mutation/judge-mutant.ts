@@ -63,8 +63,14 @@ export class MutantJudge {
     this.#deadline = deadline;
   }
 
-  async judge(): Promise<MutantFinding> {
-    const refutation = (await this.#search()) ?? (await this.#sample()) ?? (await this.#prove());
+  /** Takes the checks that refute most mutants at little cost. Returns null if they do not. */
+  async refute(): Promise<MutantFinding | null> {
+    return (await this.#search()) ?? (await this.#sample());
+  }
+
+  /** Takes the other checks, after `refute` has returned null. */
+  async finish(): Promise<MutantFinding> {
+    const refutation = await this.#prove();
     if (refutation !== null) return refutation;
     if (this.#worst().outcome === "invalid") return this.#worst();
 

@@ -106,11 +106,7 @@ class Mutation {
     if (sites.length === 0)
       return skipped("the model's own files have no rule that can be mutated");
 
-    const findings = new Map<MutationSite, MutantFinding>();
-    for (const site of sites) {
-      onMutant(findings.size, sites.length);
-      findings.set(site, await this.#judge(site, baselines));
-    }
+    const findings = await this.#judge(sites, baselines, onMutant);
     const { own, searches, samples, untriedScenarios, untriedTrials } = baselines;
     return {
       mutants: [...findings].map(([site, finding]) => reportOf(site, finding, sites)),
@@ -131,17 +127,34 @@ class Mutation {
     return mutantOf(this.#model, this.#source, site).catch(() => null);
   }
 
-  /** If the time runs out meanwhile, a trial may have missed a violation, so no survivor is decided. */
-  async #judge(site: MutationSite, baselines: Baselines): Promise<MutantFinding> {
+  /** Returns the findings in the order of the sites. Proofs take long, so they wait for all cheaper checks. */
+  async #judge(
+    sites: readonly MutationSite[],
+    baselines: Baselines,
+    onMutant: (done: number, total: number) => void,
+  ) {
     const undecided: MutantFinding = { outcome: "undecided", scenario: this.#pass.scenario };
-    if (this.#isOver()) return undecided;
-    const finding = await new MutantJudge(
-      site,
-      () => this.#load(site),
-      baselines,
-      this.#deadline,
-    ).judge();
-    return this.#isOver() && finding.property === undefined ? undecided : finding;
+    const findings = new Map(sites.map((site) => [site, undecided]));
+    let done = 0;
+    // If the time runs out meanwhile, a trial may have missed a violation, so no survivor is decided.
+    const record = (site: MutationSite, finding: MutantFinding): void => {
+      if (!this.#isOver() || finding.property !== undefined) findings.set(site, finding);
+      done++;
+    };
+
+    const waiting = new Map<MutationSite, MutantJudge>();
+    for (const site of sites) {
+      onMutant(done, sites.length);
+      const judge = new MutantJudge(site, () => this.#load(site), baselines, this.#deadline);
+      const refutation = this.#isOver() ? undecided : await judge.refute();
+      if (refutation === null && baselines.proof !== undefined) waiting.set(site, judge);
+      else record(site, refutation ?? (await judge.finish()));
+    }
+    for (const [site, judge] of waiting) {
+      onMutant(done, sites.length);
+      record(site, this.#isOver() ? undecided : await judge.finish());
+    }
+    return findings;
   }
 
   /**

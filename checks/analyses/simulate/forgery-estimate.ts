@@ -24,9 +24,17 @@ export const estimateForgeries = ({ nodes, traitors }: Instance): number => {
   const countFields = (fields: readonly Field[]): number =>
     fields.reduce((product, { shape, optional }) => product * (count(shape) + Number(optional)), 1);
 
-  /** A set of votes has any vote of each traitor, and those of some loyal nodes. */
-  const countQuorums = (vote: Shape): number =>
-    countFields(signedFieldsOf(vote)) ** Math.max(1, traitors) * 2 ** nodes.length;
+  /**
+   * A set of votes has those of some loyal nodes. Of each traitor, a certificate has any one vote, and an
+   * ordinary set any number.
+   */
+  const countQuorums = (vote: Shape, isOrdinary: boolean): number => {
+    const values = countFields(signedFieldsOf(vote));
+    return (
+      (isOrdinary && traitors > 0 ? 2 ** values : values) ** Math.max(1, traitors) *
+      2 ** nodes.length
+    );
+  };
 
   const count = (shape: Shape): number => {
     switch (shape.kind) {
@@ -48,7 +56,7 @@ export const estimateForgeries = ({ nodes, traitors }: Instance): number => {
         return (count(shape.item) + 1) ** shape.max;
       case "set":
         return isSignedShape(shape) || (isSignedShape(shape.item) && !isCertificate(shape.item))
-          ? countQuorums(shape.item)
+          ? countQuorums(shape.item, !isSignedShape(shape))
           : 2 ** count(shape.item);
       case "map":
         return (count(shape.value) + 1) ** count(shape.key);

@@ -165,7 +165,9 @@ export const mutationParts = (
     notCovered: nonEmptyTexts([
       undecided.length > 0 &&
         counted(undecided.length, "undecided mutant") +
-          (undecided.every(hasOutgrown) ? "" : " (--max-states raises the limit)"),
+          (undecided.every(hasOutgrown) || mutation.skipped !== undefined
+            ? ""
+            : " (--max-states raises the limit)"),
       sampled.length > 0 && `mutants beyond random runs of ${listed(sampled)}`,
       leftOut.length > 0 && `mutants in ${listed(leftOut)}`,
     ]),

@@ -58,6 +58,12 @@ export const largestMenu = (instance: Instance): number | null =>
     ? Math.max(0, ...instance.nodes.map((node) => forgeriesFor(instance, node).length))
     : null;
 
+const CANNOT_LIST = "cannot enumerate a traitor's messages";
+
+/** Whether an error of `enumeratePayloads` is about a domain that is finite, but too large. */
+export const isAboutLargeDomain = ({ message }: { readonly message: string }): boolean =>
+  message.includes(CANNOT_LIST) && message.includes(" has more than ");
+
 /**
  * Enumerates the payloads of a message type.
  * @throws InvalidModel naming the message, if its domain is infinite.
@@ -69,8 +75,5 @@ export const enumeratePayloads = <T>(
   const payloads = catchError(NotFinite, () => enumerate(message));
   if (!(payloads instanceof NotFinite)) return payloads;
   const place = { rule: message.name, field: payloads.path };
-  throw new InvalidModel(
-    `cannot enumerate a traitor's messages: ${payloads.message}; ${HOW_TO_BOUND}`,
-    place,
-  );
+  throw new InvalidModel(`${CANNOT_LIST}: ${payloads.message}; ${HOW_TO_BOUND}`, place);
 };

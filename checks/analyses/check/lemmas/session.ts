@@ -74,6 +74,9 @@ export class LemmaSession {
       await run();
     } catch (error) {
       if (error instanceof OutsideLocalGraphs) findings.obstacle = error.message;
+      // Walks of a diagram recurse once for each bit that it tests, so thousands of slots exhaust the stack.
+      else if (error instanceof RangeError && /call stack/i.test(error.message))
+        findings.obstacle = "a rule reads too many possible votes at once";
       else if (error instanceof UnsupportedOperation)
         findings.obstacle = `lemmas cannot follow the model: ${error.message}`;
       else if (error instanceof OutOfMemory) findings.stopped = "memory";

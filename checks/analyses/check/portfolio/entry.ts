@@ -5,6 +5,7 @@
 import type { Model } from "../../../../models/language/protocol.ts";
 import { Deadline } from "../../../base/deadline.ts";
 import type { CheckReport } from "../../../results/report.ts";
+import { isAboutLargeDomain } from "../../../semantics/adversary/forgeries.ts";
 import { splitEvidence } from "../evidence/evidenced-report.ts";
 import type { Standing } from "../evidence/ledger.ts";
 import type { LemmaRequest, SimulationRequest } from "../method-request.ts";
@@ -54,10 +55,10 @@ const proveOrSearch = async (
     timeout: Math.max(MIN_SECONDS, deadline.remainingSeconds),
   };
   const earlier = { proof, evidence };
-  return {
-    ...(await searchWithRivals({ ...options, ...left }, check, null, earlier)),
-    seconds: deadline.elapsedSeconds,
-  };
+  const searched = await searchWithRivals({ ...options, ...left }, check, null, earlier);
+  // Messages that are too many for a search are no mistake, and the reasons of lemmas help more.
+  const isOutdone = searched.problem !== null && isAboutLargeDomain(searched.problem);
+  return { ...(isOutdone ? proof : searched), seconds: deadline.elapsedSeconds };
 };
 
 /** @param before the number of states after which lemmas on symbolic graphs may end the search. */

@@ -216,7 +216,10 @@ export class Diagrams {
   }
 
   #grow(): void {
-    if (this.#size >= this.#maxNodes) giveUp("it depends on its votes in too many ways");
+    if (this.#size >= this.#maxNodes)
+      giveUp(
+        "it depends on its votes in too many ways; lower a parameter, or send them as a mixedCertificate",
+      );
     const nodes = growArray(this.#nodes, 0);
     const buckets = new Int32Array(nodes.length / 4);
     for (let f = 2; f < this.#size; f++) {

@@ -45,7 +45,7 @@ type Of<Type> = Extract<Expression, { type: Type }>;
 
 /** Stands for a short-circuited optional chain, and becomes undefined at the end of the chain. */
 const SKIPPED = Symbol("skipped");
-const READS_ARGUMENTS = new WeakMap<FunctionNode, boolean>();
+const PLAIN_FUNCTIONS = new WeakSet<FunctionNode>();
 
 const isNullish = (value: Definite): value is null | undefined =>
   value === null || value === undefined;
@@ -117,14 +117,15 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
 
   closureOf(node: FunctionNode, outer: GuardedScope): GuardedFunction {
     if (node.async || node.generator) giveUp("it calls a generator; build a list instead");
+    requirePlainScopes(node);
     const scope = outer.child();
     const hasRest = node.params.at(-1)?.type === "RestElement";
     const closure = new GuardedFunction(
       (given) =>
         this.run.enter(scope.owner, () => this.#statements.runFunction(node, given, scope)),
-      hasRest || readsArguments(node) ? Infinity : node.params.length,
+      hasRest ? Infinity : node.params.length,
     );
-    if (hasRest && !readsArguments(node))
+    if (hasRest)
       closure.rest = {
         at: node.params.length - 1,
         call: (leading, rest) =>
@@ -369,7 +370,14 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
   }
 }
 
-const readsArguments = (node: FunctionNode): boolean =>
-  getOrCreate(READS_ARGUMENTS, node, () =>
-    descendantsOf(node).some((inner) => inner.type === "Identifier" && inner.name === "arguments"),
-  );
+/** A `var` shadows outer variables even in a branch that never runs, and `arguments` is no array. */
+const requirePlainScopes = (node: FunctionNode): void => {
+  if (PLAIN_FUNCTIONS.has(node)) return;
+  for (const inner of descendantsOf(node)) {
+    if (inner.type === "Identifier" && inner.name === "arguments")
+      giveUp("it reads arguments; use a rest parameter");
+    if (inner.type === "VariableDeclaration" && inner.kind === "var")
+      giveUp("it declares a variable with var; use let");
+  }
+  PLAIN_FUNCTIONS.add(node);
+};

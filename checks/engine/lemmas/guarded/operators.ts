@@ -2,7 +2,7 @@
 import { computeConstant } from "../../../model/functions/syntax/natives.ts";
 import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 import { ALWAYS, NEVER } from "./bdd.ts";
-import { expand, whereSame } from "./equality.ts";
+import { expand, fieldNamesIn, whereSame } from "./equality.ts";
 import { fieldNameOf } from "./records.ts";
 import type { GuardedRun } from "./run.ts";
 import {
@@ -74,7 +74,7 @@ const hasField = (run: GuardedRun, target: Definite, key: Definite): Guarded => 
   if (key === Symbol.iterator && target instanceof GuardedList) return true;
   if (!(target instanceof GuardedRecord) || !isPrimitive(key)) return NOT_THERE;
   const name = fieldNameOf(key);
-  if (!Object.hasOwn(target.fields, name) && (name in target.fields || name in Object.prototype))
+  if (!fieldNamesIn(target).includes(name) && (name in target.fields || name in Object.prototype))
     return NOT_THERE;
   return run.boolean(run.where(target.fieldOf(name), (field) => field !== NOT_THERE));
 };

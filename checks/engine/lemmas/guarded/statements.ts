@@ -69,8 +69,6 @@ export class GuardedStatements {
       params.flatMap(identifiersIn).map(({ name }) => name),
     );
     const scope = outer.child(names);
-    if (node.type !== "ArrowFunctionExpression" && !names.includes("arguments"))
-      scope.declare("arguments", arrayOf(given), null);
     for (const [at, parameter] of params.entries())
       if (parameter.type !== "RestElement") this.bind(parameter, given[at], scope, "let");
       else

@@ -9,7 +9,7 @@ import type { DescribedNode, GraphsOfNodes } from "../graphs/built-system.ts";
 import { OutsideLocalGraphs } from "../graphs/support.ts";
 import { type AtomId, type AtomSource, type LocalGraph, TRUE_ATOM } from "../local-system.ts";
 import { GateCircuit, FALSE_WIRE, Propagation, TRUE_WIRE, type Wire } from "./circuit.ts";
-import { explainOverflow, type InterpretedModel } from "./symbolic-model.ts";
+import type { InterpretedModel } from "./symbolic-model.ts";
 import { BEFORE_START, type SymbolicEdge } from "./symbolic-node.ts";
 
 export interface CoalitionSystem extends GraphsOfNodes {
@@ -31,17 +31,6 @@ interface Reached {
 
 /** Yields wherever the caller may pause. @throws OutsideLocalGraphs if the graphs are too large. */
 export function* systemOfCoalition(
-  model: InterpretedModel,
-  traitors: ReadonlySet<number>,
-): Generator<void, CoalitionSystem> {
-  try {
-    return yield* buildSystem(model, traitors);
-  } catch (error) {
-    throw explainOverflow(error);
-  }
-}
-
-function* buildSystem(
   model: InterpretedModel,
   traitors: ReadonlySet<number>,
 ): Generator<void, CoalitionSystem> {

@@ -67,12 +67,6 @@ export interface SymbolicOptions {
 const BRIEF_LIMITS = { nodes: 2 ** 20, edges: 500_000 };
 const FULL_LIMITS = { nodes: 2 ** 24, edges: 20_000_000 };
 
-/** Walks of a diagram recurse once for each bit that it tests, so thousands of slots exhaust the stack. */
-export const explainOverflow = (error: unknown): unknown =>
-  error instanceof RangeError && /call stack/i.test(error.message)
-    ? new OutsideLocalGraphs("a rule reads too many possible votes at once")
-    : error;
-
 /**
  * Runs all rules of an instance that delivers votes singly. Yields wherever the caller may pause.
  * @throws OutsideLocalGraphs with the line that the interpreter does not follow.
@@ -101,7 +95,7 @@ export function* interpretModel(
       if (error instanceof GuessRevised) continue;
       if (error instanceof OutsideSchema)
         throw new OutsideLocalGraphs(`a rule may leave its schema: ${error.message}`);
-      if (!(error instanceof UnfollowedCode)) throw explainOverflow(error);
+      if (!(error instanceof UnfollowedCode)) throw error;
       const place = locateSites(error.sites);
       throw new OutsideLocalGraphs(
         `lemmas cannot follow ${error.subject}${place === null ? "" : ` (${place})`}: ${error.message}`,

@@ -15,7 +15,11 @@ import type { Model } from "../../../../models/language/protocol.ts";
 const MAX_STATES = 30_000;
 
 /** Checks a scenario by lemmas on symbolic graphs alone. */
-export const checkSymbolically = (model: Model, options: CheckOptions = {}, maxWork = Infinity) =>
+export const checkSymbolically = (
+  model: Model,
+  options: InternalCheckOptions = {},
+  maxWork = Infinity,
+) =>
   check(model, {
     ...options,
     request: {
@@ -43,7 +47,11 @@ export const compareWithSearch = async (model: Model, given: CheckOptions = {}) 
     goOn: true,
     anyLies: true,
   };
-  const lemmas = await checkSymbolically(model, options, 20_000);
+  const lemmas = await checkSymbolically(
+    model,
+    { ...options, tuning: { randomRuns: false } },
+    20_000,
+  );
   const search = await check(withRulesOf(model, model), {
     ...options,
     method: "search",

@@ -50,10 +50,13 @@ export const describeDoubt = (steering: Steering): string => {
     ({ isMixed }) => isMixed,
   );
   const certificates = hasCertificates ? ["which certificate a loyal node has sent"] : [];
+  const { nodes } = steering.model.shared.instance;
+  const traitors = Array.from(steering.traitors, (index) => nodes[index]!.id);
+  const lies = traitors.length === 0 ? [] : [`${listed(traitors)} may lie`];
   return (
-    `lemmas could neither rule out nor find a run in which ${texts.join("; ") || "no rule needs to fire"}. ` +
+    `lemmas could neither rule out nor find a run in which ${[...lies, ...texts].join("; ") || "no rule needs to fire"}. ` +
     `They forget ${listed([...votes, ...certificates, "that a message is consumed"])}. ` +
-    "Sample it with simulate, or search it with smaller parameters"
+    "Where a rule counts votes, let it select those that it needs, as with atLeast(quorum, votes, { view, value }). Otherwise sample the scenario with simulate, or lower its parameters"
   );
 };
 

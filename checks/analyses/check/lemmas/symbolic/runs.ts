@@ -30,11 +30,13 @@ export class BulkRuns {
   readonly dice = new Dice(1, 0);
   readonly #session: LemmaSession;
   readonly #search: BulkSearch;
+  readonly #isRandom: boolean;
   #work = 0;
 
   constructor(session: LemmaSession) {
     const { task, findings } = session;
     this.#session = session;
+    this.#isRandom = task.options.tuning?.randomRuns !== false;
     // A run ends at its first violation, so it watches only what lemmas are to decide.
     const watched = session.open.map((property) => ({ ...property, decides: true }));
     this.stage = new BulkStage(task.instance, watched);
@@ -62,7 +64,12 @@ export class BulkRuns {
 
   /** Takes random runs until a condition holds, or none is left. */
   *sample(isDone: () => boolean): Generator<void, void> {
-    while (this.#search.counts.schedules < MAX_RUNS && !isDone() && !this.#session.isOver) {
+    while (
+      this.#isRandom &&
+      this.#search.counts.schedules < MAX_RUNS &&
+      !isDone() &&
+      !this.#session.isOver
+    ) {
       this.#play();
       yield;
     }
@@ -74,7 +81,7 @@ export class BulkRuns {
     for (;;) {
       const step = steps.next();
       if (step.done === true) return step.value;
-      if (this.#work < SHARE_OF_RUNS * findings.work && !this.#session.isOver) {
+      if (this.#isRandom && this.#work < SHARE_OF_RUNS * findings.work && !this.#session.isOver) {
         this.#play();
         this.#work += 1 + this.#search.latestRun!.path.actions.length / STEPS_PER_WORK;
       }
