@@ -63,7 +63,9 @@ describe("lemmas on symbolic graphs", () => {
     const report = await checkSymbolically(hotstuff, { bug: "votes-without-lock" });
     expect(report).toMatchObject({ verdict: "violated", property: "agreement" });
     expect(report.faultyStep).toBeDefined();
-    expect(replay(hotstuff, report).outcome).toBe("violates");
+    expect(replay(hotstuff, { ...report, counterexample: report.counterexample! }).outcome).toBe(
+      "violates",
+    );
   });
 
   it("try every coalition", async () => {

@@ -76,7 +76,7 @@ export const whileIterating = <T>(run: GuardedRun, value: Guarded, iterate: () =
 };
 
 /** Calls a callback on each item, and returns the list whose entries the results belong to. */
-export const applyToItems = (
+const applyToItems = (
   calls: GuardedCalls,
   array: GuardedList,
   callback: Guarded,
@@ -99,7 +99,7 @@ export const applyToItems = (
   return { list, results };
 };
 
-export const filterItems = (
+const filterItems = (
   calls: GuardedCalls,
   array: GuardedList,
   test: Guarded,

@@ -222,10 +222,7 @@ interface FieldEncoding {
   readonly presence?: Digit;
 }
 
-export const recordEncoding = (
-  run: GuardedRun,
-  fields: readonly FieldEncoding[],
-): DigitEncoding => ({
+const recordEncoding = (run: GuardedRun, fields: readonly FieldEncoding[]): DigitEncoding => ({
   value: new GuardedRecord(
     Object.fromEntries(
       fields.map(({ name, inner, presence }) => [

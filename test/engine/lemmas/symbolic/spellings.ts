@@ -412,7 +412,9 @@ const OF_STORES: Record<string, Spelling> = {
 };
 
 const OF_OBSERVATIONS: Record<string, Spelling> = {
-  "a property that sees the votes": { seen: ({ votes }) => (votes.size < 2 ? 0 : sumOf(votes)) },
+  "a property that sees the votes": {
+    seen: ({ votes }) => (votes.size < 2 ? 0 : Math.max(...valuesOf(votes)) + 1),
+  },
   "a property that sees a stored certificate": {
     shown: (kept) => ({ kept }),
     seen: ({ kept }) => kept && sumOf(kept),

@@ -49,7 +49,7 @@ export const compareWithSearch = async (model: Model, given: CheckOptions = {}) 
   };
   const lemmas = await checkSymbolically(
     model,
-    { ...options, tuning: { randomRuns: false } },
+    { ...options, tuning: { randomRuns: false } } as InternalCheckOptions,
     20_000,
   );
   const search = await check(withRulesOf(model, model), {
