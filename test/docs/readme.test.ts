@@ -18,12 +18,12 @@ describe("the README, with the pages that it links to,", () => {
   });
 
   it("quotes only code and output of pages that are executed", () => {
-    const sources = ["start/example", "code/testing-consensus", "learn/generals"];
+    const sources = ["start/example", "code/testing-consensus", "learn/generals", "scale/lemmas"];
     const executed = new Set(sources.flatMap((name) => pageAt(`docs/${name}.md`).split("\n")));
     const quoted = blocksOf(readme).filter(({ language }) => language !== "sh");
     const lines = quoted.flatMap(({ text }) => text.split("\n"));
 
-    expect(quoted).toHaveLength(4);
+    expect(quoted).toHaveLength(5);
     expect(lines.filter((line) => !executed.has(line))).toEqual([]);
   });
 
