@@ -10,8 +10,8 @@
  *       check the proof that refutes the other goals                  engine/lemmas/checker
  *     list what a pass has not exercised
  *
- * It has two kinds of graphs. *Symbolic* ones forget the votes that a Byzantine protocol stores
- * (`symbolic/check.ts`). If they leave something open, *listed* ones have every state (`listed-check.ts`).
+ * It has two kinds of graphs. *Listed* ones have every state of a node (`listed-check.ts`). *Symbolic* ones
+ * forget the votes that a Byzantine protocol stores (`symbolic/check.ts`). Each may decide what the other cannot.
  *
  * Invariant: a property holds only if the checker has accepted a proof for every coalition, which
  * also shows that no rule fails. It is violated or met only by a run of the real scenario.
@@ -26,6 +26,9 @@ import { ListedLemmaCheck } from "./listed-check.ts";
 import { LemmaSession } from "./session.ts";
 import { SymbolicLemmaCheck } from "./symbolic/check.ts";
 
+/** Listed graphs give a pass more notes, so they get this much work first, which suffices for a small model. */
+const HEAD_START = 300;
+
 /**
  * Checks a scenario by lemmas alone. What they do not decide is reported as unknown.
  * @param request absent if the user has chosen the method.
@@ -37,45 +40,50 @@ export const decideByLemmas = async (
   const obstacle = obstacleToLemmas(task);
   if (obstacle !== null) return Object.assign(new LemmaFindings(), { obstacle }).resultOf(task);
 
-  const attempt = (run: (session: LemmaSession) => Promise<void>): Promise<LemmaFindings> => {
-    const session = new LemmaSession(task, request);
-    return session.attempt(() => run(session));
+  const byListing = async (maxWork?: number) => {
+    const session = new LemmaSession(task, request, maxWork);
+    const findings = await session.attempt(() => new ListedLemmaCheck(session).run());
+    return session.isCutShort ? null : findings;
   };
-  const isFinal = (findings: LemmaFindings): boolean =>
-    findings.stopped !== null ||
-    (findings.violation !== null && task.options.goOn !== true) ||
-    (findings.hasEndedProofs &&
-      task.properties.every((property) => !isLeftOpen(findings, property)));
-  const isLeftOpen = (
-    findings: LemmaFindings,
-    property: CheckTask["properties"][number],
-  ): boolean =>
-    (property.decides || task.options.goOn === true) &&
-    isDecidableByLemmas(property) &&
-    !findings.proved.has(property) &&
-    !findings.settled.has(property);
+  if (!suitsSymbolicGraphs(task)) return (await byListing())!.resultOf(task);
 
-  const attempts: LemmaFindings[] = [];
-  const isSymbolic = suitsSymbolicGraphs(task);
-  const mayList = !isSymbolic || !(request?.isOnlySymbolic || hasTooManyForgeries(task.instance));
-  for (const keepsOwnVotes of isSymbolic ? [false, true] : []) {
-    const findings = await attempt((session) =>
-      new SymbolicLemmaCheck(session, { keepsOwnVotes, isBrief: mayList }).run(),
-    );
-    attempts.push(findings);
-    if (isFinal(findings) || !findings.mayGainFromPrecision) break;
+  const mayList = !(request?.isOnlySymbolic || hasTooManyForgeries(task.instance));
+  const early = mayList ? await byListing(HEAD_START) : null;
+  const attempts = early === null ? [] : [early];
+  const isDone = (): boolean => attempts.some((findings) => isFinal(task, findings));
+  for (const keepsOwnVotes of [false, true]) {
+    if (isDone() || (keepsOwnVotes && !attempts.at(-1)!.mayGainFromPrecision)) break;
+    const session = new LemmaSession(task, request);
+    const check = () => new SymbolicLemmaCheck(session, { keepsOwnVotes, isBrief: mayList }).run();
+    attempts.push(await session.attempt(check));
   }
-
-  if (mayList && !attempts.some(isFinal))
-    attempts.push(await attempt((session) => new ListedLemmaCheck(session).run()));
+  if (mayList && early === null && !isDone()) attempts.push((await byListing())!);
 
   // A later attempt that has got no further must not hide what an earlier one has found, or why it failed.
   const last = attempts.at(-1)!;
-  const decided = ({ proved, settled, violation }: LemmaFindings): number =>
-    proved.size + settled.size + (violation === null ? 0 : Infinity);
-  const best = attempts.find((findings) =>
-    attempts.every((other) => decided(findings) >= decided(other)),
+  const preferred = early === null && last.stopped === null ? attempts.toReversed() : attempts;
+  const best = preferred.find((one) =>
+    attempts.every((other) => decidedBy(one) >= decidedBy(other)),
   )!;
-  const isLastAsGood = decided(last) === decided(best) && last.stopped === null;
-  return (isLastAsGood ? last : Object.assign(best, { stopped: last.stopped })).resultOf(task);
+  return Object.assign(isFinal(task, last) && last.stopped === null ? last : best, {
+    stopped: last.stopped,
+  }).resultOf(task);
+};
+
+const decidedBy = ({ proved, settled, violation }: LemmaFindings): number =>
+  violation === null ? proved.size + settled.size : Infinity;
+
+/** Whether no further attempt is needed, or allowed. */
+const isFinal = (
+  { properties, options: { goOn } }: CheckTask,
+  findings: LemmaFindings,
+): boolean => {
+  if (findings.stopped !== null || (findings.violation !== null && goOn !== true)) return true;
+  const wanted = properties.filter(
+    (property) => (property.decides || goOn) && isDecidableByLemmas(property),
+  );
+  return (
+    findings.hasEndedProofs &&
+    wanted.every((one) => findings.proved.has(one) || findings.settled.has(one))
+  );
 };

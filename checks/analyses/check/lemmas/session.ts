@@ -51,8 +51,11 @@ export class LemmaSession {
   readonly #pacer: Pacer;
   #phase = "taking random runs";
   #isPauseDue = false;
+  #workLeft: number;
 
-  constructor(task: CheckTask, request: LemmaRequest | undefined) {
+  /** @param maxWork limits this attempt alone. */
+  constructor(task: CheckTask, request: LemmaRequest | undefined, maxWork = Infinity) {
+    this.#workLeft = maxWork;
     this.task = task;
     this.replacesSearch = task.options.fastest === true || request?.replacesSearch === true;
     this.coalitions = coalitionsOf(task.instance);
@@ -107,6 +110,11 @@ export class LemmaSession {
   get open(): readonly CheckedProperty[] {
     const { properties, options } = this.task;
     return properties.filter(({ decides }) => decides || options.goOn).filter(this.findings.isOpen);
+  }
+
+  /** Whether the attempt's own limit on work has stopped it. */
+  get isCutShort(): boolean {
+    return this.#workLeft < 0;
   }
 
   get isOver(): boolean {
@@ -237,6 +245,7 @@ export class LemmaSession {
     findings.work = request === undefined ? findings.work + 1 : ++spent.work;
     if (findings.localStates > limits.maxStates || findings.work > (request?.maxWork ?? Infinity))
       findings.stopped ??= "states";
+    if (findings.stopped === null && --this.#workLeft < 0) findings.stopped = "states";
 
     // Measuring memory is slow, so the other limits are checked once in each time slice.
     if (findings.work === 1 || this.#pacer.shouldYield) {
