@@ -43,7 +43,7 @@ export const decideByLemmas = async (
   const byListing = async (maxWork?: number) => {
     const session = new LemmaSession(task, request, maxWork);
     const findings = await session.attempt(() => new ListedLemmaCheck(session).run());
-    return session.isCutShort ? null : findings;
+    return maxWork !== undefined && findings.stopped === "states" ? null : findings;
   };
   if (!suitsSymbolicGraphs(task)) return (await byListing())!.resultOf(task);
 

@@ -112,11 +112,6 @@ export class LemmaSession {
     return properties.filter(({ decides }) => decides || options.goOn).filter(this.findings.isOpen);
   }
 
-  /** Whether the attempt's own limit on work has stopped it. */
-  get isCutShort(): boolean {
-    return this.#workLeft < 0;
-  }
-
   get isOver(): boolean {
     const { obstacle, violation } = this.findings;
     return obstacle !== null || (violation !== null && this.task.options.goOn !== true);
@@ -245,7 +240,7 @@ export class LemmaSession {
     findings.work = request === undefined ? findings.work + 1 : ++spent.work;
     if (findings.localStates > limits.maxStates || findings.work > (request?.maxWork ?? Infinity))
       findings.stopped ??= "states";
-    if (findings.stopped === null && --this.#workLeft < 0) findings.stopped = "states";
+    if (--this.#workLeft < 0) findings.stopped ??= "states";
 
     // Measuring memory is slow, so the other limits are checked once in each time slice.
     if (findings.work === 1 || this.#pacer.shouldYield) {

@@ -8,7 +8,8 @@ import type { InterpretedModel } from "../../../../engine/lemmas/symbolic/symbol
 import { GUIDED_BUDGET } from "../../../simulate/plan.ts";
 import { simulationCaveatsOf } from "../../../simulate/warnings.ts";
 import type { CheckTask } from "../../task.ts";
-import { unfiredAmong } from "../../unexercised/activity.ts";
+import { emptyRolesOf, unfiredAmong } from "../../unexercised/activity.ts";
+import { sparedByFaults } from "../../unexercised/faults.ts";
 import { notesOnStepsOf } from "../../unexercised/unexercised.ts";
 import type { PassNotes } from "../pass-notes.ts";
 
@@ -34,7 +35,12 @@ export const notesOfSymbolicPass = (
     () => deadline.isPast || isAborted(signal),
   );
   const rules = new Set(nodes.flatMap(({ graph }) => graph.steps.map(({ name }) => name)));
-  const unexercised = [...unfiredAmong(instance, [...rules], fired), ...ofSample];
+  const unexercised = [
+    ...sparedByFaults(instance, null),
+    ...emptyRolesOf(instance),
+    ...unfiredAmong(instance, [...rules], fired),
+    ...ofSample,
+  ];
   return {
     warnings,
     ...(unexercised.length > 0 && { unexercised }),
