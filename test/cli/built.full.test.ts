@@ -113,12 +113,14 @@ describe("the built program", () => {
     expect(bundled).toContain("commander");
     // The pages, and libraries that other libraries have inlined, are not among those sources.
     const unnamed = ["dotenv", "fast-check", "fastest-levenshtein", "preact", "@dagrejs/graphlib"];
+    // Only the build for CommonJS has a copy of the current fast-check, which needs this.
+    const ofCommonJs = ["pure-rand"];
     const ofEditor = `
       @codemirror/commands @codemirror/language @codemirror/search @codemirror/state @codemirror/view
       @lezer/common @lezer/highlight @marijn/find-cluster-break crelt style-mod w3c-keyname
       sucrase lines-and-columns ts-interface-checker @jridgewell/gen-mapping @jridgewell/resolve-uri
       @jridgewell/sourcemap-codec @jridgewell/trace-mapping`.match(/\S+/g)!;
-    expect(new Set(names)).toEqual(new Set([...bundled, ...unnamed, ...ofEditor]));
+    expect(new Set(names)).toEqual(new Set([...bundled, ...unnamed, ...ofCommonJs, ...ofEditor]));
   });
 
   it.for([

@@ -47,14 +47,16 @@ export const decideByLemmas = async (
   };
   if (!suitsSymbolicGraphs(task)) return (await byListing())!.resultOf(task);
 
-  const mayList = !(request?.isOnlySymbolic || hasTooManyForgeries(task.instance));
+  // Unless forgeries are too many to list, another method is waiting, and a rule's call cannot pause for it.
+  const isBrief = !hasTooManyForgeries(task.instance);
+  const mayList = isBrief && request?.isOnlySymbolic !== true;
   const early = mayList ? await byListing(HEAD_START) : null;
   const attempts = early === null ? [] : [early];
   const isDone = (): boolean => attempts.some((findings) => isFinal(task, findings));
   for (const keepsOwnVotes of [false, true]) {
     if (isDone() || (keepsOwnVotes && !attempts.at(-1)!.mayGainFromPrecision)) break;
     const session = new LemmaSession(task, request);
-    const check = () => new SymbolicLemmaCheck(session, { keepsOwnVotes, isBrief: mayList }).run();
+    const check = () => new SymbolicLemmaCheck(session, { keepsOwnVotes, isBrief }).run();
     attempts.push(await session.attempt(check));
   }
   if (mayList && early === null && !isDone()) attempts.push((await byListing())!);

@@ -57,7 +57,7 @@ export interface SymbolicOptions {
   /** The observations that goals will need. */
   readonly observations: readonly Observation[];
   readonly keepsOwnVotes: boolean;
-  /** Whether to give up early, since other graphs are waiting for their turn. */
+  /** Whether to give up early, since another method is waiting. */
   readonly isBrief?: boolean;
   /** Is called often, and may throw to cancel. */
   readonly poll: () => void;
