@@ -53,7 +53,7 @@ export class LemmaSession {
   #isPauseDue = false;
   #workLeft: number;
 
-  /** @param maxWork limits this attempt alone. */
+  /** @param maxWork the units of work after which this attempt stops, besides the limits of the whole check. */
   constructor(task: CheckTask, request: LemmaRequest | undefined, maxWork = Infinity) {
     this.#workLeft = maxWork;
     this.task = task;

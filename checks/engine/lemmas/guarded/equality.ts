@@ -20,7 +20,8 @@ import {
 /** The most real values that one guarded value may be expanded into. */
 const MAX_EXPANSION = 20_000;
 
-const pairwise = (
+/** The inputs for which two values have cases that pass a comparison. */
+export const wherePairs = (
   { bdd }: GuardedRun,
   a: Guarded,
   b: Guarded,
@@ -38,7 +39,7 @@ const pairwise = (
 /** The inputs for which `equal(a, b)` is true. */
 export const whereEqual = (run: GuardedRun, a: Guarded, b: Guarded): Bdd => {
   if (a instanceof Cases || b instanceof Cases)
-    return pairwise(run, a, b, (one, other) => whereEqual(run, one, other));
+    return wherePairs(run, a, b, (one, other) => whereEqual(run, one, other));
   if (a === COPY_NUMBER || b === COPY_NUMBER)
     return giveUp("it compares a whole member of a certificate; compare its fields");
   if (a instanceof GuardedList && b instanceof GuardedList) return whereListsEqual(run, a, b);
@@ -57,6 +58,21 @@ export const whereEqual = (run: GuardedRun, a: Guarded, b: Guarded): Bdd => {
   return same;
 };
 
+/** The inputs for which two arrays pass a test at every index. Beyond its end, an array has `NOT_THERE`. */
+export const whereAllPositions = (
+  run: GuardedRun,
+  a: GuardedList,
+  b: GuardedList,
+  test: typeof whereEqual,
+): Bdd => {
+  const these = positionsOf(run, entriesInOrder(run, a));
+  const those = positionsOf(run, entriesInOrder(run, b));
+  const longer = these.length > those.length ? these : those;
+  const at = (list: readonly Guarded[], index: number) =>
+    index < list.length ? list[index] : NOT_THERE;
+  return run.bdd.all(longer.map((_, index) => test(run, at(these, index), at(those, index))));
+};
+
 const whereListsEqual = (run: GuardedRun, a: GuardedList, b: GuardedList): Bdd => {
   const { bdd } = run;
   if (a.kind === "iterator" || b.kind === "iterator") return giveUp("it compares an iterator");
@@ -64,14 +80,7 @@ const whereListsEqual = (run: GuardedRun, a: GuardedList, b: GuardedList): Bdd =
   if (a.kind !== b.kind)
     return a.kind === "array" || b.kind === "array" ? NEVER : giveUp("it compares a set to a map");
 
-  if (a.kind === "array") {
-    const these = positionsOf(run, entriesInOrder(run, a));
-    const those = positionsOf(run, entriesInOrder(run, b));
-    const longer = these.length > those.length ? these : those;
-    const at = (list: readonly Guarded[], index: number) =>
-      index < list.length ? list[index] : NOT_THERE;
-    return bdd.all(longer.map((_, index) => whereEqual(run, at(these, index), at(those, index))));
-  }
+  if (a.kind === "array") return whereAllPositions(run, a, b, whereEqual);
 
   const covers = (whole: GuardedList, part: GuardedList): Bdd =>
     bdd.all(
@@ -117,7 +126,7 @@ export const positionsOf = (
  */
 export const whereSame = (run: GuardedRun, a: Guarded, b: Guarded): Bdd => {
   let choice: Bdd | undefined;
-  return pairwise(run, a, b, (one, other) => {
+  return wherePairs(run, a, b, (one, other) => {
     const isData = one instanceof GuardedRecord || one instanceof GuardedList;
     if (isScalarValue(one) || isScalarValue(other)) return one === other ? ALWAYS : NEVER;
     if (!isData) return giveUp("it compares functions");
@@ -129,7 +138,7 @@ export const whereSame = (run: GuardedRun, a: Guarded, b: Guarded): Bdd => {
 /** The names of the fields that a record has for some input. */
 export const fieldNamesIn = ({ fields }: GuardedRecord): readonly string[] => {
   const prototype = Object.getPrototypeOf(fields) as object | null;
-  // The prototype of a context, which notes misspelt reads, passes for that of a plain record.
+  // A rule's context counts as plain: its prototype has no fields, and only records misspelt reads.
   const isPlain =
     prototype === null ||
     (prototype.constructor === Object &&

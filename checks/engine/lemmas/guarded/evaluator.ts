@@ -39,6 +39,7 @@ import {
   GuardedList,
   GuardedRecord,
   lift,
+  isNullish,
 } from "./values.ts";
 
 type Of<Type> = Extract<Expression, { type: Type }>;
@@ -46,9 +47,6 @@ type Of<Type> = Extract<Expression, { type: Type }>;
 /** Stands for a short-circuited optional chain, and becomes undefined at the end of the chain. */
 const SKIPPED = Symbol("skipped");
 const PLAIN_FUNCTIONS = new WeakSet<FunctionNode>();
-
-const isNullish = (value: Definite): value is null | undefined =>
-  value === null || value === undefined;
 
 /** For each logical operator, whether a left operand makes it evaluate the right one. */
 const GOES_ON: Readonly<Record<string, (left: Definite) => boolean>> = {

@@ -27,6 +27,7 @@ import {
   isScalarValue,
   NOT_THERE,
   type MixedCertificate,
+  isNullish,
 } from "./values.ts";
 
 export interface LanguageCalls extends GuardedCalls {
@@ -125,7 +126,7 @@ const selects = (
 
   const mayBeValue = run.where(
     vote.fieldOf("value"),
-    (value) => value === null || value === undefined || value instanceof GuardedRecord,
+    (value) => isNullish(value) || value instanceof GuardedRecord,
   );
   if (hasValue && !names.includes("value") && run.isPossible(mayBeValue))
     giveUp("it selects votes by a record that may mean their value; pass a function");
@@ -195,7 +196,7 @@ const highest: LanguageFunction = (calls, votes, report, rank) => {
   return onVotes(run, votes, "highest", ({ entries }) => {
     const reports = entries.map(([guard, { value }]): GuardedCase<Guarded> => {
       const item = apply(guard, report, () => withoutVoter(run, value));
-      const present = guardedCases(item).filter(([, one]) => one !== null && one !== undefined);
+      const present = guardedCases(item).filter(([, one]) => !isNullish(one));
       return [bdd.and(guard, bdd.any(present.map(([is]) => is))), run.merge(present)];
     });
     const ranks = reports.map(([guard, item]): GuardedEntry => [

@@ -17,6 +17,7 @@ import {
   GuardedList,
   GuardedRecord,
   NOT_THERE,
+  isNullish,
 } from "./values.ts";
 
 /** Evaluates `[...value]`, and passes the array on. Each case gets its own call. */
@@ -27,7 +28,7 @@ export const withSpread = (
 ): Guarded =>
   run.each(value, (one) => {
     if (one instanceof GuardedList) return use(spreadOf(run, one));
-    if (one === null || one === undefined) return run.fail(`iterate over ${one}`);
+    if (isNullish(one)) return run.fail(`iterate over ${one}`);
     return giveUp("it iterates over a value that is no collection");
   });
 
@@ -154,7 +155,7 @@ export const constructCollection = (
   if (callee !== Set && callee !== Map) return giveUp("it creates an object of a class");
   const kind = callee === Set ? "set" : "map";
   return run.each(source, (one) => {
-    if (one === null || one === undefined) return created(run, new GuardedList(kind, []));
+    if (isNullish(one)) return created(run, new GuardedList(kind, []));
     if (one instanceof GuardedList && one.kind === "map" && kind === "map")
       return created(run, new GuardedList(kind, one.entries, one.isOrdered));
     return withSpread(run, one, (array) =>

@@ -17,6 +17,7 @@ import {
   isScalarValue,
   NOT_THERE,
   type Rank,
+  isNullish,
 } from "./values.ts";
 
 const guardsOf = (entries: readonly GuardedEntry[]): readonly Bdd[] =>
@@ -86,7 +87,7 @@ export const asOneList = (run: GuardedRun, value: Guarded): GuardedList => {
   const cases = guardedCases(value).flatMap(([guard, one]): GuardedCase<GuardedList>[] => {
     if (!run.isPossible(guard)) return [];
     if (one instanceof GuardedList) return [[guard, one]];
-    if (one !== null && one !== undefined) giveUp("it iterates over a value that is no collection");
+    if (!isNullish(one)) giveUp("it iterates over a value that is no collection");
     run.fail("iterate over null or undefined", guard);
     return [];
   });

@@ -3,8 +3,7 @@ import { match } from "ts-pattern";
 import { isOfTsPattern } from "../../../model/functions/syntax/natives.ts";
 import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 import { ALWAYS, type Bdd, NEVER } from "./bdd.ts";
-import { fieldNamesIn, positionsOf } from "./equality.ts";
-import { entriesInOrder } from "./access.ts";
+import { fieldNamesIn, whereAllPositions, wherePairs } from "./equality.ts";
 import type { GuardedCalls } from "./methods.ts";
 import type { GuardedRun } from "./run.ts";
 import {
@@ -46,20 +45,10 @@ const whereMatches = (run: GuardedRun, value: Guarded, pattern: Guarded): Bdd =>
       one.kind !== "array"
     )
       return giveUp("it matches a pattern that is no literal, record or tuple");
-
-    const items = positionsOf(run, entriesInOrder(run, one));
-    const parts = positionsOf(run, entriesInOrder(run, wanted));
-    const longer = items.length > parts.length ? items : parts;
-    const at = (list: readonly Guarded[], index: number) =>
-      index < list.length ? list[index] : NOT_THERE;
-    return bdd.all(longer.map((_, index) => whereMatches(run, at(items, index), at(parts, index))));
+    return whereAllPositions(run, one, wanted, whereMatches);
   };
   requireLiteral(pattern);
-  return bdd.any(
-    guardedCases(value).flatMap(([g, one]) =>
-      guardedCases(pattern).map(([h, wanted]) => bdd.all([g, h, test(one, wanted)])),
-    ),
-  );
+  return wherePairs(run, value, pattern, test);
 };
 
 /** The patterns of `P` have a symbol as their key, which `fieldNamesIn` refuses. */

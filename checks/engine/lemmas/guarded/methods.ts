@@ -30,7 +30,7 @@ import {
   type Rank,
 } from "./values.ts";
 
-/** What the built-in functions need of the interpreter. */
+/** Lets a built-in function, such as `filter`, call a callback of the model through the interpreter. */
 export interface GuardedCalls {
   readonly run: GuardedRun;
   call(callee: Guarded, given: readonly Guarded[]): Guarded;

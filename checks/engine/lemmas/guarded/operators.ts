@@ -17,6 +17,7 @@ import {
   isScalarValue,
   lift,
   NOT_THERE,
+  isNullish,
 } from "./values.ts";
 
 const isPrimitive = (value: Definite): boolean => isScalarValue(value) && typeof value !== "symbol";
@@ -60,7 +61,6 @@ export const binaryOperation = (
   const compute = (one: Definite, other: Definite): Guarded => {
     if (operator === "in") return hasField(run, other, one);
     if (operator === "instanceof") return isInstance(one, other);
-    const isNullish = (value: Definite): boolean => value === null || value === undefined;
     if (operator === "==" && (isNullish(one) || isNullish(other)))
       return isNullish(one) && isNullish(other);
     if (!isPrimitive(one) || !isPrimitive(other)) return NOT_THERE;

@@ -23,7 +23,7 @@ import {
 /** A way in which the code may throw, or make the model invalid. */
 export interface GuardedFailure {
   readonly guard: Bdd;
-  /** Continues "it may". */
+  /** Ends a sentence such as "replica.Vote may forge a signature", after the word "may". */
   readonly reason: string;
   readonly sites: readonly CodeSite[];
 }

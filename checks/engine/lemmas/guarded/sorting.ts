@@ -8,7 +8,7 @@ import { type Bdd, NEVER } from "./bdd.ts";
 import type { GuardedRun } from "./run.ts";
 import { type Guarded, type GuardedEntry, GuardedList, isScalarValue } from "./values.ts";
 
-/** Verifying the order takes cubic time. */
+/** The most possible items of a sorted list. Its comparison is tested for consistency on all triples. */
 const MAX_SORTED = 40;
 
 export const sortedArray = (

@@ -21,7 +21,7 @@ import { asOneList, spreadOf } from "./lists.ts";
 import { created, type GuardedCalls, whileIterating } from "./methods.ts";
 import { fieldNameOf, newRecord, spreadInto } from "./records.ts";
 import type { GuardedScope } from "./scope.ts";
-import { arrayOf, type GuardedCase, type Guarded, type GuardedList } from "./values.ts";
+import { arrayOf, type GuardedCase, type Guarded, type GuardedList, isNullish } from "./values.ts";
 
 /** The evaluator of expressions, which calls this file too. */
 export interface GuardedExpressions extends GuardedCalls {
@@ -111,10 +111,7 @@ export class GuardedStatements {
         return;
       }
       case "ObjectPattern": {
-        run.fail(
-          "take the fields of null or undefined",
-          run.where(value, (one) => one === null || one === undefined),
-        );
+        run.fail("take the fields of null or undefined", run.where(value, isNullish));
         const taken: Guarded[] = [];
         for (const field of pattern.properties)
           if (field.type === "RestElement") {

@@ -142,6 +142,9 @@ export class GuardedList {
   }
 }
 
+export const isNullish = (value: Definite): value is null | undefined =>
+  value === null || value === undefined;
+
 export const isScalarValue = (value: Guarded): value is Scalar =>
   value === null || (typeof value !== "object" && typeof value !== "function");
 

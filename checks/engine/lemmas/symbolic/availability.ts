@@ -43,7 +43,7 @@ export interface VoteSource {
   readonly guard: Bdd;
 }
 
-/** What the gates of all nodes share. */
+/** The gates that are the same at every node, such as whether a signature exists. */
 export class SharedGates {
   readonly instance: Instance;
   readonly bdd: Diagrams;

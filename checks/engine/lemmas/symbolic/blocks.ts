@@ -69,7 +69,7 @@ export const voteShapeOf = ({ item, signed }: SignedShape & { kind: "set" }): St
   fields: [...signedFieldsOf(item), { name: "by", shape: { kind: "node" }, optional: false }],
 });
 
-/** Lays out blocks, and the values that consist of them. */
+/** Assigns variables of the decision diagrams to the values of schemas that contain signatures. */
 export class BlockEncoder implements SchemaContext {
   readonly run: GuardedRun;
   readonly ids: readonly string[];

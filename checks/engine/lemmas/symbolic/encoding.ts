@@ -26,7 +26,7 @@ import type { Digit, DigitAllocator } from "./digits.ts";
 import { forEachCase, mapEntriesOf, membersFitting, type SchemaContext } from "./fits.ts";
 
 export interface DigitEncoding {
-  /** The value that the digits spell. */
+  /** The guarded value that the digits encode. */
   readonly value: Guarded;
   /** Reports the digits of a value within the schema, for the inputs that satisfy a guard. */
   write(value: Guarded, guard: Bdd, sink: DigitSink): void;

@@ -18,7 +18,7 @@ import {
   NOT_THERE,
 } from "../guarded/values.ts";
 
-/** A run, and the ids that a value of the schema `NodeId` may have. */
+/** What is needed to test a guarded value against a schema. `ids` are the values of `NodeId`. */
 export interface SchemaContext {
   readonly run: GuardedRun;
   readonly ids: readonly string[];

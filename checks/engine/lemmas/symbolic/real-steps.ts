@@ -9,7 +9,7 @@ import { certifiesName, signsName } from "./signing.ts";
 import type { InterpretedModel } from "./symbolic-model.ts";
 import type { AbstractedState } from "./symbolic-node.ts";
 
-/** An immutable set of emitted atoms. */
+/** The atoms that a real run has emitted up to some step. It is immutable, so a run can go back. */
 export class EmittedAtoms {
   readonly #circuit: GateCircuit;
   readonly #traitors: ReadonlySet<number>;

@@ -43,7 +43,7 @@ import { GuessRevised, type Guesses, type VoteSlot } from "./state-layout.ts";
 export const signsName = (key: string): string => `signs ${key}`;
 export const certifiesName = (key: string): string => `certifies ${key}`;
 
-/** Returns whether to go on into the parts of the signed value. */
+/** Is called for a signed value, and returns whether the signed values within it are to be visited too. */
 type SignedVisitor = (
   shape: SignedShape,
   value: GuardedRecord | GuardedList,

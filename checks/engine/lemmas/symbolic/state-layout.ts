@@ -42,7 +42,7 @@ export class Guesses {
   readonly keys = new Map<string, readonly string[]>();
   /** The most votes that a collection has between two steps; null if there is no such bound. */
   readonly capacities = new Map<string, number | null>();
-  /** The observations that the interpreter cannot follow. */
+  /** The observations whose code the interpreter has given up on. They get no summary. */
   readonly unfollowed = new Set<object>();
   /** Whether the graphs keep a node's own votes, and sets of bare ids. They are then larger. */
   readonly keepsOwnVotes: boolean;

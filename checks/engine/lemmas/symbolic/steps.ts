@@ -12,7 +12,7 @@ import { type CallSetting, following, type SymbolicCall, type RuleTrigger } from
 import { Selector } from "./selector.ts";
 import { followSends, type SendSetting } from "./sends.ts";
 import { followSignatures } from "./signing.ts";
-import { type Guesses, type VoteCollection, voterOfVote } from "./state-layout.ts";
+import { type Guesses, voterOfVote } from "./state-layout.ts";
 import { asStored, evaluatorOutsideRules, followObsolete, type StateSummary } from "./summaries.ts";
 import { isSignedShape } from "../../../model/schema/shape.ts";
 
@@ -44,7 +44,7 @@ export interface StepSetting extends CallSetting, Pick<SendSetting, "audiences" 
   readonly summaries: readonly StateSummary[];
 }
 
-/** A call, and the state after it. */
+/** A rule's symbolic call, with the state after it, which has been tested against its schema. */
 export interface VerifiedCall extends SymbolicCall {
   readonly outcomes: readonly GuardedCase<GuardedRecord>[];
   readonly isTaken: Bdd;
@@ -147,10 +147,8 @@ export const symbolicStepOf = (setting: StepSetting, call: VerifiedCall): Symbol
 /** No signature shows that a node has cast such a vote, so storing it emits an atom. */
 const isOwnUnsignedVote = ({ id }: Node, { collection, places }: NewVote): boolean =>
   places.length > 0 &&
-  !isSignedVote(collection) &&
+  !isSignedShape(collection.vote) &&
   places.every(([, { slot, index }]) => voterOfVote(collection, slot.block.values[index]) === id);
-
-const isSignedVote = ({ vote }: VoteCollection): boolean => isSignedShape(vote);
 
 /** Leaving a constraint out is sound, and spares the edges of other rules a gate for its signatures. */
 const constraintsOn = ({ bdd, layout }: CallSetting, guards: readonly Bdd[]): readonly Bdd[] => {

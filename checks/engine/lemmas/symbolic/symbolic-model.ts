@@ -47,7 +47,7 @@ export interface InterpretedModel {
   readonly shared: SharedGates;
   /** In the order of the instance's nodes. */
   readonly nodes: readonly { readonly graph: SymbolicNode; readonly gates: NodeGates }[];
-  /** Whether `keepsOwnVotes` would make a difference. */
+  /** Whether a second attempt with `keepsOwnVotes` would keep any vote that these graphs forget. */
   readonly mayKeepMore: boolean;
   /** The most edges in the graphs of one coalition. */
   readonly maxEdges: number;

@@ -29,7 +29,7 @@ export interface SymbolicEdge {
   readonly target: number;
 }
 
-/** A real state, in the terms of the graph. */
+/** A node's real state, split into the state of its graph and the votes that the graph forgets. */
 export interface AbstractedState {
   readonly state: number;
   /** The forgotten votes, each as its index among the values of its slot. */
@@ -188,7 +188,7 @@ export class SymbolicNode {
     );
     const moves = keepsSummaries ? step.moves.filter(({ part }) => part < kept.length) : step.moves;
 
-    // Each split chooses among cases, and applies the chosen one before the next split.
+    // An edge has one case of each field that changes, and of each emission. `visit` tries all combinations.
     const emitted: (readonly Wire[])[] = [];
     const splits: Split[] = [];
     const addSplit = <T>(cases: readonly GuardedCase<T>[], apply: (value: T) => unknown): void =>
