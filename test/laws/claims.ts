@@ -110,6 +110,12 @@ export const UNUSED_MESSAGE_FAULT = /^the budget of (drop|duplicate)\b.* is neve
 export const addsVacuity = ({ vacuity = [] }: Claims, plain: CheckReport, reason: RegExp) =>
   missingFrom(plain.vacuity, vacuity).some((text) => reason.test(text));
 
+/**
+ * Matches the assumptions that a search in finer steps of drift leaves. Its limit on states decides
+ * which step it reaches, and whether it converges, so a smaller search may name another of them.
+ */
+const COARSE_DRIFT = /^clocks drift in steps of |, on which the budget of drift may depend/;
+
 /** Lists the assumptions of `other` that a result lacks, although it makes a claim about all runs. */
 export const lostAssumptions = (result: Claims, other: Claims): readonly string[] => {
   const claimed = result.properties.filter(isAboutAllRuns);
@@ -119,8 +125,8 @@ export const lostAssumptions = (result: Claims, other: Claims): readonly string[
   const needsFairness = claimed.some(({ kind }) => isLiveness(kind));
   // A smaller search may complete a verification that the limit on states has cut short.
   const expected = assumptionsOf(other).filter((text) => !text.includes("(partly verified, in "));
-  // It may also reach a finer step of drift.
-  const kindOf = (text: string): string => gistOf(text).replace(/(drift in steps) of .*/, "$1");
+  const kindOf = (text: string): string =>
+    COARSE_DRIFT.test(text) ? "drift is coarse" : gistOf(text);
   return missingFrom(named.map(kindOf), expected.map(kindOf))
     .filter((text) => needsFairness || !text.startsWith("fairness"))
     .map((text) => `lost assumption: ${text}`);

@@ -31,6 +31,7 @@ it.each([
   ["a lossy network whose deliveries all leave the bounds", "faults", 910_011, 7],
   ["a fault that only hits obsolete messages", "faults", 910_012, 13],
   ["composition of a leadsTo whose goal is true when it is triggered", "generals", 1_913_669, 2],
+  ["an observation that only a renamed local state changes", "faults", 4711, 31],
 ])("holds for %s", async (_, family, seed, number) => {
   const law = OF_METHODS.find(({ name }) => name === `methods-${family}`)!;
   expect(await law.test(law.draw(prngOf(seed, number)))).not.toBeNull();

@@ -21,3 +21,8 @@ it("a violation that was found without a limit may need more than the next limit
   const law = OF_TIME.find(({ name }) => name === "larger-limit")!;
   expect(await law.test(law.draw(prngOf(74_886_663, 1475)))).toBeNull();
 });
+
+it("accepts a reduced search in which finer steps of drift converge sooner", async () => {
+  const law = OF_TIME.find(({ name }) => name === "timed-reduce")!;
+  expect(await law.test(law.draw(prngOf(235_066_914, 20)))).toContain("holds-within-bounds");
+});

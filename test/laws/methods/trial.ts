@@ -98,9 +98,11 @@ export class TrialRunner {
     if (trial.variants.some(omitsSteps)) return null;
 
     const omissions = trial.variants.flatMap((name) => VARIANTS[name].omission?.source ?? []);
+    const missed = trial.variants.flatMap((name) => VARIANTS[name].missedNotes ?? []);
+    const unexamined = [...(result.unexamined ?? []), ...missed];
     const excess =
       omissions.length === 0
-        ? excessClaims(result, plain)
+        ? excessClaims({ ...result, unexamined }, plain)
         : refutedClaims(result, plain, new RegExp(omissions.join("|")));
     return {
       result,

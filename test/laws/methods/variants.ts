@@ -42,6 +42,8 @@ export interface Variant {
   readonly omission?: RegExp;
   /** Matches a reason for vacuity that may be true with it, although not for the baseline. */
   readonly ownVacuity?: RegExp;
+  /** The kinds of notes that the manual says it may miss, without a word in the report. */
+  readonly missedNotes?: Claims["unexamined"];
   /** The kinds of properties that it usually decides, and that are drawn most often. Default: all. */
   readonly kinds?: readonly DrawnProperty["kind"][];
   /** Whether it has contributed to a result, and the check as a whole has not fallen back. */
@@ -70,6 +72,7 @@ const OF_LEMMAS = ["always", "sometimes", "alwaysStep", "budget"] as const;
 export const VARIANTS: Readonly<Record<VariantName, Variant>> = {
   symmetric: {
     enable: (model) => varied(model, { symmetric: true }),
+    missedNotes: ["constant", "constant-observation"],
     wasUsed: changesStates("symmetric"),
   },
   reduce: {
