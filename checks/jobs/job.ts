@@ -54,6 +54,8 @@ export type PortableJob = {
       readonly settings: Settings;
       /** What the migrators of the world's applications have done; absent if there are none. */
       readonly migrators?: MigratorRecordings;
+      /** The command of the Go program that the search has built. Absent in a queue. */
+      readonly program?: readonly string[] | undefined;
       /**
        * Consecutive parts of the simulator's search, each a set of runs. The job stops after the
        * first part that finds a violation or a problem, or reaches a limit.

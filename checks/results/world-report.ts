@@ -177,7 +177,7 @@ export interface WorldOptions extends WorldBounds {
 export interface WorldViolation {
   /** The name of the violated property. */
   readonly property: string;
-  /** In a consensus test, what has violated the property; otherwise null. */
+  /** In a consensus test, what has violated the property, or the uncaught error; otherwise null. */
   readonly reason: string | null;
   /** The replay token of the run as it was found. */
   readonly token: string;
@@ -316,6 +316,7 @@ const worldClusterFields = {
       ),
       isLeader: S.NullOr(S.Boolean),
       leader: Text,
+      voters: optional(Texts, "The voters of the node's configuration, if it reports them."),
       applied: Texts,
     }),
   ),
@@ -529,6 +530,8 @@ export const worldReportFields = {
         restores: count,
         reads: count,
         membershipChanges: count,
+        lies: optional(count, "The lies that correct nodes have received; absent if there were none."),
+        stalls: optional(count, "How often a goroutine has stalled; absent if none has."),
         outages: optional(
           S.Array(S.Struct({ fault: S.Literal(...LASTING_FAULTS), runs: count, ofLeader: count })),
           "The runs that lost a minority for good and still served, and those that lost the leader.",

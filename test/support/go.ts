@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { GO_VERSIONS } from "../../checks/sim/consensus/program/go/overlay.ts";
+import { GO_VERSIONS } from "../../checks/sim/consensus/program/go/runtime.ts";
 
 const installed = GO_VERSIONS.map((version) =>
   join(homedir(), `.cache/strategos-tests/go-${version}/go`),

@@ -52,7 +52,7 @@ const PYTHON_STARTER = "checks/templates/python/raft_node.py";
 
 /** @returns the path of the built program. */
 const buildGoStarter = async ({ root }: Build, cwd: string): Promise<string> => {
-  const templates = join(root, "checks/templates/go");
+  const templates = join(root, "checks/templates/_go");
   cpSync(join(templates, "stepped"), join(cwd, "stepped"), { recursive: true });
   cpSync(join(templates, "plain/main.go"), join(cwd, "main.go"));
   writeFileSync(join(cwd, "go.mod"), "module example.com/sim\n\ngo 1.22\n");

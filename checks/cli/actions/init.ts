@@ -39,8 +39,13 @@ const assertCompatible = (flags: Flags<"init">): void => {
   if (flags.recipe !== undefined && flags.js)
     throw new UsageError("recipes are in TypeScript, which check runs as it is; omit --js");
   if (flags.python && flags.go) throw new UsageError("--python and --go are mutually exclusive");
-  if ((flags.python || flags.go) && !flags.consensus)
-    throw new UsageError(`--${flags.go ? "go" : "python"} needs --consensus`);
+  const variant = (["go", "python", "bft"] as const).find((flag) => flags[flag]);
+  if (variant !== undefined && !flags.consensus)
+    throw new UsageError(`--${variant} needs --consensus`);
+  if (flags.bft && (flags.python || flags.library !== undefined))
+    throw new UsageError(
+      `--bft and --${flags.python ? "python" : "library"} are mutually exclusive`,
+    );
   if (flags.library !== undefined && !flags.go) throw new UsageError("--library needs --go");
 
   const [first, second] = (
@@ -59,7 +64,8 @@ const additionOf = async (name: string | undefined, flags: Flags<"init">, projec
   if (flags.recipe !== undefined) return copyOfRecipe(flags.recipe, name, project);
   if (flags.app) return appTestOf(name ?? "races", extension, project);
   if (flags.ci) return workflowOf(name ?? "strategos", project);
-  if (flags.go) return goStarterOf(flags.library, name, extension, project);
+  if (flags.go) return goStarterOf(flags.bft ? "bft" : flags.library, name, extension, project);
+  if (flags.bft) return consensusStarterOf("bft", name, extension, project);
   if (flags.consensus)
     return consensusStarterOf(flags.python ? "python" : "consensus", name, extension, project);
   const kind = flags.postgres ? "postgres" : flags.sim ? "sim" : "model";

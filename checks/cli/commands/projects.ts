@@ -32,6 +32,7 @@ const init = {
       "--consensus",
       "write a test for your Raft, Paxos or PBFT, around a stand-in to replace",
     ),
+    bft: flag("--bft", "with --consensus: test a BFT protocol against a node that lies"),
     python: flag("--python", "with --consensus: write the stand-in and its adapter in Python"),
     go: flag("--go", "with --consensus: write the stand-in and its adapter in Go"),
     library: option(
@@ -56,6 +57,7 @@ const init = {
     "init --postgres",
     "init --consensus",
     "init --consensus --go",
+    "init --consensus --bft",
     "init --app",
     "init --adapter models/lock.ts",
     "init --ci",

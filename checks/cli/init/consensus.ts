@@ -8,7 +8,7 @@ import {
 import { starterOf } from "./starters.ts";
 
 export const consensusStarterOf = (
-  kind: "consensus" | "python" | `go/${"plain" | "etcd" | "hashicorp"}`,
+  kind: "consensus" | "bft" | "python" | `go/${"plain" | "bft" | "etcd" | "hashicorp"}`,
   name: string | undefined,
   extension: ModuleExtension,
   project: Project,

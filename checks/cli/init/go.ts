@@ -12,7 +12,7 @@ import {
   type Project,
   type ProjectAddition,
 } from "./project.ts";
-import { readTemplate } from "./starters.ts";
+import { readTemplate, standInAdvice } from "./starters.ts";
 
 export type GoLibrary = "etcd" | "hashicorp" | "none";
 
@@ -63,8 +63,25 @@ const findModule = (): GoModule | null => {
   };
 };
 
+/** What to expect of `main.go`, for each folder of templates. */
+const ADVICE = {
+  plain: standInAdvice("sim/main.go"),
+  bft: standInAdvice("sim/main.go", "IBFT"),
+  etcd: standInAdvice("sim/main.go", "state machine"),
+  hashicorp:
+    "sim/main.go is a small state machine that stands in for yours. The test may find a known bug of the " +
+    "library first: a comment in that file names it, and the setting that avoids it.",
+};
+
+/** Before version 3.6, etcd's Raft has no setting that makes a removed leader step down. */
+const withoutRemovals = (text: string): string =>
+  text.replace(
+    "config.StepDownOnRemoval = true",
+    "node.Disable(stepped.RemoveMember, stepped.ChangeMembers)",
+  );
+
 export const goStarterOf = (
-  chosen: GoLibrary | undefined,
+  chosen: GoLibrary | "bft" | undefined,
   name: string | undefined,
   extension: ModuleExtension,
   project: Project,
@@ -78,26 +95,29 @@ export const goStarterOf = (
   })?.[1];
   const library = chosen ?? (hashicorp?.isDirect ? "hashicorp" : etcd ? "etcd" : "none");
   const folder = library === "none" ? "plain" : library;
+  const glue = library === "etcd" || library === "hashicorp" ? GLUE[library] : null;
 
   const lacksPreVote = /^v(?:0|1\.[0-6])\./.test(hashicorp?.version ?? "");
   const adapter = [
     ...goFilesIn("stepped"),
-    ...(library === "none" ? [] : goFilesIn(`stepped/${GLUE[library]}`)),
+    ...(glue === null ? [] : goFilesIn(`stepped/${glue}`)),
   ].filter((path) => !(lacksPreVote && path.endsWith("/prevote.go")));
   const copy = (template: string, path: string): NewFile => ({
     file: `sim/${path}`,
-    text: readTemplate(`go/${template}`)
+    text: readTemplate(`_go/${template}`)
       .replaceAll(`"${TEMPLATE_MODULE}/`, () => `"${simPath}/`)
       .replaceAll(`"${TEMPLATE_ETCD}`, `"${etcd ?? TEMPLATE_ETCD}`),
   });
 
   const starter = consensusStarterOf(`go/${folder}`, name, extension, project);
-  const needsDownload = library === "etcd" ? !etcd : library !== "none" && !hashicorp;
+  const needsDownload = library === "etcd" ? !etcd : library === "hashicorp" && !hashicorp;
+  const main = copy(`${folder}/main.go`, "main.go");
+  const isOldEtcd = etcd !== undefined && etcd !== TEMPLATE_ETCD;
   return {
     ...starter,
     files: [
       ...starter.files,
-      copy(`${folder}/main.go`, "main.go"),
+      isOldEtcd ? { ...main, text: withoutRemovals(main.text) } : main,
       ...(module ? [] : [{ file: "sim/go.mod", text: `module ${TEMPLATE_MODULE}\n\ngo 1.22\n` }]),
       ...adapter.map((path) => copy(path, path)),
     ],
@@ -107,15 +127,14 @@ export const goStarterOf = (
       ...starter.next,
     ],
     advice: [
-      `Both pass: sim/main.go has ${library === "none" ? "a small Raft" : "a small state machine"} that stands in for yours. ` +
-        "A comment in it says how to cause a violation.",
+      ADVICE[folder],
       "Then replace it with your own code. The folder sim/stepped needs no change. " +
-        "The guide is node_modules/strategos/docs/code/testing-go.md.",
+        `The guide is node_modules/strategos/docs/code/testing-${folder === "bft" ? "bft" : "go"}.md.`,
     ],
   };
 };
 
 const goFilesIn = (folder: string): readonly string[] =>
-  readdirSync(join(packageRoot, "checks/templates/go", folder))
+  readdirSync(join(packageRoot, "checks/templates/_go", folder))
     .filter((name) => name.endsWith(".go"))
     .map((name) => `${folder}/${name}`);

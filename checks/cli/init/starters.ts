@@ -46,8 +46,9 @@ const MODEL_STARTER: Starter = {
 const TYPE_SYNTAX = [
   /^import type .*\n/gm,
   /^export interface [^]*?^\}\n\n/gm,
-  /: (?:Database|Message|Options|State|number|string(?: \| null)?|Promise<boolean>)/g,
+  /: (?:Database|(?:readonly )?Message(?:\[\])?|Options|State|boolean|number|string(?: \| null)?|Promise<boolean>)/g,
   /<typeof import\(.*?\)>/g,
+  /(?<=new (?:Map|Set))<.*?>/g,
 ];
 
 const withoutTypes = (text: string): string =>
@@ -74,8 +75,12 @@ const POSTGRES_STARTER: Starter = {
   ],
 };
 
-const standInAdvice = (standIn: string): string =>
-  `Both pass: ${standIn} is a small Raft that stands in for yours. A comment in it says how to cause a violation.`;
+export const standInAdvice = (standIn: string, kind = "Raft"): string =>
+  `Both pass: ${standIn} is a small ${kind} that stands in for yours. A comment in it says how to cause a violation.`;
+
+const connectingAdvice = (world: string, guide: string): string =>
+  `Then connect your implementation by the three numbered steps in ${world}, and delete the stand-in. ` +
+  `The guide is node_modules/strategos/docs/code/${guide}.`;
 
 const CONSENSUS_STARTER: Starter = {
   name: "raft",
@@ -85,8 +90,17 @@ const CONSENSUS_STARTER: Starter = {
   toJavaScript: withoutTypes,
   advice: ([world, standIn]) => [
     standInAdvice(standIn!),
-    `Then connect your implementation by the three numbered steps in ${world}, and delete the stand-in. ` +
-      "The guide is node_modules/strategos/docs/code/testing-consensus.md.",
+    connectingAdvice(world!, "testing-consensus.md"),
+  ],
+};
+
+const BFT_STARTER: Starter = {
+  ...CONSENSUS_STARTER,
+  name: "bft",
+  files: ["sim/bft.world", "sim/bft", "test/bft.test"],
+  advice: ([world, standIn]) => [
+    standInAdvice(standIn!, "IBFT"),
+    connectingAdvice(world!, "testing-bft.md"),
   ],
 };
 
@@ -101,9 +115,10 @@ const PYTHON_STARTER: Starter = {
 };
 
 /** `go.ts` adds the Go files. */
-const goStarter = (folder: string): Starter => ({
+const goStarter = (folder: string, name = "raft"): Starter => ({
   ...CONSENSUS_STARTER,
-  files: [`go/${folder}/raft.world`, "test/raft.test"],
+  name,
+  files: [`_go/${folder}/${name}.world`, `test/${name}.test`],
   advice: () => [],
 });
 
@@ -112,7 +127,9 @@ const STARTERS = {
   sim: WORLD_STARTER,
   postgres: POSTGRES_STARTER,
   consensus: CONSENSUS_STARTER,
+  bft: BFT_STARTER,
   python: PYTHON_STARTER,
+  "go/bft": goStarter("bft", "bft"),
   "go/plain": goStarter("plain"),
   "go/etcd": goStarter("etcd"),
   "go/hashicorp": goStarter("hashicorp"),
@@ -157,7 +174,7 @@ const instantiateTemplates = (
   extension: ModuleExtension,
 ): readonly NewFile[] =>
   starter.files.map((path) => {
-    const target = path.replace(/^(?:python|go\/\w+)/, "sim").replace(starter.name, name);
+    const target = path.replace(/^(?:python|_go\/\w+)/, "sim").replace(starter.name, name);
     if (path.endsWith(".py")) return { file: target, text: readTemplate(path) };
 
     const imports = new RegExp(`/${starter.name}((?:\\.world)?)\\.js"`, "g");

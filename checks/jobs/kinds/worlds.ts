@@ -7,6 +7,7 @@ import { type LoadedWorld, loadWorld } from "../../io/loaders/load-world.ts";
 import { stampSources } from "../../io/modules/watch-files.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { migratorRecordingsOf } from "../../sim/app/migrations.ts";
+import { builtPrograms } from "../../sim/consensus/program/executable.ts";
 import { SteppedProgram } from "../../sim/consensus/program/stepped-program.ts";
 import { emptyCounts, type RunCounts } from "../../sim/search/counts.ts";
 import { type AfterRun, WorldSearcher } from "../../sim/search/searcher.ts";
@@ -19,7 +20,8 @@ import { loadQuietly } from "../worker-process.ts";
 
 export const worlds: JobKind<JobOf<"world">, readonly RunCounts[]> = {
   isRepeatable: true,
-  load: async ({ model, exported, settings, digest, stamps, migrators }) => {
+  load: async ({ model, exported, settings, digest, stamps, migrators, program }) => {
+    if (program !== undefined) builtPrograms.set(settings, program);
     Object.assign(migratorRecordingsOf(settings), migrators);
     const { world } = await loadQuietly(() => loadWorld(model, exported));
     // `inSession` keeps the simulator installed only while its callback runs. All later jobs of
@@ -99,7 +101,8 @@ export const simulateWorldOn = (
 
     const migrators = migratorRecordingsOf(settings);
     const migrated = Object.keys(migrators).length > 0 && { migrators };
-    const common = { model, digest, exported, settings, ...migrated, ...local };
+    const built = local && { program: builtPrograms.get(settings) };
+    const common = { model, digest, exported, settings, ...migrated, ...local, ...built };
     const groups = executorFor(executorOptions)<readonly RunCounts[]>({
       kind: worlds,
       subject: model,

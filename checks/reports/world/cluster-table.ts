@@ -56,6 +56,13 @@ const stateText = ({ isUp, isLeader, leader }: ClusterNode): string => {
   return isLeader === null ? "up" : "not leader";
 };
 
+/** Abbreviates `n1, n2, n4` as `n1,2,4`, so that the lists of many nodes fit side by side. */
+const votersText = (voters: readonly string[] | undefined): string =>
+  voters
+    ?.toSorted()
+    .join()
+    .replaceAll(/,n(?=\d)/g, ",") || "-";
+
 export const clusterTableOf = (cluster: WorldCluster): ClusterTable => {
   const { nodes, log } = cluster;
   const divergence = logDivergenceOf(cluster)?.at;
@@ -72,6 +79,8 @@ export const clusterTableOf = (cluster: WorldCluster): ClusterTable => {
   if (nodes.some(({ isByzantine }) => isByzantine))
     rows.push(row("Byzantine", ({ isByzantine }) => (isByzantine ? "yes" : "no")));
   if (nodes.some(({ term }) => term !== null)) rows.push(row("term", ({ term }) => term ?? "-"));
+  if (nodes.some(({ voters }) => voters !== undefined))
+    rows.push(row("voters", ({ voters }) => votersText(voters)));
   if (log.length > 0)
     rows.push(row("applied", ({ applied }) => grouped(applied.length), grouped(log.length)));
 

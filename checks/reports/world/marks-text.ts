@@ -9,6 +9,7 @@ export const markCountsText = ({ coverage: { marks = [], consensus } }: WorldRep
     return marks.map(({ kind, times }) => `${kind} ${counted(times, "time")}`).join(", ");
 
   const { elections, commits, restarts, snapshots, restores, reads, membershipChanges } = consensus;
+  const { lies, stalls } = consensus;
   return nonEmptyTexts([
     counted(elections, "election"),
     counted(commits, "commit"),
@@ -17,6 +18,8 @@ export const markCountsText = ({ coverage: { marks = [], consensus } }: WorldRep
     snapshots > 0 && counted(restores, "restore"),
     reads > 0 && counted(reads, "read"),
     membershipChanges > 0 && counted(membershipChanges, "membership change"),
+    lies !== undefined && counted(lies, "lie"),
+    stalls !== undefined && counted(stalls, "stalled goroutine"),
   ]).join(", ");
 };
 

@@ -52,13 +52,17 @@ const activityText = (runs: number, shrinking: WorldViolation | null): string =>
   return `shrinking, ${counted(deviations, "deviation")} left after ${counted(attempts, "attempt")}`;
 };
 
+/** A token with hundreds of lies would fill the screen. Ctrl-C still prints the shortest so far. */
+const MAX_TOKEN = 4_000;
+
 /** @param replay the command or the call that replays the violation's token. */
 export const foundViolationText = (
-  { property, reason }: WorldViolation,
+  { property, reason, token }: WorldViolation,
   replay: string,
 ): string => {
   const failure =
     property === NO_UNCAUGHT_ERROR ? "an uncaught error" : `a violation of "${property}"`;
   const found = nonEmptyTexts([`found ${failure}`, reason]).join(": ");
-  return `${found}. Shrinking it now; to replay it as it is: ${replay}`;
+  const how = token.length > MAX_TOKEN ? "" : `; to replay it as it is: ${replay}`;
+  return `${found}. Shrinking it now${how}`;
 };

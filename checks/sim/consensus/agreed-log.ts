@@ -44,7 +44,7 @@ export class AgreedLog {
   /** Only a command that is proposed from this position on counts for `recoveryIndex`. */
   #recoveryStart = 0;
 
-  /** @param clientsRepeat whether clients may propose a command more than once. */
+  /** @param clientsRepeat whether clients or liars may propose a command more than once. */
   constructor(violations: Violations, clientsRepeat: boolean) {
     this.#clientsRepeat = clientsRepeat;
     this.#violations = violations;

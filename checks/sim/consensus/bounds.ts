@@ -9,10 +9,10 @@ const LINK_FAULTS: Readonly<Record<ContractSettings["links"], WorldFaults>> = {
   tcp: { disconnect: 12 },
 };
 
-const crashesOf = ({ storage, nodes, twins }: ContractSettings): WorldFaults => {
+const crashesOf = ({ storage, nodes, byzantine }: ContractSettings): WorldFaults => {
   if (storage !== "none") return { crash: 20 };
   // A node that stays down counts against the same bound as a Byzantine node.
-  return { crash: twins === 0 && nodes >= 3 ? 1 : 0, restart: 0 };
+  return { crash: byzantine === 0 && nodes >= 3 ? 1 : 0, restart: 0 };
 };
 
 export const defaultBoundsOf = (settings: ContractSettings): WorldBounds => {

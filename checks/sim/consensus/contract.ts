@@ -2,9 +2,10 @@
  * One run of a consensus test. It starts the user's implementation on a host for each node, and
  * connects it to the transport, the clients and the checks of the other files in this folder.
  *
- * A Byzantine node is a pair of *twins*: two hosts that run the unchanged code under one identity,
+ * A Byzantine node is usually a pair of *twins*: two hosts that run the unchanged code under one identity,
  * each with its own storage. In different partitions they equivocate, and seem to forget their votes
- * (Bano et al., "Twins: BFT Systems Made Robust", OPODIS 2021).
+ * (Bano et al., "Twins: BFT Systems Made Robust", OPODIS 2021). A *liar* also sends what
+ * correct code cannot (`lies/liars.ts`).
  */
 import { range } from "../../base/collections.ts";
 import { QUICK_RESTART } from "../../results/constants.ts";
@@ -13,6 +14,7 @@ import { currentIncarnation, within } from "../kernel/context.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { Run } from "../kernel/interfaces.ts";
 import { kill, raise } from "../kernel/lifecycle.ts";
+import { tally } from "../kernel/marks.ts";
 import type {
   AgreedEntry,
   ConsensusState,
@@ -31,6 +33,8 @@ import {
 } from "./coverage.ts";
 import { Exchanges } from "./exchanges.ts";
 import { Leaders } from "./leaders.ts";
+import { Liars, liarsIn } from "./lies/liars.ts";
+import { IDEAL_SIGNATURE, idealSignatures } from "./lies/signatures.ts";
 import { MemberChanges } from "./membership.ts";
 import type { ConsensusNode } from "./options.ts";
 import { programStarter } from "./program/replica.ts";
@@ -61,6 +65,8 @@ interface ContractContext {
   readonly file: string;
   /** The kinds of marks in the fault-free run of the search; none during that run. */
   readonly usualMarks: readonly string[];
+  /** Whether a step gets all of `stepTimeout`, which the timeout of the whole search may shorten. */
+  readonly hasFullStepLimit: boolean;
 }
 
 export class ContractRun implements ConsensusState {
@@ -76,6 +82,7 @@ export class ContractRun implements ConsensusState {
   readonly #leaders: Leaders;
   readonly #members: MemberChanges;
   readonly #exchanges: Exchanges;
+  readonly #liars: Liars;
   readonly #transport: NodeTransport;
   readonly #clients: LogClients;
   readonly #recovery: ClusterRecovery;
@@ -83,7 +90,7 @@ export class ContractRun implements ConsensusState {
   readonly #running = new Set<RunningNode>();
 
   constructor(stage: Stage, w: WorldBuilder, settings: ContractSettings, context: ContractContext) {
-    const { file, usualMarks } = context;
+    const { file, usualMarks, hasFullStepLimit } = context;
     const ids = range(settings.nodes + settings.spares).map((at) => `n${at + 1}`);
     this.#stage = stage;
     this.#run = stage.observer.run;
@@ -92,14 +99,20 @@ export class ContractRun implements ConsensusState {
     this.#violations = new Violations(stage.properties);
     this.#log = new AgreedLog(
       this.#violations,
-      this.#settings.retries || this.#settings.clients === "all",
+      // A liar may propose an old command again.
+      settings.retries || settings.clients === "all" || settings.liars > 0,
     );
     this.#reads = new LogReads(this.#log, this.#violations);
     this.#leaders = new Leaders(this.#violations);
     const mayShrinkToOne = settings.nodes < 3 && this.#run.compatibility.hasFullContract;
     this.#members = new MemberChanges(ids, settings, mayShrinkToOne ? 1 : 2);
     this.#exchanges = new Exchanges(this.#run, settings);
-    this.#transport = new NodeTransport(this.nodes, settings, this.#exchanges);
+    this.#liars = new Liars(this.#run, settings);
+    this.#transport = new NodeTransport(this.nodes, settings, this.#exchanges, this.#liars);
+    // Before its first message, a node can only be stuck by a mistake in the test.
+    if (settings.liars > 0 && hasFullStepLimit)
+      this.#run.blamesEndlessStep = (host) =>
+        this.nodes.some(({ name, heardAt }) => name === host && heardAt.size > 0);
 
     const ledgers = { log: this.#log, reads: this.#reads, members: this.#members };
     this.#recovery = new ClusterRecovery(this.#run, settings, {
@@ -111,7 +124,7 @@ export class ContractRun implements ConsensusState {
     });
     this.#clients = new LogClients(this.#run, settings, { ...ledgers, recovery: this.#recovery });
 
-    for (const [at, id] of ids.entries()) this.#addNode(w, id, id, at < settings.twins);
+    for (const [at, id] of ids.entries()) this.#addNode(w, id, id, at < settings.byzantine);
     for (const id of ids.slice(0, settings.twins)) this.#addNode(w, `${id}-twin`, id, true);
 
     const invariants = this.#hasLog ? [ONLY_PROPOSED, AGREEMENT, DURABILITY] : [];
@@ -171,7 +184,7 @@ export class ContractRun implements ConsensusState {
       }
     }
     if (this.#settings.exclusiveLeader) this.#leaders.checkExclusion(this.nodes);
-    if (this.#run.uncaught !== null) this.#excuseTwin(this.#run.uncaught.host);
+    if (this.#run.uncaught !== null) this.#excuseByzantine(this.#run.uncaught.host);
 
     this.#clients.readAtRivals();
     this.#recovery.advance();
@@ -190,17 +203,18 @@ export class ContractRun implements ConsensusState {
   }
 
   /**
-   * An uncaught error only stops a twin. Correct code may assert that nobody else acts under its
-   * identity, and a twin breaks that assertion by design.
+   * An uncaught error only stops a Byzantine node. Correct code may assert that nobody else acts under
+   * its identity, or that others quote it faithfully, and twins and liars break that by design.
    */
-  #excuseTwin(host: string): void {
-    const twin = this.nodes.find(({ name, isByzantine }) => isByzantine && name === host);
-    // Before its first message, a twin has seen nothing that a correct node would not see.
-    if (twin === undefined || twin.heardAt.size === 0) return;
+  #excuseByzantine(host: string): void {
+    const node = this.nodes.find(({ name, isByzantine }) => isByzantine && name === host);
+    // Before its first message, it has seen nothing that a correct node would not see.
+    if (node === undefined || node.heardAt.size === 0) return;
 
+    const isLiar = liarsIn(this.#settings).includes(node.id);
     this.#run.uncaught = null;
-    this.#run.assume({ kind: "failed-twin" }, "pass");
-    kill(twin.machine, "exit", "ends with an uncaught error");
+    this.#run.assume({ kind: isLiar ? "failed-liar" : "failed-twin" }, "pass");
+    kill(node.machine, "exit", "ends with an uncaught error");
   }
 
   finish(isBaseline: boolean): void {
@@ -211,6 +225,7 @@ export class ContractRun implements ConsensusState {
     if (this.isIdle) properties.violated = null;
     else if (this.#checksProgress && properties.violated === null) this.#recovery.recordSuccess();
 
+    this.#liars.finish();
     assumeSettings(this.#run, this.#settings, this.nodes);
     if (
       !this.#violations.isChecked(LINEARIZABLE_READS) ||
@@ -264,7 +279,7 @@ export class ContractRun implements ConsensusState {
       refusal: null,
       termChangedAt: -Infinity,
       heardAt: new Map(),
-      hasApplied: false,
+      mostApplied: 0,
       hasSent: false,
     };
     this.nodes.push(node);
@@ -296,6 +311,11 @@ export class ContractRun implements ConsensusState {
       asyncStorage: store.slow(slowCalls),
       slow: slowCalls.slow,
       nextCommand: () => this.#log.newCommand(areFaultsOver(this.#run)),
+      assume: (text) => {
+        if (typeof text !== "string") process.refuse("node.assume: expected a text");
+        this.#run.assume({ kind: "external", text }, "pass");
+      },
+      ...idealSignatures(id, liarsIn(this.#settings), () => tally(this.#run, IDEAL_SIGNATURE)),
       ...this.#transport.endpoint(process, id),
       ...stateMachineOf(node, process, this.#log, proposed),
     };

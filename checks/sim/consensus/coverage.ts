@@ -7,22 +7,26 @@ import type { Run } from "../kernel/interfaces.ts";
 import { MEMBERSHIP_REQUEST } from "../kernel/marks.ts";
 import type { ObservedNode, SearchCoverage } from "../world/consensus-state.ts";
 import type { Properties } from "../world/properties.ts";
+import { RECEIVED_LIE, VISIBLE_INTEGER } from "./lies/liars.ts";
+import { IDEAL_SIGNATURE } from "./lies/signatures.ts";
 import { outageTalliesOf } from "./outage.ts";
+import { GOROUTINE_STALL } from "./program/stalls.ts";
 import { CHANGE_IN_OUTAGE, confirmedTally } from "./served.ts";
 import type { ContractSettings } from "./settings.ts";
+import { SENT_SNAPSHOT } from "./state-machine.ts";
 import { ELECTION_SAFETY, EXCLUSIVE_LEADER } from "./violations.ts";
 
 export const NO_LEADER = "no `status` ever reported its node as the leader";
 
 export const activeNodesOf = (nodes: readonly ObservedNode[]): string[] => {
-  const applying = nodes.filter(({ isByzantine, hasApplied }) => !isByzantine && hasApplied);
+  const applying = nodes.filter(({ isByzantine, mostApplied }) => !isByzantine && mostApplied > 0);
   const sending = nodes.filter(({ isByzantine, hasSent }) => isByzantine && hasSent);
   return [...(applying.length > 1 ? applying : []), ...sending].map(({ name }) => name);
 };
 
 /** Lists why a search has tested too little, apart from a log without any commit. */
 export const contractVacuity = (
-  { contract }: ContractSettings,
+  { contract, liars, twins }: ContractSettings,
   nodes: readonly ObservedNode[],
   { declared, selected }: Properties,
   { marks, activeNodes }: SearchCoverage,
@@ -42,18 +46,25 @@ export const contractVacuity = (
     );
   for (const { name, isByzantine } of nodes)
     if (isByzantine && !activeNodes.has(name))
-      reasons.push(`the twin ${name} never sent a message through node.send or node.call`);
+      reasons.push(
+        `the ${twins > 0 ? "twin" : "liar"} ${name} never sent a message through node.send or node.call`,
+      );
+  if (liars > 0 && reasons.length === 0 && !marks.has(RECEIVED_LIE))
+    reasons.push(
+      "no lie reached a correct node: send each message as an object or as JSON, and not as bytes, and make more than a few runs",
+    );
   return reasons;
 };
 
 /** Records the assumptions that follow from the options, at the end of a run. */
 export const assumeSettings = (
   run: Run,
-  { twins, links, storage, progress, start, go, goroutines }: ContractSettings,
+  { twins, liars, links, storage, progress, start, go, goroutines }: ContractSettings,
   nodes: readonly ObservedNode[],
 ): void => {
   const { budgets } = faultsOf(run);
-  if (twins > 0) run.assume({ kind: "twins" }, "pass");
+  if (liars > 0) run.assume({ kind: "liars" }, "pass");
+  else if (twins > 0) run.assume({ kind: "twins" }, "pass");
   if (go !== undefined)
     run.assume({ kind: goroutines ? "uninterrupted-goroutines" : "real-go-clock" }, "pass");
   if (goroutines)
@@ -118,6 +129,11 @@ export const untestedAssumptions = (
 ): WorldAssumption[] => [
   ...(settings.progress === "none" ? [] : untestedOutages(marks)),
   ...(settings.contract === "log" ? untestedFeatures(marks) : []),
+  ...(settings.liars > 0 ? untestedLies(marks) : []),
+  ...(settings.goroutines && !marks.has(GOROUTINE_STALL) ? [{ kind: "no-stalls" } as const] : []),
+  ...(marks.has("restore") && !marks.has(SENT_SNAPSHOT)
+    ? [{ kind: "no-sent-snapshot" } as const]
+    : []),
   ...unreadResults(marks),
   ...(marks.has("transfer") ? [{ kind: "unchecked-transfers" } as const] : []),
   ...(marks.has(MEMBERSHIP_REQUEST) ? untestedChanges(settings, marks, minVoters) : []),
@@ -132,6 +148,11 @@ const unreadResults = (marks: Marks): WorldAssumption[] =>
     .filter((operation) => marks.has(unreadTally(operation)))
     .filter((name) => !marks.has(name === "propose" ? "acknowledgement" : confirmedTally(name)))
     .map((operation) => ({ kind: "unread-results", operation }));
+
+const untestedLies = (marks: Marks): WorldAssumption[] => [
+  ...(marks.has(VISIBLE_INTEGER) ? [] : [{ kind: "opaque-messages" } as const]),
+  ...(marks.has(IDEAL_SIGNATURE) ? [] : [{ kind: "real-signatures" } as const]),
+];
 
 const untestedOutages = (marks: Marks): WorldAssumption[] => {
   const unseen = LASTING_FAULTS.filter((fault) => !marks.has(outageTalliesOf(fault).all));
@@ -154,11 +175,13 @@ const untestedFeatures = (marks: Marks): WorldAssumption[] => {
 };
 
 const untestedChanges = (
-  { twins }: ContractSettings,
+  { byzantine }: ContractSettings,
   marks: Marks,
   minVoters: number,
 ): WorldAssumption[] => [
   ...(marks.has(CHANGE_IN_OUTAGE) ? [] : [{ kind: "unchecked-changes" } as const]),
   { kind: "kept-storage" },
-  ...(minVoters > 1 && twins === 0 ? [{ kind: "least-voters", count: minVoters } as const] : []),
+  ...(minVoters > 1 && byzantine === 0
+    ? [{ kind: "least-voters", count: minVoters } as const]
+    : []),
 ];

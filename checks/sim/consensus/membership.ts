@@ -52,7 +52,7 @@ export class MemberChanges {
   /** @param minVoters applies if the settings have no `minVoters`. */
   constructor(ids: readonly string[], settings: ContractSettings, minVoters: number) {
     // A smaller configuration could not tolerate its Byzantine nodes.
-    this.minVoters = Math.max(settings.minVoters ?? minVoters, 3 * settings.twins + 1);
+    this.minVoters = Math.max(settings.minVoters ?? minVoters, 3 * settings.byzantine + 1);
     this.#settings = settings;
     this.ids = ids;
     this.initial = ids.slice(0, settings.nodes);
@@ -103,8 +103,8 @@ export class MemberChanges {
 
   /** How many nodes a configuration of a given size may lose. */
   toleranceOf(size: number): number {
-    const { tolerance, nodes, twins } = this.#settings;
-    if (tolerance === undefined) return Math.floor((size - 1) / (twins > 0 ? 3 : 2));
+    const { tolerance, nodes, byzantine } = this.#settings;
+    if (tolerance === undefined) return Math.floor((size - 1) / (byzantine > 0 ? 3 : 2));
     return size >= nodes ? tolerance : Math.floor((tolerance * (size - 1)) / (nodes - 1));
   }
 

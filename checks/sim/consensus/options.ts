@@ -15,27 +15,36 @@ export interface ConsensusOptions extends WorldDefaults {
    */
   readonly program?: readonly string[];
   /**
-   * The main package of a Go program that calls `stepped.Run`, such as `"."`. Each search builds it
-   * with `go build`, in the folder of the world's file.
+   * The main package of a Go program that calls `stepped.Run`, such as `"."`, or a `_test.go` file
+   * whose `TestStepped` does. Each search builds it, in the folder of the world's file.
    */
   readonly go?: string;
   /**
    * Whether the Go program is built with a deterministic runtime, which controls its goroutines,
-   * timers, `select` and the order of maps. It needs Go 1.25 or 1.26. Default: false.
+   * timers, `select` and the order of maps, and can stall a goroutine. It needs Go 1.25 or later.
+   * Default: false.
    */
   readonly goroutines?: boolean;
   /** `log` tests a replicated log, and `election` a leader election alone. Default: `log`. */
   readonly contract?: "log" | "election";
   /**
    * The number of nodes in the initial configuration. A single node needs `spares`. Default: 3, or
-   * 4 with `twins`.
+   * 4 with `twins` or `liars`.
    */
   readonly nodes?: number;
   /** How many further nodes run outside the configuration, for `addMember`. Default: 0. */
   readonly spares?: number;
   /** The fewest voters that removals leave. Default: 2, or 1 with fewer than three `nodes`. */
   readonly minVoters?: number;
-  /** How many nodes are Byzantine, from `n1` on. Each runs twice under one identity. Default: 0. */
+  /**
+   * How many nodes are Byzantine, from `n1` on, and send changed copies of their messages. The code
+   * must use `node.sign` and `node.verify` for its signatures. Default: 0.
+   */
+  readonly liars?: number;
+  /**
+   * How many nodes are Byzantine, from `n1` on, and run twice under one identity. Default: as many
+   * as `liars`.
+   */
   readonly twins?: number;
   /**
    * The implementation's election or view-change timeout, in ms. The lengths of runs, delays and
@@ -66,8 +75,8 @@ export interface ConsensusOptions extends WorldDefaults {
    */
   readonly progress?: "all" | "some" | "none";
   /**
-   * How many of the initial `nodes` may be lost for good, twins included, while the others still
-   * serve. Default: fewer than half, or with `twins` fewer than a third.
+   * How many of the initial `nodes` may be lost for good, Byzantine ones included, while the others
+   * still serve. Default: fewer than half, or with Byzantine nodes fewer than a third.
    */
   readonly tolerance?: number;
   /**
@@ -134,6 +143,22 @@ export interface ConsensusNode {
   readonly restore: (snapshot: readonly string[]) => void;
   /** Returns a new command, for an implementation that asks for work and has no `propose`. */
   readonly nextCommand: () => string;
+  /** Returns this node's ideal signature of some content: its `id`, a colon, and 16 hex digits. */
+  readonly sign: (content: string | Uint8Array) => string;
+  /**
+   * Whether the node `signer` has signed the content. The signature may be given as a text or as its
+   * bytes. A liar's signatures are valid for any content, since it could sign anything.
+   */
+  readonly verify: (
+    signer: string,
+    content: string | Uint8Array,
+    signature: string | Uint8Array,
+  ) => boolean;
+  /**
+   * Declares something that your glue keeps from happening, as in `"no snapshot arrives during a
+   * write"`. A pass prints the text among its assumptions.
+   */
+  readonly assume: (text: string) => void;
 }
 
 /**

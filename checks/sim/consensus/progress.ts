@@ -246,7 +246,7 @@ export class ClusterRecovery {
     const lost = new Set(
       [...crashed, ...nodes.filter((node) => node.isByzantine)].map(({ id }) => id),
     );
-    const isSimple = this.#settings.twins === 0 && !members.hasChanged;
+    const isSimple = this.#settings.byzantine === 0 && !members.hasChanged;
     const isChecked = isSimple || this.#run.compatibility.hasFullContract;
     // In the worst case, no added member had joined before the crashes.
     if (isChecked && members.tolerates(lost, members.permanent)) return false;

@@ -21,7 +21,7 @@ import type { ConsensusOptions } from "./options.ts";
 const DEFAULTS = {
   contract: "log",
   spares: 0,
-  twins: 0,
+  liars: 0,
   links: "unreliable",
   storage: "log",
   progress: "all",
@@ -34,7 +34,10 @@ const DEFAULTS = {
 } as const;
 
 export type ContractSettings = ConsensusOptions &
-  Required<Pick<ConsensusOptions, keyof typeof DEFAULTS | "nodes">>;
+  Required<Pick<ConsensusOptions, keyof typeof DEFAULTS | "nodes" | "twins">> & {
+    /** How many identities are liars, twins or both. */
+    readonly byzantine: number;
+  };
 
 /** A message takes 1 ms by default, so a shorter timeout would leave no time for an election. */
 const MIN_TIMEOUT = 10;
@@ -68,6 +71,7 @@ const RULES: Readonly<Record<keyof ConsensusOptions, Rule>> = {
   nodes: whole(1),
   spares: whole(0),
   minVoters: whole(1),
+  liars: whole(0),
   twins: whole(0),
   electionTimeout: [
     `the implementation's timeout in ms, at least ${MIN_TIMEOUT}`,
@@ -94,8 +98,10 @@ const RULES: Readonly<Record<keyof ConsensusOptions, Rule>> = {
 /** @throws UsageError for an unknown option or an invalid value. */
 export const contractSettingsOf = (options: ConsensusOptions): ContractSettings => {
   const given = enforceOptionRules(options, "consensus", RULES, ["electionTimeout"]);
-  const settings = { ...DEFAULTS, nodes: given.twins ? 4 : 3, ...given };
-  const { start, program, go, nodes, spares, twins, links, tolerance = 0 } = settings;
+  const { liars = 0, twins = liars } = given;
+  const byzantine = Math.max(liars, twins);
+  const settings = { ...DEFAULTS, nodes: byzantine > 0 ? 4 : 3, ...given, twins, byzantine };
+  const { start, program, go, nodes, spares, links, tolerance = 0 } = settings;
 
   if ([start, program, go].filter((option) => option !== undefined).length !== 1)
     throw new UsageError("consensus needs exactly one of the options start, program and go");
@@ -107,10 +113,12 @@ export const contractSettingsOf = (options: ConsensusOptions): ContractSettings 
     throw optionError("nodes", "a single node needs `spares`, or no two nodes can disagree");
   if (tolerance >= nodes)
     throw optionError("tolerance", "it must be below `nodes`, or no node is left to serve");
-  if (twins > 0 && twins > nodes - 2)
-    throw optionError("twins", "at least two nodes must be correct, or none can disagree");
-  if (twins > 0 && links === "tcp")
-    throw optionError("twins", "only node.send and node.call reach a twin, and sockets do not");
+
+  const kind = liars === byzantine ? "liars" : "twins";
+  if (byzantine > 0 && byzantine > nodes - 2)
+    throw optionError(kind, "at least two nodes must be correct, or none can disagree");
+  if (byzantine > 0 && links === "tcp")
+    throw optionError(kind, "only node.send and node.call support them, and sockets do not");
   return settings;
 };
 

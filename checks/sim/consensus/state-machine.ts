@@ -1,10 +1,13 @@
 /** The state machine that a node gives to the implementation: the list of its applied commands. */
 import { describeInput } from "../../base/options.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
-import { mark } from "../kernel/marks.ts";
+import { mark, tally } from "../kernel/marks.ts";
 import type { ObservedNode } from "../world/consensus-state.ts";
 import type { AgreedLog } from "./agreed-log.ts";
 import type { ConsensusNode } from "./options.ts";
+
+/** The tally of the restored snapshots that are too long to be the node's own. */
+export const SENT_SNAPSHOT = "sent snapshot";
 
 /** @param proposed the commands that this process acknowledges by applying them. */
 export const stateMachineOf = (
@@ -17,8 +20,9 @@ export const stateMachineOf = (
     // Clients propose only texts, so any other value is a violation, whose report quotes it.
     const text = typeof command === "string" ? command : describeInput(command);
     process.run.mixData(text);
-    node.hasApplied = true;
-    log.check(node, how, text, node.applied.push(text));
+    const index = node.applied.push(text);
+    node.mostApplied = Math.max(node.mostApplied, index);
+    log.check(node, how, text, index);
   };
 
   return {
@@ -46,6 +50,7 @@ export const stateMachineOf = (
         node.applied.length > snapshot.length ? `, back from ${node.applied.length}` : "";
       if (snapshot.length > 0)
         mark(process, "restore", `restores a snapshot at index ${snapshot.length}${undone}`);
+      if (snapshot.length > node.mostApplied) tally(process.run, SENT_SNAPSHOT);
       node.applied = [];
       for (const command of snapshot) append(command, "restored");
     },

@@ -2,9 +2,11 @@
 import { unknownName } from "../../base/names.ts";
 import type { Incarnation, Machine } from "../kernel/interfaces.ts";
 import { sendMessage } from "../kernel/messages.ts";
+import { tally } from "../kernel/marks.ts";
 import type { ObservedNode } from "../world/consensus-state.ts";
 import { copyData } from "./copy.ts";
 import type { Exchanges } from "./exchanges.ts";
+import { type Liars, RECEIVED_LIE } from "./lies/liars.ts";
 import { messageLabel } from "./message-label.ts";
 import type { ConsensusNode, Replica } from "./options.ts";
 import { performRequest } from "./requests.ts";
@@ -23,8 +25,15 @@ export class NodeTransport {
   readonly #nodes: readonly ObservedNode[];
   readonly #settings: ContractSettings;
   readonly #exchanges: Exchanges;
+  readonly #liars: Liars;
 
-  constructor(nodes: readonly ObservedNode[], settings: ContractSettings, exchanges: Exchanges) {
+  constructor(
+    nodes: readonly ObservedNode[],
+    settings: ContractSettings,
+    exchanges: Exchanges,
+    liars: Liars,
+  ) {
+    this.#liars = liars;
     this.#exchanges = exchanges;
     this.#nodes = nodes;
     this.#settings = settings;
@@ -112,17 +121,31 @@ export class NodeTransport {
         'links: "tcp" is for code with its own sockets: with node.send, use "ordered"',
       );
 
-    if (to !== sender.machine) this.#nodeOn(sender.machine).hasSent = true;
+    const { run, machine } = sender;
+    const [source, target] = [this.#nodeOn(machine), this.#nodeOn(to)];
+    if (to !== machine) source.hasSent = true;
     const sent = copyData(message);
-    const hop = this.#exchanges.send(sender.machine.name, to.name, sent);
+    const hop = this.#exchanges.send(machine.name, to.name, sent);
+    this.#liars.notice(source, sent);
+    const lies = this.#liars.chooseLies(source, target, sent);
+
     const deliver = (receiver: Incarnation | null): void => {
       if (receiver === null) return;
-      this.#nodeOn(to).heardAt.set(sender.machine.name, receiver.run.now);
+      target.heardAt.set(machine.name, run.now);
       this.#exchanges.receive(hop);
+      this.#liars.notice(target, sent);
+      for (const lie of lies) {
+        tally(run, RECEIVED_LIE);
+        onArrival(receiver, copyData(lie));
+        if (!receiver.isAlive || run.uncaught !== null) return;
+      }
       // A duplicate must not show what the receiver has done to the first copy.
       onArrival(receiver, copyData(sent));
     };
-    const latency = this.#exchanges.latencyOf(hop);
-    sendMessage(sender.machine, to, { label: () => messageLabel(sent), deliver, latency }, links);
+    const label = (): string =>
+      lies.length === 0
+        ? messageLabel(sent)
+        : `a lie, ${lies.map(messageLabel).join(", another, ")}, and then the true message`;
+    sendMessage(machine, to, { label, deliver, latency: this.#exchanges.latencyOf(hop) }, links);
   }
 }

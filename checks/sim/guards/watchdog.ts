@@ -12,6 +12,7 @@ import { clearAsyncContexts } from "../../base/host/watchdog/async-contexts.ts";
 import { createWatched, SIGNALS, watch } from "../../base/host/watchdog/programs.ts";
 import { currentIncarnation, within } from "../kernel/context.ts";
 import { stepBeat } from "../kernel/driver.ts";
+import { raiseEndlessStep } from "../kernel/lifecycle.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
@@ -35,6 +36,12 @@ export const raiseStepLimit = (seconds: number): void => {
   const ms = Math.min(Math.ceil(seconds * 1000), 2 ** 31 - 1);
   Atomics.store(limit, 0, Math.max(ms, Atomics.load(limit, 0)));
   Atomics.notify(limit, 0);
+};
+
+/** Sets the time limit of a step to `seconds` for one run. Returns the function that undoes that. */
+export const lowerStepLimit = (seconds: number): (() => void) => {
+  const before = Atomics.exchange(limit, 0, Math.ceil(seconds * 1000));
+  return () => raiseStepLimit(before / 1000);
 };
 
 /** The current time limit of a step, in ms. */
@@ -122,7 +129,8 @@ const stop = (incarnation: Incarnation, stack: Error): void => {
   // A world's first machine has no `main`, and evaluates the properties. It is not one of the
   // user's hosts, so the report of a loop on that machine names no host.
   const host = machine.id === 0 && machine.main === null ? null : machine.name;
-  run.report(`${NOT_ENDED} after ${time}: ${advice}`, host, stack, true);
+  if (run.blamesEndlessStep(machine.name)) raiseEndlessStep(incarnation, stack);
+  else run.report(`${NOT_ENDED} after ${time}: ${advice}`, host, stack, true);
   incarnation.isAlive = false;
 
   // Termination skips `finally` blocks, and Node aborts if its stack of async contexts is left

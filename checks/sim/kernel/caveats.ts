@@ -20,7 +20,7 @@ type Table = Readonly<Record<string, CaveatKind<(details: never) => Wording>>>;
 
 /** Each text completes the phrase "assuming that". */
 const ASSUMPTIONS = {
-  /** Worded outside the simulator: by a user's driver, or by the check of a history or of logs. */
+  /** Worded outside the simulator: by a user's driver or glue, or by the check of a history or of logs. */
   external: bound(({ text }: Text<"text">) => text),
   "unread-host": bound(({ host }: Text<"host">) => [
     `${host} follows the model, although none of its lines was read as a step in any run`,
@@ -223,10 +223,23 @@ const ASSUMPTIONS = {
   ),
 
   // The contract of `consensus`.
-  twins: bound(
-    () =>
-      "Byzantine nodes act like twins, which equivocate and forget, but never send what correct code cannot",
-  ),
+  twins: bound(() => [
+    "Byzantine nodes act like twins, which equivocate and forget, but never send what correct code cannot",
+    "for malformed and inconsistent messages, set `liars`",
+  ]),
+  liars: bound(() => [
+    "no violation needs more than malformed or inconsistent copies of a liar's messages",
+    "random lies rarely find a fork that needs a fitted certificate, so also check a model of the design",
+  ]),
+  "failed-liar": bound(() => "a liar may stop with an uncaught error, as one did"),
+  "opaque-messages": open(() => [
+    "no lie needs to change a number, since the liars' messages show none",
+    "if they hold encoded bytes, send those as JSON",
+  ]),
+  "real-signatures": bound(() => [
+    "the code has only ideal signatures, or none",
+    "a real one rejects every lie, so use node.sign and node.verify",
+  ]),
   "failed-twin": open(() => [
     "the uncaught errors that stopped twins come from their shared identity",
     "to check that, also search without `twins`",
@@ -299,8 +312,16 @@ const ASSUMPTIONS = {
       "the program does not rely on the wall clock, since `clockJump` does not reach a stepped program",
   ),
   "uninterrupted-goroutines": bound(() => [
-    "no goroutine is interrupted between two statements, but only where it blocks",
+    "no goroutine is interrupted between two statements, except before a lock and after a select",
     "to find data races, use Go's race detector",
+  ]),
+  "no-stalls": bound(() => [
+    "no goroutine stalls at a lock or a select, which no run has tested",
+    "that needs a budget for `pause`, and the package stepped that `init` writes now",
+  ]),
+  "no-sent-snapshot": bound(() => [
+    "no node needs the snapshot of another, since no run has sent one",
+    "to test that, keep fewer entries after a compaction",
   ]),
   "blocked-goroutines": bound(
     () => "a goroutine may wait on a channel for ever, as long as the cluster makes progress",

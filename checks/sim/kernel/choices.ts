@@ -27,6 +27,8 @@ export interface Deviation {
   readonly index: number;
   /** What happens instead of the default, such as `40` for a latency or `pause 110` for a fault. */
   readonly value: string;
+  /** Describes what only the run knows, such as the values of a lie. Only a traced run sets it. */
+  text?: string;
 }
 
 /** Determines a run: the seed of the hosts' randomness, and the deviations in their order. */
@@ -111,6 +113,7 @@ export interface ChoiceStrategy {
 }
 
 export const isAimedSite = (site: string): boolean => site.startsWith("aim ");
+export const isLieSite = (site: string): boolean => site.startsWith("lie ");
 
 export const FAULT_FREE: ChoiceStrategy = () => null;
 
@@ -170,6 +173,19 @@ export class RunChoices {
   /** The number of choices that were made at a choice point. */
   countAt(name: string): number {
     return this.#points.get(name)?.count ?? 0;
+  }
+
+  /** Takes the default at the next choice of a point, so that the later ones keep their numbers. */
+  skip(point: ChoicePoint): null {
+    point.count++;
+    return null;
+  }
+
+  /** Whether a choice was made at any point whose name begins with this word. */
+  hasOffered(word: string): boolean {
+    return this.#points
+      .values()
+      .some(({ name, count }) => count > 0 && name.startsWith(`${word} `));
   }
 
   /** Makes the next choice at a choice point. Returns null for the default. */

@@ -93,7 +93,14 @@ export interface Run extends Extensible {
 
   problem: RunProblem | null;
   /** The first exception or rejection that its host did not handle. */
-  uncaught: { readonly host: string; readonly error: unknown; readonly isExit?: true } | null;
+  uncaught: {
+    readonly host: string;
+    readonly error: unknown;
+    readonly isExit?: true;
+    readonly isEndlessStep?: true;
+  } | null;
+  /** Whether an endless step of a host counts as its uncaught error. By default it is a `problem`. */
+  blamesEndlessStep: (host: string) => boolean;
   /** Probable mistakes in the user's world, by text, each with the stack of its cause if known. */
   readonly warnings: Map<string, { readonly warning: WorldWarning; readonly stack: Error | null }>;
   /**

@@ -53,6 +53,15 @@ export const raise = (incarnation: Incarnation, error: unknown, isRejection: boo
   if (incarnation.isAlive) incarnation.run.uncaught ??= { host: incarnation.machine.name, error };
 };
 
+/** Ends a process whose step has exceeded the time limit, as its uncaught error. */
+export const raiseEndlessStep = (incarnation: Incarnation, stack: Error | null): void => {
+  const { run, machine } = incarnation;
+  run.uncaught ??= { host: machine.name, error: stack, isEndlessStep: true };
+  // How far the loop has got depends on the machine, and must not make two runs seem to differ.
+  run.digest = run.steps;
+  within(null, () => incarnation.end("exit"));
+};
+
 /**
  * Ends the process of a simulated host. After a power loss the operating system is down too, and
  * cannot reset connections, so incoming messages wait until the host restarts.

@@ -57,6 +57,7 @@ export class KernelRun extends Extensible implements Run {
 
   problem: RunProblem | null = null;
   uncaught: Run["uncaught"] = null;
+  blamesEndlessStep: Run["blamesEndlessStep"] = () => false;
   cause: Run["cause"] = null;
   isAudited = false;
   clockReads = 0;

@@ -9,10 +9,12 @@ import { type WorldAssumption, worldCaveatText, type WorldWarning } from "../ker
 import type { RunSchedule } from "../kernel/choices.ts";
 import { tokenOf } from "../kernel/token.ts";
 import { faultsOf } from "../kernel/faults.ts";
-import type { RunProblem } from "../kernel/interfaces.ts";
+import type { Run, RunProblem } from "../kernel/interfaces.ts";
 import { marksOf } from "../kernel/marks.ts";
 import { assumptionsOfJudgement } from "../serial/assumptions.ts";
 import { placeOf } from "../kernel/places.ts";
+import { uncaughtReason } from "../trace/reason.ts";
+import type { Stage } from "../world/stage.ts";
 import { currentFailure } from "../world/failures.ts";
 import { addCutRuns, type CutRuns, noteIfCut } from "./cut-runs.ts";
 import type { RunResult } from "./play.ts";
@@ -24,13 +26,11 @@ import { isUnsetField, type LoggedRun, loggedRunOf } from "./unset-fields.ts";
  * simulated, or a limit such as the timeout.
  */
 export type Finding =
-  | {
+  | ({
       readonly kind: "violation";
       readonly schedule: RunSchedule;
       readonly property: string;
-      /** Only a consensus test knows its reason without a trace. */
-      readonly reason?: string;
-    }
+    } & FailureDetails)
   | {
       readonly kind: "problem";
       readonly schedule: RunSchedule;
@@ -39,8 +39,14 @@ export type Finding =
     }
   | { readonly kind: "stop"; readonly stopped: NonNullable<WorldReport["stopped"]> };
 
+export interface FailureDetails {
+  /** Only a consensus test gives its reason without a trace. */
+  readonly reason?: string;
+  readonly isEndlessStep?: true;
+}
+
 /** One of the distinct failures that a search with the option `failures` has met. */
-export interface CountedFailure {
+export interface CountedFailure extends FailureDetails {
   readonly key: string;
   readonly property: string;
   /** The earliest run among those in which the fewest other failures precede this one. */
@@ -204,10 +210,20 @@ export const addUnfinishedRun = (totals: RunCounts, result: RunResult): void => 
 const failuresIn = (result: RunResult) => {
   const { run, stage, schedule, property } = result.failedSerial ?? result;
   const last = property === null ? [] : [currentFailure(run, property)];
-  return [...stage.properties.skipped.list, ...last].map(({ deviations, ...failure }, past) => ({
-    ...failure,
-    schedule: { ...schedule, deviations: schedule.deviations.slice(0, deviations), past },
-  }));
+  return [...stage.properties.skipped.list, ...last].map(
+    ({ deviations, uncaught, ...failure }, past) => ({
+      ...failure,
+      ...detailsOf(uncaught, stage),
+      schedule: { ...schedule, deviations: schedule.deviations.slice(0, deviations), past },
+    }),
+  );
+};
+
+/** The errors of any other world than a consensus test may hold secrets, which only the report masks. */
+const detailsOf = (uncaught: Run["uncaught"], { consensus }: Stage): FailureDetails => {
+  if (uncaught === null || consensus === null) return {};
+  const { isEndlessStep } = uncaught;
+  return { reason: uncaughtReason(uncaught), ...(isEndlessStep && { isEndlessStep }) };
 };
 
 const addFailure = ({ failures }: RunCounts, failure: CountedFailure): void => {
@@ -301,7 +317,8 @@ export const findingOf = (result: RunResult): Finding | null => {
   if (run.problem !== null) return problemIn(schedule, run.problem);
   if (property !== null) {
     const reason = stage.consensus?.reason;
-    return { kind: "violation", schedule, property, ...(reason && { reason }) };
+    const details = { ...(reason && { reason }), ...detailsOf(run.uncaught, stage) };
+    return { kind: "violation", schedule, property, ...details };
   }
 
   // A run that has gone on past a failure is no pass, even if nothing else fails.

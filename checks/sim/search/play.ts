@@ -8,6 +8,7 @@ import { contractOf } from "../consensus/consensus.ts";
 import { ContractRun } from "../consensus/contract.ts";
 import { LINEARIZABLE_READS } from "../consensus/violations.ts";
 import { audit } from "../guards/audit.ts";
+import { lowerStepLimit, stepLimit } from "../guards/watchdog.ts";
 import { RunBudgets } from "../kernel/budgets.ts";
 import {
   type ChoiceStrategy,
@@ -63,6 +64,8 @@ export interface Subject {
   readonly goesPast?: FailureRule | undefined;
   /** Replaces the option `settle`, so that shrinking spends less time on each run that stalls. */
   readonly settle?: number;
+  /** Likewise replaces `stepTimeout`, for each run that ends in an endless step. */
+  readonly stepTimeout?: number;
 }
 
 /**
@@ -193,7 +196,9 @@ const playUnjudged = async (
       scheduler = new Scheduler(run, monitorOf(stage), limits);
       enter(stage.observer);
       const contract = contractOf(world);
-      const context = { file: world.file, usualMarks: menus.marks ?? [] };
+      const hasFullStepLimit = stepLimit() >= 1000 * settings.stepTimeout;
+      const context = { file: world.file, usualMarks: menus.marks ?? [], hasFullStepLimit };
+      if (subject.stepTimeout !== undefined) run.onEnd.push(lowerStepLimit(subject.stepTimeout));
       stage.setUp(contract && ((w) => new ContractRun(stage, w, contract, context)));
       if (stage.races !== null) {
         stage.races.lateWait = serialOracleOf(settings).backgroundOf(stage.races.trial)?.wait ?? 0;

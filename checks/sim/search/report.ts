@@ -6,7 +6,9 @@ import { conclusionOf } from "../../results/conclusion.ts";
 import { LASTING_FAULTS, NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import { ASSUMES } from "../../results/world-labels.ts";
 import type { WorldFailure, WorldReport } from "../../results/world-report.ts";
+import { RECEIVED_LIE } from "../consensus/lies/liars.ts";
 import { outageTalliesOf } from "../consensus/outage.ts";
+import { GOROUTINE_STALL } from "../consensus/program/stalls.ts";
 import {
   classifyWorldCaveat,
   joinAtomicStatements,
@@ -205,6 +207,8 @@ const consensusCountsOf = ({ marks, faults }: RunCounts) => ({
   restores: marks.get("restore") ?? 0,
   reads: marks.get("read") ?? 0,
   membershipChanges: marks.get("membership") ?? 0,
+  ...(marks.has(RECEIVED_LIE) && { lies: marks.get(RECEIVED_LIE)! }),
+  ...(marks.has(GOROUTINE_STALL) && { stalls: marks.get(GOROUTINE_STALL)! }),
   outages: LASTING_FAULTS.flatMap((fault) => {
     const { all, ofLeader } = outageTalliesOf(fault);
     const runs = marks.get(all);

@@ -25,11 +25,13 @@ export const isHardToFollow = ({ deviations }: RunSchedule): boolean =>
  * Some runs need dozens of deviations, since each shifts the timing of the rest. This looks for
  * another storm with the same failure, and returns the shortest schedule that it has seen.
  * @param share ends the search once this part of the work for shrinking is spent.
+ * @param shrinkUpTo shrinks each further storm.
  */
 export const findShorterStorm = async (
   attempts: ShrinkAttempts,
   schedule: RunSchedule,
   share: number,
+  shrinkUpTo: (share: number, schedule: RunSchedule) => Promise<RunSchedule>,
 ): Promise<RunSchedule> => {
   const { subject } = attempts;
   if (!isHardToFollow(schedule)) return schedule;
@@ -41,9 +43,9 @@ export const findShorterStorm = async (
   for (let index = 0; isHardToFollow(best) && !attempts.hasSpent(share); index++) {
     const plan = drawStormPlan(profile, schedule.seed, index);
     const found = await attempts.ifFailing(playStorm(subject, schedule, plan));
-    if (found === null || !isStorm(found)) continue;
+    if (found === null) continue;
 
-    const shrunk = await shrinkStorm(attempts, found, share);
+    const shrunk = await shrinkUpTo(share, found);
     if (shrunk.deviations.length < best.deviations.length) best = shrunk;
   }
   return best;

@@ -8,12 +8,14 @@
  */
 import { range } from "../../base/collections.ts";
 import { ddminAsync } from "../../base/ddmin.ts";
-import type { Deviation, RunChoices, RunSchedule } from "../kernel/choices.ts";
+import { simplerLies } from "../consensus/lies/lie.ts";
+import { type Deviation, isLieSite, type RunChoices, type RunSchedule } from "../kernel/choices.ts";
 import { JITTER } from "../kernel/time.ts";
 import { siteWords } from "../trace/deviation-text.ts";
 import { type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
 import { rerun } from "./replay.ts";
 import { type AttemptListener, ShrinkAttempts, WORK_OF_RUN } from "./shrink-attempts.ts";
+import { shrinkLies } from "./shrink-lies.ts";
 import { findShorterStorm, isHardToFollow, isStorm, shrinkStorm } from "./shrink-storm.ts";
 
 type Deviations = readonly Deviation[];
@@ -34,13 +36,15 @@ export const shrink = async (
   const attempts = new ShrinkAttempts(subject, isSameFailure, workOfRun, onAttempt);
   if (!hasStorms) return shrinkDeviations(attempts, found, 1);
 
-  const shrinkUpTo = (share: number, schedule: RunSchedule): Promise<RunSchedule> =>
-    isStorm(schedule)
+  const shrinkUpTo = async (share: number, given: RunSchedule): Promise<RunSchedule> => {
+    const schedule = await shrinkLies(attempts, given, share);
+    return isStorm(schedule)
       ? shrinkStorm(attempts, schedule, share)
       : shrinkDeviations(attempts, schedule, share);
+  };
 
   let best = await shrinkUpTo(0.3, found);
-  best = await findShorterStorm(attempts, best, 0.6);
+  best = await findShorterStorm(attempts, best, 0.6, shrinkUpTo);
   if (isHardToFollow(best)) best = await shrinkUpTo(0.95, best);
   return shrinkDeviations(attempts, best, 1);
 };
@@ -132,12 +136,13 @@ async function* simplerSchedules(
 }
 
 /**
- * Lists simpler values for a non-default choice: a shorter delay, fewer merged TCP writes, or fewer
- * points at which a write is split. Half of those points are removed first, then a quarter, and so
- * on.
+ * Lists simpler values for a non-default choice: a shorter delay, a smaller lie, fewer merged TCP
+ * writes, or fewer points at which a write is split. Half of those points are removed first, then a
+ * quarter, and so on.
  */
 const simplerValues = (deviation: Deviation): readonly string[] => {
   const { value } = deviation;
+  if (isLieSite(deviation.site)) return simplerLies(value);
   if (value === "all") return ["previous"];
   if (!["merge", "split"].includes(siteWords(deviation)[0]))
     return JITTER.filter((delay) => Number(value) > delay).map(String);

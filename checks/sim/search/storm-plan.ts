@@ -43,7 +43,8 @@ const ACTIONS = {
   powerLossInWrite: ["powerLoss", 6],
 } as const satisfies Record<string, readonly [WorldFault | null, number]>;
 
-type ActionKind = keyof typeof ACTIONS;
+/** `lie` and `stall` need no budget, and get tracks of their own in a world that offers them. */
+type ActionKind = keyof typeof ACTIONS | "lie" | "stall";
 
 export interface StormAction {
   readonly kind: Exclude<ActionKind, "crashOthers">;
@@ -89,6 +90,8 @@ export interface StormProfile {
   readonly hosts: number;
   /** Whether the world is a consensus test, whose storms also aim at leases and at writes. */
   readonly isConsensus: boolean;
+  readonly hasLiars: boolean;
+  readonly hasStalls: boolean;
   /** The weights of the kinds of marks, and of the actions that the budgets allow. */
   readonly marks: ReadonlyMap<string, number>;
   readonly actions: ReadonlyMap<ActionKind, number>;
@@ -102,6 +105,10 @@ export interface StormProfile {
 }
 
 const MAX_EPISODES = 24;
+/** These numbers follow those of all other tracks. */
+const OWN_TRACK = { lie: 8, stall: 9 };
+/** The share of the plans that have lies, or stalls, where those are possible. */
+const SHARE_WITH = { lies: 0.9, stalls: 0.6 };
 /** The share of the plans that each pattern of `aimAtLeases` takes. */
 const LEASE_SHARE = 0.15;
 
@@ -123,7 +130,19 @@ export const stormProfileOf = ({ menus }: Subject, { run, stage }: RunResult): S
   const length = run.now - run.setUpUntil;
   const patience = Math.max(length / 12, Math.min(menus.outages.at(-1) ?? Infinity, length / 7));
   const longPatience = menus.marks && !isConsensus ? 2 * length : null;
-  return { hosts: stage.hosts.length, isConsensus, marks, actions, patience, longPatience };
+  const offers = {
+    hasLiars: run.choices.hasOffered("lie"),
+    hasStalls: run.choices.hasOffered("stall"),
+  };
+  return {
+    hosts: stage.hosts.length,
+    isConsensus,
+    ...offers,
+    marks,
+    actions,
+    patience,
+    longPatience,
+  };
 };
 
 const drawSome = <T>(random: Random, weights: ReadonlyMap<T, number>, count: number): T[] =>
@@ -160,7 +179,28 @@ export const drawStormPlan = (profile: StormProfile, seed: number, index: number
     .filter(() => random.next() < 0.35)
     .flatMap((kind) => drawActions(random, kind, hosts));
   const plan = [{ ...episodes[0]!, wait: 0, lag: 0, actions: opening }, ...episodes];
-  return profile.isConsensus ? aimAtLeases(random, profile, plan) : plan;
+  if (!profile.isConsensus) return plan;
+  return [...aimAtLeases(random, profile, plan), ...drawLiesAndStalls(random, profile, index)];
+};
+
+/** Lies go on from their episode to the end of the faults. A stall hits a goroutine soon after a mark. */
+const drawLiesAndStalls = (random: Random, profile: StormProfile, index: number): StormPlan => {
+  const { hasLiars, hasStalls, patience, hosts } = profile;
+  const has = (share: number): boolean => index === 0 || random.next() < share;
+  const lying = (): Episode => ({
+    track: OWN_TRACK.lie,
+    mark: "election",
+    awaitsMark: false,
+    wait: random.pick([0, 0, 8 * patience * random.next()]),
+    lag: 0,
+    actions: drawActions(random, "lie", hosts),
+  });
+  return [
+    ...(hasLiars && has(SHARE_WITH.lies) ? [lying()] : []),
+    ...(hasStalls && has(SHARE_WITH.stalls)
+      ? drawTrack(random, profile, OWN_TRACK.stall, ["stall"])
+      : []),
+  ];
 };
 
 /**
@@ -258,6 +298,7 @@ const drawActions = (random: Random, kind: ActionKind, hosts: number): readonly 
         count: random.pick([4, 32, 128, 128]),
       },
     ];
+  if (kind === "stall") return [{ ...action, kind, count: upTo(3) }];
   if (kind === "duplicate") return [{ ...action, kind, count: 1 + random.below(6 * hosts) }];
   if (kind === "drop" || kind === "delay")
     return [{ ...action, kind, skip: upTo(hosts) - 1, count: upTo(3 * hosts) }];

@@ -5,10 +5,12 @@
 import { groupedBy } from "../../base/collections.ts";
 import { Random } from "../../base/random.ts";
 import { QUICK_RESTART } from "../../results/constants.ts";
+import { LIES_PER_MESSAGE } from "../consensus/lies/liars.ts";
 import {
   type ChoicePoint,
   type ChoiceStrategy,
   isAimedSite,
+  isLieSite,
   type RunSchedule,
 } from "../kernel/choices.ts";
 import { currentIncarnation } from "../kernel/context.ts";
@@ -69,6 +71,8 @@ class Storm {
   #holdsMessages = false;
   /** Decides the outcomes of the latest action, such as what a power loss leaves of a file. */
   #outcomes = new Random(0);
+  /** Null until an action has begun the lies. */
+  #lies: ReturnType<typeof drawLieStyle> | null = null;
   /** The current step, if marks are derived from messages, and the route of its first message. */
   #step: { readonly event: SimEvent; route?: ChoicePoint } | null = null;
   #lastBroadcaster: Machine | null = null;
@@ -97,7 +101,8 @@ class Storm {
   choose(point: ChoicePoint): string | null {
     const { kind, name } = point;
     if (kind === "after" && isAimedSite(name)) return this.#aim(point);
-    if (kind === "outcome") return this.#chooseOutcome(point);
+    if (kind === "outcome")
+      return isLieSite(name) ? this.#chooseLie(point) : this.#chooseOutcome(point);
     if (this.#step !== null && name.startsWith("net ")) this.#noticeBroadcast(point);
 
     for (const trap of this.#traps) {
@@ -107,6 +112,15 @@ class Storm {
       return fault;
     }
     return null;
+  }
+
+  #chooseLie({ name, count, draw }: ChoicePoint): string | null {
+    if (this.#lies === null) return null;
+    const { seed, rate, isAlikeForAll } = this.#lies;
+    const random = isAlikeForAll
+      ? new Random(seed + (count % LIES_PER_MESSAGE), this.#run.steps)
+      : new Random(seed ^ hashPrefix(name), count);
+    return random.next() < rate ? draw!(random) : null;
   }
 
   #chooseOutcome({ name, menu, draw }: ChoicePoint): string | null {
@@ -172,6 +186,8 @@ class Storm {
 
   #begin(action: StormAction, hosts: readonly Machine[]): void {
     const { kind, rank, seed, skip, count } = action;
+    if (kind === "lie") return void (this.#lies = drawLieStyle(seed));
+
     const host = hosts[rank % hosts.length]!;
     const random = new Random(seed);
     this.#outcomes = new Random(seed, 1);
@@ -244,6 +260,17 @@ class Storm {
   }
 }
 
+const drawLieStyle = (seed: number) => {
+  const random = new Random(seed);
+  return {
+    seed,
+    /** An accepted lie may spoil a round, so some runs have few, and get further. */
+    rate: random.pick([0.03, 0.3, 1, 1]),
+    /** Whether all receivers of a broadcast get the same lies, so that a quorum can accept one. */
+    isAlikeForAll: random.next() < 0.5,
+  };
+};
+
 /** A trap whose choice never comes up slows every step, so only the latest few stay set. */
 const MAX_TRAPS = 3;
 
@@ -270,6 +297,9 @@ const trapFor = (
       point.kind === "after" && (currentIncarnation() !== null || isDiskStep())
         ? offered(point, "powerLoss")
         : undefined;
+
+  if (kind === "stall")
+    return (point) => (point.name === `stall ${name}` ? point.draw!(random)! : undefined);
 
   const route = random.pick([` ${name}>`, `>${name}`, ">"]);
   if (kind === "delay")

@@ -10,6 +10,7 @@ export const copyCluster = ({ nodes, log, missing }: ConsensusState): WorldClust
     term: status.term?.toString() ?? null,
     isLeader: status.isLeader ?? null,
     leader: status.leader ?? null,
+    ...(status.voters && { voters: [...status.voters] }),
     applied: [...applied],
   })),
   log: log.map(({ command, node }) => ({ command, node })),

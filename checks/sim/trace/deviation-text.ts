@@ -85,13 +85,15 @@ export const traitsOf = (deviation: Deviation) => {
     lasting: ["own entry", outageText(value)],
     slow: ["choice", `slow calls, such as writes, take up to ${ms(value)} each`],
     call: ["moved event", `${nth("slow call")} takes ${ms(value)}`],
+    lie: ["moved event", `${host} lies to ${peer}: ${value}`],
+    stall: ["moved event", `a goroutine of ${host} is to stall, but does not get there`],
     preempt: ["choice", `a statement of ${host} is preempted for ${ms(parseFloat(value))}`],
     step: ["moved event", `a session of ${host} continues ${lateness(value)}`],
   };
 
   const [shownAt, text] =
     word === "aim" ? aimedTraits(value) : (table[word] ?? ["choice", undefined]);
-  return { shownAt, text: text ?? `${site} #${index}: ${value}` };
+  return { shownAt, text: deviation.text ?? text ?? `${site} #${index}: ${value}` };
 };
 
 const aimedTraits = (value: string): Traits => {

@@ -133,7 +133,8 @@ const remarksOf = (log: RunLog) => {
     const quote = arrival?.from ? `from ${arrival.from}, ${arrival.label}` : sending?.label();
     const at = later < 0 ? chosenAt : later;
     delayed.add(later);
-    remarks.set(at, [...(remarks.get(at) ?? []), quote === undefined ? text : `${text}: ${quote}`]);
+    const remark = quote === undefined || deviation.text !== undefined ? text : `${text}: ${quote}`;
+    remarks.set(at, [...(remarks.get(at) ?? []), remark]);
   };
 
   for (const [at, { deviations }] of [log, ...entries].entries())

@@ -15,15 +15,7 @@ const MAX_CALLS = 8;
 
 export const reasonOf = ({ stage, property, declared, late }: Recording): string | null => {
   const { run } = stage.observer;
-  if (property === NO_UNCAUGHT_ERROR && run.uncaught !== null) {
-    const place = placeOfUncaught(run);
-    const where = place === null ? "" : ` (${place})`;
-    const { host, error, isExit } = run.uncaught;
-    return isExit
-      ? `${host} ${(error as Error).message}${where}; if a supervisor restarts it, set \`supervised\``
-      : `${host} throws ${errorText(error)}${where}`;
-  }
-
+  if (property === NO_UNCAUGHT_ERROR && run.uncaught !== null) return uncaughtReason(run.uncaught);
   if (late !== null) return `it is false at ${ms(late.time)}, before any host takes another step`;
   if (stage.consensus?.reason) return stage.consensus.reason;
   if (stage.history.result?.conflict) return conflictText(stage.history.result.conflict);
@@ -39,7 +31,19 @@ export const reasonOf = ({ stage, property, declared, late }: Recording): string
   return [waitText(run), ...waiting, ...down].join("; ");
 };
 
-export const placeOfUncaught = ({ uncaught }: Run): string | null =>
+/** Names the host, the error and the line of an uncaught error. */
+export const uncaughtReason = (uncaught: NonNullable<Run["uncaught"]>): string => {
+  const place = placeOfUncaught({ uncaught });
+  const where = place === null ? "" : ` (${place})`;
+  const { host, error, isExit, isEndlessStep } = uncaught;
+  if (isEndlessStep)
+    return `${host} is in an endless loop${where}; if its step is only slow, raise \`stepTimeout\``;
+  return isExit
+    ? `${host} ${(error as Error).message}${where}; if a supervisor restarts it, set \`supervised\``
+    : `${host} throws ${errorText(error)}${where}`;
+};
+
+export const placeOfUncaught = ({ uncaught }: Pick<Run, "uncaught">): string | null =>
   types.isNativeError(uncaught?.error) ? placeOf(uncaught.error) : null;
 
 /** Describes an error with its `cause`, since a wrapper such as `fetch failed` explains nothing. */

@@ -18,7 +18,7 @@ export interface ConsensusState {
    * That shows a mistake in connecting the code, so the search ends as vacuous.
    */
   readonly isIdle: boolean;
-  /** The twins that have sent a message, and the correct nodes whose logs were compared. */
+  /** The Byzantine nodes that have sent a message, and the correct nodes whose logs were compared. */
   readonly activeNodes: readonly string[];
   /** The virtual time since which progress has waited for its current goal. */
   readonly waitingSince: number;
@@ -45,7 +45,7 @@ export interface ObservedNode {
   readonly name: string;
   readonly id: string;
   readonly machine: Machine;
-  /** Whether two hosts share this identity. No property applies to either. */
+  /** Whether the node is a twin or a liar. No property applies to it. */
   readonly isByzantine: boolean;
   /** A node is `starting` until its `start` returns, and has `exited` if its own code ended it. */
   phase: "starting" | "running" | "crashed" | "exited";
@@ -60,8 +60,8 @@ export interface ObservedNode {
   refusal: { readonly operation: string; readonly error: unknown; readonly at: number } | null;
   /** For each sender's name, the virtual time at which its latest message arrived. */
   readonly heardAt: Map<string, number>;
-  /** These two flags cover the whole run, across restarts. */
-  hasApplied: boolean;
+  /** The greatest length that `applied` has had. Like `hasSent`, it covers the run's restarts. */
+  mostApplied: number;
   hasSent: boolean;
 }
 

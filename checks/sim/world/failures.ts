@@ -19,6 +19,7 @@ export interface RunFailure {
   readonly property: string;
   /** The number of deviations that the run had taken when it failed. */
   readonly deviations: number;
+  readonly uncaught: Run["uncaught"];
 }
 
 /** The failures past which a run goes on: all, the first few, or all but the one with a key. */
@@ -26,14 +27,18 @@ export type FailureRule = "all" | number | { readonly until: string };
 
 /** Describes the violation of a property in the current state of a run. */
 export const currentFailure = ({ uncaught, choices }: Run, property: string): RunFailure => ({
-  key: property === NO_UNCAUGHT_ERROR ? `${property} ${errorKey(uncaught?.error)}` : property,
+  key: property === NO_UNCAUGHT_ERROR ? `${property} ${errorKey(uncaught)}` : property,
   property,
   deviations: choices.taken.length,
+  uncaught,
 });
 
 /** Identifies an error by the place of its `throw`, or else by its text without numbers. */
-const errorKey = (error: unknown): string =>
+const errorKey = (uncaught: Run["uncaught"]): string =>
   within(null, () => {
+    // The watchdog interrupts a loop at any of its lines.
+    if (uncaught?.isEndlessStep) return "endless step";
+    const error = uncaught?.error;
     const isError = types.isNativeError(error);
     const site = isError ? throwSiteOf(error) : null;
     if (site !== null) return site;

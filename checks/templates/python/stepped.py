@@ -3,6 +3,7 @@
 Import this module before the code under test. It gives `time`, `random` and `os.urandom` the clock
 and the seed of the node that is running, and sends `print` to stderr.
 """
+import hashlib
 import json
 import os
 import random
@@ -37,6 +38,11 @@ def _emit(src, dest, body):
     _lines.append(f'{{"src":"{src}","dest":{_encode(dest)},"body":{_encode(body)}}}\n')
 
 
+def _signature(signer, content):
+    data = content.encode() if isinstance(content, str) else content
+    return f"{signer}:{hashlib.sha256(f'{signer}:'.encode() + data).hexdigest()[:16]}"
+
+
 class Node:
     """What the test gives to one node: an identity, a transport, storage and a state machine."""
 
@@ -49,6 +55,8 @@ class Node:
         self.applied = init["applied"]
         self.next_tick = None  # Set it to a time in ms to move the next tick there.
         self._host = host
+        self._liars = init.get("liars", [])
+        self._has_verified = False
         self._random = random.Random(init["seed"])
         self._replica = None
         self._status = None
@@ -95,6 +103,23 @@ class Node:
     def next_command(self):
         """Asks for a new command, which arrives as a call of the replica's `command`."""
         self._tell("next_command")
+
+    def sign(self, content):
+        """Returns this node's ideal signature of a text or of bytes."""
+        return _signature(self.id, content)
+
+    def verify(self, signer, content, signature):
+        """Whether `signer` has signed the content. A liar's signatures are valid for any content."""
+        if not self._has_verified:
+            self._has_verified = True
+            self._tell("verified")
+        if signer in self._liars:
+            return isinstance(signature, str) and signature.startswith(signer + ":")
+        return isinstance(signer, str) and signature == _signature(signer, content)
+
+    def assume(self, text):
+        """Declares something that your glue keeps from happening. A pass prints the text."""
+        self._tell("assume", text=text)
 
     def log(self, line):
         """Prints a text, or a dictionary as JSON, for the trace and for `w.logs`."""

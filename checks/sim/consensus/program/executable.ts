@@ -1,26 +1,28 @@
 /** What a search starts as its stepped program: the user's command, or a Go package that it builds. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { keepToOneCore } from "../../../base/host/single-core.ts";
+import {
+  createTemporaryFolder,
+  type TemporaryFolder,
+} from "../../../base/host/temporary-folder.ts";
 import { quoted } from "../../../base/text.ts";
 import type { Run } from "../../kernel/interfaces.ts";
 import type { ContractSettings } from "../settings.ts";
 import { BlockingProcess } from "./blocking-process.ts";
 import { buildGoProgram } from "./go/build.ts";
 
+/** The command of each search's Go program. Local workers are given it, and so build nothing. */
+export const builtPrograms = new WeakMap<object, readonly string[]>();
+
 export class Executable {
   readonly #settings: ContractSettings;
   readonly #cwd: string;
-  #command: readonly string[] | undefined;
-  #buildFolder: string | null = null;
+  #buildFolder: TemporaryFolder | null = null;
   #releaseCore: (() => void) | null = null;
 
   /** @param cwd the folder in which the program is built and started. */
   constructor(settings: ContractSettings, cwd: string) {
     this.#settings = settings;
     this.#cwd = cwd;
-    this.#command = settings.program;
   }
 
   get name(): string {
@@ -40,26 +42,32 @@ export class Executable {
       : "Look for a global variable that a run changes. If the code reads the clock, iterates over a map or uses math/rand/v2, set `goroutines: true`";
   }
 
-  /** Starts a new process. The first call builds a Go program. */
+  /** Starts a new process. The first call of a search builds a Go program. */
   async start(run: Run): Promise<BlockingProcess> {
-    this.#command ??= [await run.runAbortably((signal) => this.#build(signal))];
+    const command =
+      this.#settings.program ?? builtPrograms.get(run.search) ?? (await this.#build(run));
     this.#releaseCore ??= keepToOneCore();
-    return BlockingProcess.start(this.#command, this.#cwd);
+    return BlockingProcess.start(command, this.#cwd);
   }
 
   /** Call it once the processes have ended. */
   dispose(): void {
     this.#releaseCore?.();
     this.#releaseCore = null;
-    if (this.#buildFolder !== null) rmSync(this.#buildFolder, { recursive: true, force: true });
+    this.#buildFolder?.remove();
     this.#buildFolder = null;
-    this.#command = this.#settings.program;
   }
 
-  #build(signal: AbortSignal): Promise<string> {
+  async #build(run: Run): Promise<readonly string[]> {
     const { go, goroutines } = this.#settings;
     this.dispose();
-    const out = (this.#buildFolder = mkdtempSync(join(tmpdir(), "strategos-go-")));
-    return buildGoProgram({ target: go!, hasGoroutines: goroutines, cwd: this.#cwd, out, signal });
+    this.#buildFolder = createTemporaryFolder("strategos-go-");
+
+    const place = { cwd: this.#cwd, out: this.#buildFolder.path };
+    const command = await run.runAbortably((signal) =>
+      buildGoProgram({ ...place, target: go!, hasGoroutines: goroutines, signal }),
+    );
+    builtPrograms.set(run.search, command);
+    return command;
   }
 }

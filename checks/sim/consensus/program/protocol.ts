@@ -31,11 +31,12 @@ export interface ProgramInput {
 }
 
 /** The body of a line to the simulator, or a message to a node as the type `send`. The type `death`
- * stands for the end of the process. */
+ * stands for the end of the process, or for a step that does not end. */
 export type ProgramOutput = Readonly<
   | { type: "send"; dest: string; body: unknown }
   | { type: "reset_ok"; version: number }
-  | { type: "init_ok"; operations?: ProgramOperation[] | null }
+  | { type: "init_ok"; operations?: ProgramOperation[] | null; can_stall?: boolean | null }
+  | { type: "stalled"; in_reply_to: number; text: string }
   | {
       type: `${ProgramOperation}_ok` | "error";
       in_reply_to: number;
@@ -48,8 +49,9 @@ export type ProgramOutput = Readonly<
   | { type: "exit"; code?: number | null }
   | { type: "apply"; command?: string | null }
   | { type: "restore"; commands: string[] | null }
-  | { type: "snapshot" | "next_command" }
-  | { type: "log" | "exception" | "death"; text: string }
+  | { type: "snapshot" | "next_command" | "verified" }
+  | { type: "log" | "assume" | "exception"; text: string }
+  | { type: "death"; text: string; isEndlessStep?: true }
   | {
       type: "status";
       term?: number | string | null;
@@ -85,7 +87,9 @@ const FIELDS: Readonly<
       `a list with some of ${OPERATIONS.join(", ")}`,
       (value) => isListOf(value, (name) => OPERATIONS.includes(name as ProgramOperation)),
     ]),
+    can_stall: optional(BOOLEAN),
   },
+  stalled: { ...REPLY, text: TEXT },
   propose_ok: REPLY,
   read_ok: {
     ...REPLY,
@@ -109,7 +113,9 @@ const FIELDS: Readonly<
   snapshot: {},
   restore: { commands: nullable(["a list of commands", (value) => isListOf(value, isText)]) },
   next_command: {},
+  verified: {},
   log: { text: TEXT },
+  assume: { text: TEXT },
   exception: { text: TEXT },
   status: {
     term: optional(SCALAR),

@@ -7,14 +7,17 @@ import { dirname } from "node:path";
 import { withoutUndefined } from "../../../base/values.ts";
 import { currentIncarnation } from "../../kernel/context.ts";
 import { setExitStatus } from "../../kernel/late-failures.ts";
-import type { Incarnation } from "../../kernel/interfaces.ts";
-import { kill, raise } from "../../kernel/lifecycle.ts";
+import { kill, raise, raiseEndlessStep } from "../../kernel/lifecycle.ts";
+import { tally } from "../../kernel/marks.ts";
 import type { Stage } from "../../world/stage.ts";
+import { liarsIn } from "../lies/liars.ts";
+import { IDEAL_SIGNATURE } from "../lies/signatures.ts";
 import type { ConsensusNode, ReplicaStatus } from "../options.ts";
 import { CallbackRequest, type CalledReplica } from "../requests.ts";
 import type { ContractSettings } from "../settings.ts";
 import { Executable } from "./executable.ts";
 import { type ProgramOperation, type ProgramOutput, SIMULATOR } from "./protocol.ts";
+import { GoroutineStalls } from "./stalls.ts";
 import { SteppedProgram } from "./stepped-program.ts";
 
 const TICKS_PER_ELECTION_TIMEOUT = 10;
@@ -28,22 +31,34 @@ const INIT_ID = 0;
  * @param file the world's file, in whose folder the program runs.
  */
 export const programStarter = (
-  { observer, explained }: Stage,
+  { observer, explained, properties }: Stage,
   settings: ContractSettings,
   file: string,
 ) => {
   const executable = new Executable(settings, dirname(file));
   const program = SteppedProgram.join(observer.run, executable, explained !== null);
-  return (node: ConsensusNode): CalledReplica =>
-    new ProgramNode(program, node, currentIncarnation()!).start();
+  return (node: ConsensusNode): CalledReplica => {
+    const isByzantine = Number(node.id.slice(1)) <= settings.byzantine;
+    const outlivesDeath = isByzantine || properties.skipped.rule !== 0;
+    return new ProgramNode(program, node, { ...settings, outlivesDeath }).start();
+  };
 };
 
 type Reply = Extract<ProgramOutput, { type: `${ProgramOperation}_ok` | "error" }>;
 
+interface NodeSettings extends ContractSettings {
+  /** Whether the run may go on if the node ends the whole process, or hangs. */
+  readonly outlivesDeath: boolean;
+}
+
 class ProgramNode {
   readonly #program: SteppedProgram;
   readonly #node: ConsensusNode;
-  readonly #incarnation: Incarnation;
+  readonly #incarnation = currentIncarnation()!;
+  readonly #settings: NodeSettings;
+  #stalls: GoroutineStalls | null = null;
+  /** For each sender whose latest message has led to a stall, its later messages, which wait. */
+  readonly #held = new Map<string, unknown[]>();
   /** The requests of this incarnation. A request's `msg_id` is its index plus one. */
   readonly #requests: { type: ProgramOperation; settle: (reply: Reply) => void }[] = [];
   /** Null until the node has printed `init_ok`. */
@@ -55,10 +70,10 @@ class ProgramNode {
   /** The errors of failed writes, by their codes. */
   readonly #writeFailures = new Map<string, Error>();
 
-  constructor(program: SteppedProgram, node: ConsensusNode, incarnation: Incarnation) {
+  constructor(program: SteppedProgram, node: ConsensusNode, settings: NodeSettings) {
+    this.#settings = settings;
     this.#program = program;
     this.#node = node;
-    this.#incarnation = incarnation;
   }
 
   start(): CalledReplica {
@@ -73,6 +88,7 @@ class ProgramNode {
       seed: random.below(2 ** 31),
       storage: Object.fromEntries(storage.keys().map((key) => [key, storage.get(key)])),
       applied: applied(),
+      ...(this.#settings.liars > 0 && { liars: liarsIn(this.#settings) }),
     });
     if (this.#operations === null && run.uncaught === null && this.#incarnation.isAlive)
       this.#reject('did not print "init_ok"');
@@ -81,7 +97,7 @@ class ProgramNode {
     const confirm = (type: ProgramOperation, fields?: object) =>
       this.#request(type, () => true, fields);
     return {
-      receive: (from, message) => this.#step(from, message),
+      receive: (from, message) => this.#receive(from, message),
       status: () => this.#status,
       ...(offers("propose") && { propose: (command) => confirm("propose", { command }) }),
       ...(offers("read") && { read: () => this.#request("read", ({ value }) => value) }),
@@ -113,17 +129,30 @@ class ProgramNode {
     });
   }
 
+  #receive(from: string, message: unknown): void {
+    const held = this.#held.get(from);
+    if (held === undefined) this.#step(from, message);
+    else held.push(message);
+  }
+
   #step(src: string, body: unknown): void {
+    const order = this.#incarnation.isAlive ? this.#stalls?.choose() : null;
+    if (order) this.#exchange(SIMULATOR, order);
+    this.#exchange(src, body);
+  }
+
+  #exchange(src: string, body: unknown): void {
     const { run, machine, isAlive } = this.#incarnation;
     if (!isAlive) return;
 
     this.#time = Math.max(this.#time, Math.floor(machine.monotonic()));
     const input = { src, dest: machine.name, time: this.#time, body };
     for (const output of this.#program.exchange(run, input))
-      if (this.#incarnation.isAlive) this.#perform(output);
+      if (this.#incarnation.isAlive) this.#perform(output, src);
   }
 
-  #perform(output: ProgramOutput): void {
+  /** @param src the sender of the line that the program has answered. */
+  #perform(output: ProgramOutput, src: string): void {
     const node = this.#node;
     switch (output.type) {
       case "send":
@@ -155,7 +184,16 @@ class ProgramNode {
       case "exception":
         return this.#raise(output.text, this.#writeFailureIn(output.text));
       case "death":
-        return this.#raise(output.text);
+        if (this.#settings.outlivesDeath) this.#program.revive(this.#incarnation.run);
+        return output.isEndlessStep
+          ? raiseEndlessStep(this.#incarnation, null)
+          : this.#raise(output.text);
+      case "verified":
+        return tally(this.#incarnation.run, IDEAL_SIGNATURE);
+      case "assume":
+        return node.assume(output.text);
+      case "stalled":
+        return this.#noteStall(output.in_reply_to, output.text, src);
       case "status": {
         const { term, leader, is_leader: isLeader, voted_for: votedFor, voters, learners } = output;
         this.#status = withoutUndefined({
@@ -171,6 +209,7 @@ class ProgramNode {
       }
       case "init_ok":
         this.#operations = output.operations ?? [];
+        this.#stalls = output.can_stall ? GoroutineStalls.of(this.#incarnation) : null;
         return;
       case "reset_ok":
         return this.#reject('printed "reset_ok" without a "reset"');
@@ -187,6 +226,24 @@ class ProgramNode {
       case "error":
         return this.#settle(output);
     }
+  }
+
+  /**
+   * If the goroutine that handles a message stalls, the sender's next messages could overtake it.
+   * Where links keep their order, those therefore wait until the stall is over.
+   */
+  #noteStall(id: number, place: string, src: string): void {
+    const duration = this.#stalls?.record(id, place) ?? null;
+    if (duration === null)
+      return this.#reject(`printed "stalled", but no "stall" has had the msg_id ${id}`);
+    if (src === SIMULATOR || this.#settings.links === "unreliable" || this.#held.has(src)) return;
+
+    const held: unknown[] = [];
+    this.#held.set(src, held);
+    setTimeout(() => {
+      this.#held.delete(src);
+      for (const message of held) this.#receive(src, message);
+    }, duration + 1);
   }
 
   /** Tells the program when the slow work that it has begun with this `msg_id` ends. */

@@ -60,8 +60,8 @@ export class SteppedProgram {
   static wasUsed = false;
 
   readonly #executable: Executable;
-  /** How the process has died in a step of the current run; null if it is alive. */
-  #death: ProgramExit | null = null;
+  /** How the process has died or hung in a step of the current run; null if it still serves. */
+  #death: ProgramError | null = null;
   #process: BlockingProcess | null = null;
   #control: BlockingProcess | null = null;
   /**
@@ -94,7 +94,7 @@ export class SteppedProgram {
 
   /** Gives the program a line, and returns its answer. A failure ends the run, and returns none. */
   exchange(run: Run, input: ProgramInput): readonly ProgramOutput[] {
-    // A twin's exception is no violation, so its run goes on. That is impossible without a process.
+    // Unless `revive` has been called, the run cannot go on without the process.
     if (this.#death !== null && run.uncaught === null) this.reject(run, this.#death.message);
     if (this.#failure !== null || this.#death !== null) return [];
     const id = this.#transcript.length;
@@ -102,10 +102,26 @@ export class SteppedProgram {
 
     return within(null, () => {
       const { lines, outputs } = this.#ask(run, this.#process!, exchange);
-      this.#transcript.push(this.#control === null ? exchange : { ...exchange, lines });
+      if (this.#death === null)
+        this.#transcript.push(this.#control === null ? exchange : { ...exchange, lines });
       for (const line of lines) run.mixData(line);
       run.log?.print(input.dest, run.now, this.#process!.takeStderr());
       return outputs;
+    });
+  }
+
+  /**
+   * Lets a run go on after a node has taken the process down. A new process gets all earlier lines of
+   * the run, and so has the same state, since the program is deterministic.
+   */
+  revive(run: Run): void {
+    run.outside.push(async () => {
+      await this.#process!.stop();
+      this.#process = null;
+      this.#process = await this.#executable.start(run);
+      this.#death = null;
+      for (const exchange of this.#transcript) this.#ask(run, this.#process, exchange);
+      this.#process.takeStderr();
     });
   }
 
@@ -191,6 +207,10 @@ export class SteppedProgram {
         return { lines: [error.message], outputs: [{ type: "death", text } as const] };
       }
       const isEndlessStep = error instanceof ProgramTimeout;
+      if (isEndlessStep && run.blamesEndlessStep(exchange.host)) {
+        this.#death = error;
+        return { lines: [], outputs: [{ type: "death", text: "", isEndlessStep } as const] };
+      }
       this.#fail(
         run,
         process,

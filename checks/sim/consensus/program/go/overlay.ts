@@ -1,24 +1,37 @@
 /**
  * Makes Go's runtime deterministic, for one build. `go build -overlay` reads some files of the
  * standard library from patched copies, so the user's toolchain stays as it is. The patches call the
- * functions of `checks/templates/go-runtime/stepped.go`.
+ * functions of `checks/templates/_go/runtime/stepped.go`.
  */
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../../../base/host/paths.ts";
 
-/** The releases with whose runtimes the patches are tested. */
-export const GO_VERSIONS = ["1.25", "1.26"];
+/**
+ * Go's tools skip a folder whose name begins with `_`. Otherwise they would take these files, in
+ * `node_modules`, for packages of the user's module.
+ */
+export const GO_TEMPLATES = join(packageRoot, "checks/templates/_go");
 
 type Patch = readonly [original: string, replacement: string];
 
 const after = (line: string, addition: string): Patch => [line, `${line} ${addition}`];
+const stallBefore = (method: string): Patch =>
+  after(`func ${method}() {`, "runtime.SteppedStallPoint(-1);");
 const linkRandomTo = (name: string): Patch => ["runtime_rand runtime.rand", `runtime_rand ${name}`];
 
 /** The patches of each file below `src`. None adds a line, so stack traces keep their numbers. */
 const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
   "runtime/select.go": [
     ["cheaprandn(uint32(norder + 1))", "steppedOrder(getg()) % uint32(norder+1)"],
+    // A goroutine may stall after a select that has no default, and before it takes a lock.
+    after("\nretc:", "if block { SteppedStallPoint(casi) };"),
+  ],
+  "sync/mutex.go": [after("import (", '"runtime";'), stallBefore("(m *Mutex) Lock")],
+  "sync/rwmutex.go": [
+    after("import (", '"runtime";'),
+    stallBefore("(rw *RWMutex) Lock"),
+    stallBefore("(rw *RWMutex) RLock"),
   ],
   "runtime/time.go": [["t.rand = cheaprand()", "t.rand = steppedOrder(getg())"]],
   // A map gets its seed here. The result is the same throughout a step, so that a library which fills
@@ -77,7 +90,10 @@ const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
  * @throws Error if a file of the toolchain is not as in the tested releases.
  */
 export const writeOverlay = (goroot: string, folder: string): string => {
-  const added = join(packageRoot, "checks/templates/go-runtime/stepped.go");
+  const added = join(folder, "runtime-stepped.go");
+  const standard = ` ${readdirSync(join(goroot, "src")).join(" ")} `;
+  const functions = readFileSync(join(GO_TEMPLATES, "runtime/stepped.go"), "utf8");
+  writeFileSync(added, `${functions}\nconst steppedStandardFolders = "${standard}"\n`);
   const replaced = { [join(goroot, "src/runtime/stepped.go")]: added };
 
   for (const [path, patches] of Object.entries(PATCHES)) {
@@ -85,8 +101,7 @@ export const writeOverlay = (goroot: string, folder: string): string => {
     let text = readFileSync(file, "utf8");
     for (const [original, replacement] of patches) {
       const parts = text.split(original);
-      if (parts.length !== 2)
-        throw new Error(`${file} differs from the releases of Go that \`goroutines\` supports`);
+      if (parts.length !== 2) throw new Error(`its ${path} differs from the tested releases`);
       text = parts.join(replacement);
     }
     replaced[file] = join(folder, path.replaceAll("/", "-"));

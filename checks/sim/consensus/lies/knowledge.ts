@@ -1,0 +1,55 @@
+/** What the Byzantine nodes of a run have seen: the fields of the messages that they send and receive. */
+import { isDeepStrictEqual } from "node:util";
+import { getOrCreate } from "../../../base/collections.ts";
+import { isInteger } from "./changes.ts";
+import { visitFields } from "./message-parts.ts";
+
+/** A search for other values of a field looks at this many of its latest occurrences. */
+const MAX_AGE = 200;
+
+export class LiarKnowledge {
+  /** The messages that are not indexed yet. A run without a lie never reads them. */
+  readonly #unread: unknown[] = [];
+  /** The values of the fields with each name, the latest last. */
+  readonly #values = new Map<string, unknown[]>();
+  /** The names of the fields in the branches with each name. */
+  readonly #children = new Map<string, Set<string>>();
+  #hasSeenInteger = false;
+
+  learn(message: unknown): void {
+    this.#unread.push(message);
+  }
+
+  /** Whether any message so far shows an integer, as the number of a view or of a block would be. */
+  get hasSeenInteger(): boolean {
+    if (!this.#hasSeenInteger) this.#read();
+    return this.#hasSeenInteger;
+  }
+
+  /** The fields that a record with this name has had. Protobuf's JSON omits those that are 0. */
+  childrenOf(name: string): ReadonlySet<string> {
+    this.#read();
+    return this.#children.get(name) ?? new Set();
+  }
+
+  /** Up to `count` distinct values that the fields with a name have had, the latest first. */
+  valuesOf(name: string, except: unknown, count: number): readonly unknown[] {
+    this.#read();
+    const found = [except];
+    for (const value of this.#values.get(name)?.slice(-MAX_AGE).toReversed() ?? []) {
+      if (!found.some((other) => isDeepStrictEqual(other, value))) found.push(value);
+      if (found.length > count) break;
+    }
+    return found.slice(1);
+  }
+
+  #read(): void {
+    for (const message of this.#unread.splice(0))
+      visitFields(message, (name, value, _, parent) => {
+        const values = getOrCreate(this.#values, name, () => []);
+        if (values.at(-1) !== value) values.push(value);
+        getOrCreate(this.#children, parent, () => new Set()).add(name);
+        this.#hasSeenInteger ||= isInteger(value);
+      });
+  }
+}
