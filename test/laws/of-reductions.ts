@@ -157,28 +157,26 @@ const obsolete = law({
   quickModels: 200,
 });
 
+const ROOMY = { maxStates: 4 * MAX_STATES };
+
 /** Compares a check with `reduce` to the full one, and returns coverage labels. */
 export const comparedWithReduce = async (model: Model): Promise<readonly string[] | null> => {
-  const plain = await checked(model);
-  if (plain.stopped !== null) return null;
+  const first = await checked(model);
+  if (first.stopped !== null) return null;
+  // The reduced searches get more room, in which a verification may be completed.
+  const plain = assumptionsOf(first).length === 0 ? first : await checked(model, ROOMY);
   // The scenario's field takes urgent steps, and the option also defers steps.
   const labels = await comparedWith(plain, varied(model, { reduce: true }));
   return [...new Set([...labels, ...(await comparedWith(plain, model))])];
 };
 
 const comparedWith = async (plain: CheckReport, model: Model): Promise<readonly string[]> => {
-  const reduced = await checked(model, { maxStates: 4 * MAX_STATES, reduce: true });
+  const reduced = await checked(model, { ...ROOMY, reduce: true });
   assert.equal(reduced.verdict, plain.verdict);
   if (plain.problem !== null) return [plain.verdict];
   const labels = expectSame(reduced, plain);
   for (const [at, { rule, fired }] of reduced.rules.entries())
     assert.ok(!fired || plain.rules[at]!.fired, rule);
-  // If two violations are equally short, either may give the verdict. The other violation's
-  // assumptions are then in `holdingAssumptions`.
-  const named = reduced.property === plain.property ? reduced.assumptions : assumptionsOf(reduced);
-  // More room may have completed a verification.
-  if (!named?.length && plain.assumptions !== undefined)
-    assert.ok(!(await checked(model, { maxStates: 4 * MAX_STATES, reduce: false })).assumptions);
   assert.equal(reduced.counterexample?.length, plain.counterexample?.length);
   if (reduced.states + reduced.cut >= plain.states + plain.cut) return labels;
   // With no room for the full search, the counterexample is the reduced search's own, shrunk.

@@ -22,7 +22,10 @@ it("a violation that was found without a limit may need more than the next limit
   expect(await law.test(law.draw(prngOf(74_886_663, 1475)))).toBeNull();
 });
 
-it("accepts a reduced search in which finer steps of drift converge sooner", async () => {
+it.for([
+  [235_066_914, 20],
+  [7_100_002, 21],
+] as const)("more room may complete the verification of time (seed %i)", async ([seed, number]) => {
   const law = OF_TIME.find(({ name }) => name === "timed-reduce")!;
-  expect(await law.test(law.draw(prngOf(235_066_914, 20)))).toContain("holds-within-bounds");
+  expect(await law.test(law.draw(prngOf(seed, number)))).toContain("fell back");
 });

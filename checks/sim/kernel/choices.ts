@@ -175,6 +175,16 @@ export class RunChoices {
     return this.#points.get(name)?.count ?? 0;
   }
 
+  /** Replaces a taken value by an exact one, once the run has shown its effect. */
+  revise(deviation: Deviation, value: string): void {
+    Object.assign(deviation, { value });
+  }
+
+  /** Forgets a deviation that has had no effect. */
+  withdraw(deviation: Deviation): void {
+    this.taken.splice(this.taken.indexOf(deviation), 1);
+  }
+
   /** Takes the default at the next choice of a point, so that the later ones keep their numbers. */
   skip(point: ChoicePoint): null {
     point.count++;

@@ -5,6 +5,9 @@ import type { Incarnation, Machine, Run } from "./interfaces.ts";
 /** The kind of mark for a request to add a node to a cluster, or to remove one. */
 export const MEMBERSHIP_REQUEST = "membership-request";
 
+/** The tally of the stalls of goroutines. Storms aim at them as at marks, but no trace shows a mark. */
+export const GOROUTINE_STALL = "goroutine stall";
+
 interface Marks {
   /** How many marks of each kind the run has had. */
   readonly counts: Map<string, number>;

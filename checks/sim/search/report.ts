@@ -8,7 +8,6 @@ import { ASSUMES } from "../../results/world-labels.ts";
 import type { WorldFailure, WorldReport } from "../../results/world-report.ts";
 import { RECEIVED_LIE } from "../consensus/lies/liars.ts";
 import { outageTalliesOf } from "../consensus/outage.ts";
-import { GOROUTINE_STALL } from "../consensus/program/stalls.ts";
 import {
   classifyWorldCaveat,
   joinAtomicStatements,
@@ -16,7 +15,7 @@ import {
   type WorldAssumption,
   worldCaveatText,
 } from "../kernel/caveats.ts";
-import { isTally } from "../kernel/marks.ts";
+import { GOROUTINE_STALL, isTally } from "../kernel/marks.ts";
 import { tokenOf } from "../kernel/token.ts";
 import { maskReport } from "../secrets/mask-report.ts";
 import { worldTraceOf } from "../trace/counterexample.ts";

@@ -15,7 +15,7 @@ import { range } from "../../base/collections.ts";
 import { Random } from "../../base/random.ts";
 import type { WorldFault } from "../../results/constants.ts";
 import { faultsOf } from "../kernel/faults.ts";
-import { isTally, marksOf } from "../kernel/marks.ts";
+import { GOROUTINE_STALL, isTally, marksOf } from "../kernel/marks.ts";
 import type { RunResult, Subject } from "./play.ts";
 
 /** For each kind of action, the fault whose budget it needs, and its weight in the draw. */
@@ -107,8 +107,9 @@ export interface StormProfile {
 const MAX_EPISODES = 24;
 /** These numbers follow those of all other tracks. */
 const OWN_TRACK = { lie: 8, stall: 9 };
-/** The share of the plans that have lies, or stalls, where those are possible. */
-const SHARE_WITH = { lies: 0.9, stalls: 0.6 };
+/** The shares of the plans that have lies and stalls, in a world where those are possible. */
+const LIE_SHARE = 0.9;
+const STALL_SHARE = { any: 0.55, deposing: 0.25 };
 /** The share of the plans that each pattern of `aimAtLeases` takes. */
 const LEASE_SHARE = 0.15;
 
@@ -180,27 +181,45 @@ export const drawStormPlan = (profile: StormProfile, seed: number, index: number
     .flatMap((kind) => drawActions(random, kind, hosts));
   const plan = [{ ...episodes[0]!, wait: 0, lag: 0, actions: opening }, ...episodes];
   if (!profile.isConsensus) return plan;
-  return [...aimAtLeases(random, profile, plan), ...drawLiesAndStalls(random, profile, index)];
+  const stalling = withStalls(random, profile, aimAtLeases(random, profile, plan));
+  return withLies(random, profile, stalling, index === 0);
 };
 
-/** Lies go on from their episode to the end of the faults. A stall hits a goroutine soon after a mark. */
-const drawLiesAndStalls = (random: Random, profile: StormProfile, index: number): StormPlan => {
-  const { hasLiars, hasStalls, patience, hosts } = profile;
-  const has = (share: number): boolean => index === 0 || random.next() < share;
-  const lying = (): Episode => ({
-    track: OWN_TRACK.lie,
-    mark: "election",
-    awaitsMark: false,
-    wait: random.pick([0, 0, 8 * patience * random.next()]),
+/** Adds an episode from which the liars lie, until the faults end. */
+const withLies = (random: Random, profile: StormProfile, plan: StormPlan, isFirst: boolean): StormPlan => {
+  if (!profile.hasLiars || (!isFirst && random.next() >= LIE_SHARE)) return plan;
+  const wait = isFirst ? 0 : random.pick([0, 0, 8 * profile.patience * random.next()]);
+  const actions = drawActions(random, "lie", profile.hosts);
+  return [...plan, { track: OWN_TRACK.lie, mark: "election", awaitsMark: false, wait, lag: 0, actions }];
+};
+
+/**
+ * A stalled goroutine does harm if its node's term changes meanwhile, which independent tracks seldom
+ * arrange. So some plans only repeat this: a goroutine of a new leader or voter stalls, its node is cut
+ * off until another is elected, and it hears of that before the goroutine goes on. Other plans get a
+ * further track of stalls.
+ */
+const withStalls = (random: Random, profile: StormProfile, plan: StormPlan): StormPlan => {
+  const { hasStalls, actions, marks, patience } = profile;
+  const share = hasStalls ? random.next() : 1;
+  if (share >= STALL_SHARE.any) return plan;
+  if (share >= STALL_SHARE.deposing || !actions.has("isolate") || !marks.has("election"))
+    return [...plan, ...drawTrack(random, profile, OWN_TRACK.stall, ["stall"])];
+
+  const at = (mark: string, kind: StormAction["kind"], awaitsMark = true): Episode => ({
+    track: 0,
+    mark,
+    awaitsMark,
+    wait: awaitsMark ? patience : patience * random.next(),
     lag: 0,
-    actions: drawActions(random, "lie", hosts),
+    actions: [{ kind, rank: 0, seed: random.below(2 ** 32), skip: 0, count: 1 + random.below(2) }],
   });
-  return [
-    ...(hasLiars && has(SHARE_WITH.lies) ? [lying()] : []),
-    ...(hasStalls && has(SHARE_WITH.stalls)
-      ? drawTrack(random, profile, OWN_TRACK.stall, ["stall"])
-      : []),
-  ];
+  const beginnings = ["election", "election", ...["term", "vote"].filter((kind) => marks.has(kind))];
+  return range(MAX_EPISODES / 3).flatMap((cycle) => [
+    at(random.pick(beginnings)!, "stall", cycle === 0),
+    at(GOROUTINE_STALL, "isolate"),
+    at("election", "heal"),
+  ]);
 };
 
 /**

@@ -86,7 +86,7 @@ export const traitsOf = (deviation: Deviation) => {
     slow: ["choice", `slow calls, such as writes, take up to ${ms(value)} each`],
     call: ["moved event", `${nth("slow call")} takes ${ms(value)}`],
     lie: ["moved event", `${host} lies to ${peer}: ${value}`],
-    stall: ["moved event", `a goroutine of ${host} is to stall, but does not get there`],
+    stall: ["moved event", goroutineStallText(host, value)],
     preempt: ["choice", `a statement of ${host} is preempted for ${ms(parseFloat(value))}`],
     step: ["moved event", `a session of ${host} continues ${lateness(value)}`],
   };
@@ -135,6 +135,13 @@ const stallText = (host: string, value: string): string => {
   if (Number(amount) < 1 && io === undefined) return `${host} finds more events due in this turn`;
   if (Number(amount) < 1) return `${host} ${polls}`;
   return `${host} is busy for ${ms(amount)}${io === undefined ? "" : `, and then ${polls}`}`;
+};
+
+const goroutineStallText = (host: string, value: string): string => {
+  const [duration = "", place = ""] = value.split(" ");
+  const [line, selected] = place.split("/");
+  const where = selected === undefined ? "before the lock" : "after the select";
+  return `a goroutine of ${host} stalls for ${ms(duration)} ${where} at ${line}`;
 };
 
 const cutText = (value: string): string =>

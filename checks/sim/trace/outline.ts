@@ -120,11 +120,13 @@ const remarksOf = (log: RunLog) => {
   const hasMarks = entries.some(({ marks }) => marks.length > 0);
 
   const place = (deviation: Deviation, chosenAt: number): void => {
-    const [, host] = siteWords(deviation);
+    const [word, host] = siteWords(deviation);
     const { shownAt, text } = traitsOf(deviation);
     if (shownAt === "own entry") return;
 
     const moved = shownAt === "moved event" ? affected.get(deviation) : undefined;
+    // A replay may plan a stall at a place that no goroutine reaches.
+    if (word === "stall" && moved === undefined) return;
     const later = entries.findIndex((entry, at) =>
       shownAt === "next step" ? at > chosenAt && entry.host === host : entry.origin === moved,
     );
@@ -133,7 +135,8 @@ const remarksOf = (log: RunLog) => {
     const quote = arrival?.from ? `from ${arrival.from}, ${arrival.label}` : sending?.label();
     const at = later < 0 ? chosenAt : later;
     delayed.add(later);
-    const remark = quote === undefined || deviation.text !== undefined ? text : `${text}: ${quote}`;
+    const isAboutMessage = quote !== undefined && word !== "lie" && word !== "stall";
+    const remark = isAboutMessage ? `${text}: ${quote}` : text;
     remarks.set(at, [...(remarks.get(at) ?? []), remark]);
   };
 

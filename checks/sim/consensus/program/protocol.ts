@@ -36,7 +36,7 @@ export type ProgramOutput = Readonly<
   | { type: "send"; dest: string; body: unknown }
   | { type: "reset_ok"; version: number }
   | { type: "init_ok"; operations?: ProgramOperation[] | null; can_stall?: boolean | null }
-  | { type: "stalled"; in_reply_to: number; text: string }
+  | { type: "stalled"; in_reply_to: number; place: string }
   | {
       type: `${ProgramOperation}_ok` | "error";
       in_reply_to: number;
@@ -89,7 +89,10 @@ const FIELDS: Readonly<
     ]),
     can_stall: optional(BOOLEAN),
   },
-  stalled: { ...REPLY, text: TEXT },
+  stalled: {
+    ...REPLY,
+    place: ["a place such as raft.go:97", (value) => isText(value) && /^[^\s;]+:[\d/]+$/.test(String(value))],
+  },
   propose_ok: REPLY,
   read_ok: {
     ...REPLY,

@@ -136,19 +136,21 @@ class ProgramNode {
   }
 
   #step(src: string, body: unknown): void {
-    const order = this.#incarnation.isAlive ? this.#stalls?.choose() : null;
-    if (order) this.#exchange(SIMULATOR, order);
-    this.#exchange(src, body);
-  }
-
-  #exchange(src: string, body: unknown): void {
     const { run, machine, isAlive } = this.#incarnation;
     if (!isAlive) return;
+    this.#stalls?.choose((order) => this.#tell(order));
 
     this.#time = Math.max(this.#time, Math.floor(machine.monotonic()));
     const input = { src, dest: machine.name, time: this.#time, body };
+    // A stall has changed the program's answer even if the node crashes earlier in this step.
     for (const output of this.#program.exchange(run, input))
-      if (this.#incarnation.isAlive) this.#perform(output, src);
+      if (this.#incarnation.isAlive || output.type === "stalled") this.#perform(output, src);
+  }
+
+  /** Gives the program a line that only `done` answers. */
+  #tell(body: object): void {
+    const { run, machine } = this.#incarnation;
+    this.#program.exchange(run, { src: SIMULATOR, dest: machine.name, time: this.#time, body });
   }
 
   /** @param src the sender of the line that the program has answered. */
@@ -193,7 +195,7 @@ class ProgramNode {
       case "assume":
         return node.assume(output.text);
       case "stalled":
-        return this.#noteStall(output.in_reply_to, output.text, src);
+        return this.#noteStall(output.in_reply_to, output.place, src);
       case "status": {
         const { term, leader, is_leader: isLeader, voted_for: votedFor, voters, learners } = output;
         this.#status = withoutUndefined({
@@ -236,7 +238,8 @@ class ProgramNode {
     const duration = this.#stalls?.record(id, place) ?? null;
     if (duration === null)
       return this.#reject(`printed "stalled", but no "stall" has had the msg_id ${id}`);
-    if (src === SIMULATOR || this.#settings.links === "unreliable" || this.#held.has(src)) return;
+    const keepsOrder = src !== SIMULATOR && this.#settings.links !== "unreliable";
+    if (!keepsOrder || this.#held.has(src) || !this.#incarnation.isAlive) return;
 
     const held: unknown[] = [];
     this.#held.set(src, held);

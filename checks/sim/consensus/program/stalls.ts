@@ -1,41 +1,53 @@
 /**
  * Lets the search stall a goroutine of a node, before it takes a lock or after a select. A round trip
- * at each such *place* would be too slow, so the program is told of a stall before a step, and counts
- * places until it is due. In a replay token, `stall n1 #40=900 5 2` means: from the 40th input of n1 on,
- * take the fifth distinct place that its goroutines pass, and at the second visit there, stall for 900 ms.
+ * at each such *place* would be too slow, so the program is told of a stall before a step.
+ *
+ * In a replay token, `stall n1 #40=900 raft.go:97 2` means: from the 40th input of n1 on, stall for
+ * 900 ms at the second visit to that line. The search does not know the program's places, so it draws
+ * a rank instead, as in `900 5 2` for the fifth distinct place that is passed. Ranks would not replay,
+ * since a new process also passes the locks that fill its caches. So the run records the place at
+ * which each stall has happened, and forgets a stall that never has.
  */
-import { grouped } from "../../../base/text.ts";
-import type { Random } from "../../../base/random.ts";
 import { range } from "../../../base/collections.ts";
+import type { Random } from "../../../base/random.ts";
 import type { ChoicePoint, Deviation } from "../../kernel/choices.ts";
 import { faultsOf } from "../../kernel/faults.ts";
 import type { Incarnation, Run } from "../../kernel/interfaces.ts";
-import { tally } from "../../kernel/marks.ts";
-
-/** The tally of the stalls that have happened. */
-export const GOROUTINE_STALL = "goroutine stall";
+import { GOROUTINE_STALL, marksOf, tally } from "../../kernel/marks.ts";
 
 /** Random stalls count up to this many places and visits. Small numbers are likelier. */
-const MAX = { place: 24, visit: 6 };
+const MAX = { rank: 24, visit: 4 };
 /** A systematic search tries the first visit to this many places. */
 const LISTED_PLACES = 4;
 
 const durationsOf = (run: Run): readonly number[] => [
-  ...run.delays,
-  ...faultsOf(run).menus.outages,
+  ...new Set([...run.delays, ...faultsOf(run).menus.outages]),
 ];
 
 const drawStall = (run: Run, random: Random): string => {
   const upTo = (limit: number): number => Math.floor((limit + 1) ** random.next());
-  return `${random.pick(durationsOf(run)) ?? 1} ${upTo(MAX.place)} ${upTo(MAX.visit)}`;
+  const durations = durationsOf(run);
+  // Most races need a stall that outlasts an election.
+  const duration = random.next() < 0.6 ? Math.max(1, ...durations) : (random.pick(durations) ?? 1);
+  return `${duration} ${upTo(MAX.rank)} ${upTo(MAX.visit)}`;
 };
+
+/** The body of the line `stall`. With neither a place nor a rank, the stall never happens. */
+interface StallOrder {
+  readonly type: "stall";
+  readonly msg_id: number;
+  readonly duration: number;
+  readonly visit: number;
+  place: string;
+  rank: number;
+}
 
 /** The stalls of one process of a node. */
 export class GoroutineStalls {
   readonly #process: Incarnation;
   readonly #point: ChoicePoint;
-  /** The stalls that the program has been told of. A stall's `msg_id` is its index. */
-  readonly #planned: Deviation[] = [];
+  /** The stalls that have not happened yet, by their `msg_id`. */
+  readonly #planned = new Map<number, { deviation: Deviation; order: StallOrder }>();
   #isCancelled = false;
 
   /** Returns null if the node may not pause, since a stall is a pause of one goroutine. */
@@ -49,46 +61,58 @@ export class GoroutineStalls {
     this.#process = process;
     this.#point = run.choices.point(`stall ${machine.name}`, {
       kind: "before",
-      menu: () =>
-        range(LISTED_PLACES).map((at) =>
-          [...new Set(durationsOf(run))].map((ms) => `${ms} ${at + 1} 1`),
-        ),
-      allows: (value) => /^\d+(?:\.\d+)? [1-9]\d* [1-9]\d*$/.test(value),
+      menu: () => range(LISTED_PLACES).map((at) => durationsOf(run).map((ms) => `${ms} ${at + 1} 1`)),
+      allows: (value) => /^\d+(?:\.\d+)? \S+ [1-9]\d*$/.test(value),
       draw: (random) => drawStall(run, random),
+    });
+    run.onEnd.push(() => {
+      for (const { deviation } of this.#planned.values()) run.choices.withdraw(deviation);
     });
   }
 
-  /** Makes the choice that precedes an input. Returns the body of a line for the program, if one is due. */
-  choose(): object | null {
+  /**
+   * Makes the choice that precedes an input.
+   * @param tell gives the program a line. It keeps the body, to give it to a new process later.
+   */
+  choose(tell: (body: object) => void): void {
     const { choices } = this.#process.run;
-    if (!choices.isOpen && this.#planned.length > 0 && !this.#isCancelled) {
+    if (!choices.isOpen && this.#planned.size > 0 && !this.#isCancelled) {
       this.#isCancelled = true;
-      return { type: "cancel_stalls" };
+      tell({ type: "cancel_stalls" });
     }
 
     const value = choices.choose(this.#point);
-    if (value === null) return null;
-    const [duration, place, visit] = value.split(" ").map(Number);
-    const id = this.#planned.push(choices.taken.at(-1)!) - 1;
-    return { type: "stall", msg_id: id, duration, place, visit };
+    if (value === null) return;
+    const [duration, where = "", visit] = value.split(" ");
+    const order: StallOrder = {
+      type: "stall",
+      msg_id: this.#point.count,
+      duration: Number(duration),
+      visit: Number(visit),
+      ...(/^\d+$/.test(where) ? { place: "", rank: Number(where) } : { place: where, rank: 0 }),
+    };
+    this.#planned.set(order.msg_id, { deviation: choices.taken.at(-1)!, order });
+    tell(order);
+    order.rank = 0;
   }
 
-  /**
-   * Records that a stall happens in the current step. Returns its duration; null if none has this id.
-   * @param place such as `before the lock at raft.go:97`.
-   */
+  /** Records that a stall happens in the current step. Returns its duration; null if none has this id. */
   record(id: number, place: string): number | null {
     const { run, machine } = this.#process;
-    const deviation = this.#planned[id];
-    if (deviation === undefined) return null;
+    const planned = this.#planned.get(id);
+    if (planned === undefined) return null;
+    this.#planned.delete(id);
 
-    const duration = parseFloat(deviation.value);
+    const { deviation, order } = planned;
+    const { duration, visit } = order;
+    order.place = place;
+    run.choices.revise(deviation, `${duration} ${place} ${visit}`);
     run.noteDisturbance(duration);
     tally(run, GOROUTINE_STALL);
+    marksOf(run).onMark?.(GOROUTINE_STALL, machine);
+
     const origin = run.log?.entries.at(-1)?.origin;
     if (origin) run.log?.affected.set(deviation, origin);
-    if (run.log !== null)
-      deviation.text = `a goroutine of ${machine.name} stalls for ${grouped(duration)} ms ${place}`;
     return duration;
   }
 }

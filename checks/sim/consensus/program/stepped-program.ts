@@ -50,8 +50,7 @@ const SHARING_MISTAKE =
 
 interface Exchange {
   readonly id: number;
-  readonly host: string;
-  readonly input: string;
+  readonly input: ProgramInput;
 }
 
 export class SteppedProgram {
@@ -98,13 +97,14 @@ export class SteppedProgram {
     if (this.#death !== null && run.uncaught === null) this.reject(run, this.#death.message);
     if (this.#failure !== null || this.#death !== null) return [];
     const id = this.#transcript.length;
-    const exchange = { id, host: input.dest, input: encodeInput(id, input) };
+    const exchange = { id, input };
 
     return within(null, () => {
       const { lines, outputs } = this.#ask(run, this.#process!, exchange);
       if (this.#death === null)
         this.#transcript.push(this.#control === null ? exchange : { ...exchange, lines });
-      for (const line of lines) run.mixData(line);
+      // The id in `done` also counts the lines of stalls that never happen, which a replay lacks.
+      for (const line of lines.slice(0, -1)) run.mixData(line);
       run.log?.print(input.dest, run.now, this.#process!.takeStderr());
       return outputs;
     });
@@ -183,16 +183,17 @@ export class SteppedProgram {
   }
 
   #ask(run: Run, process: BlockingProcess, exchange: Exchange) {
+    const { id, input } = exchange;
     const lines: string[] = [];
     const outputs: ProgramOutput[] = [];
     try {
-      process.writeLine(exchange.input, stepLimit());
+      process.writeLine(encodeInput(id, input), stepLimit());
       while (outputs.at(-1)?.type !== "done") {
         const line = process.readLine();
-        const compact = decodeCompact(line, exchange.id, exchange.host);
+        const compact = decodeCompact(line, id, input.dest);
         if (compact === null && line.trim() === "") continue;
         lines.push(line);
-        outputs.push(compact ?? decodeOutput(line, exchange.id, exchange.host));
+        outputs.push(compact ?? decodeOutput(line, id, input.dest));
       }
       return { lines, outputs };
     } catch (error) {
@@ -207,7 +208,7 @@ export class SteppedProgram {
         return { lines: [error.message], outputs: [{ type: "death", text } as const] };
       }
       const isEndlessStep = error instanceof ProgramTimeout;
-      if (isEndlessStep && run.blamesEndlessStep(exchange.host)) {
+      if (isEndlessStep && run.blamesEndlessStep(input.dest)) {
         this.#death = error;
         return { lines: [], outputs: [{ type: "death", text: "", isEndlessStep } as const] };
       }
@@ -244,7 +245,7 @@ export class SteppedProgram {
   #fail(
     run: Run,
     process: BlockingProcess,
-    { input }: Exchange,
+    { id, input }: Exchange,
     mistake: string,
     { advice = "", isEndlessStep = false } = {},
   ): void {
@@ -252,7 +253,7 @@ export class SteppedProgram {
     const excerpt = stderr.length > MAX_STDERR ? `…${stderr.slice(-MAX_STDERR)}` : stderr;
     const message = [
       `${this.#executable.name} ${mistake}`,
-      `Its last input was ${quoteLine(input)}`,
+      `Its last input was ${quoteLine(encodeInput(id, input))}`,
       advice,
       excerpt && `Its stderr: ${excerpt.replaceAll(/\s*\n\s*/g, " | ")}`,
     ]
@@ -265,8 +266,8 @@ export class SteppedProgram {
 }
 
 /** Whether a death of the process is blamed on the node whose request it was handling, as an exception. */
-const blamesNode = ({ status }: ProgramExit, { host }: Exchange): boolean =>
-  host !== SIMULATOR && !OUTSIDE_STATUSES.has(status);
+const blamesNode = ({ status }: ProgramExit, { input }: Exchange): boolean =>
+  input.dest !== SIMULATOR && !OUTSIDE_STATUSES.has(status);
 
 /**
  * Quotes the line in which a runtime explains its death, such as `fatal error: stack overflow`, or else

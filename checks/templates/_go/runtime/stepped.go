@@ -7,6 +7,7 @@ package runtime
 // exported names, which must not change, since users keep their copies of that package.
 
 import (
+	"internal/bytealg"
 	"internal/runtime/sys"
 	"internal/stringslite"
 	"unsafe"
@@ -28,7 +29,8 @@ var SteppedOnPanic func(value any)
 
 // SteppedOnStallPoint is called, unless it is nil, where a node's goroutine may stall. The place is
 // given as for CallersFrames. selected is the case that a select has chosen, or -1 before a lock.
-var SteppedOnStallPoint func(pc uintptr, selected int)
+// holdsForeignLock is true if the goroutine holds a lock that another package has taken.
+var SteppedOnStallPoint func(pc uintptr, selected int, holdsForeignLock bool)
 
 // A SteppedBubble holds the goroutines, the timers and the clock of one node. It is a bubble of
 // testing/synctest whose root can leave and return, and whose clock only the root advances.
@@ -167,26 +169,55 @@ func SteppedGoroutine() uint64 {
 	return getg().goid
 }
 
+// steppedLocks counts the locks that a goroutine holds, and has the place of the outermost.
+type steppedLocks struct {
+	goid      uint64
+	count     int
+	outermost uintptr
+}
+
 // SteppedStallPoint is called by select, and by the methods that take a lock. It skips the standard
-// library's own calls, which depend on caches and on the garbage collector, and so would not replay.
+// library's own calls, which depend on its caches and on the garbage collector.
 //
 //go:noinline
 func SteppedStallPoint(selected int) {
-	if SteppedOnStallPoint == nil || getg().bubble == nil {
+	gp := getg()
+	var pc [1]uintptr
+	if gp.bubble == nil || selected >= 0 && SteppedOnStallPoint == nil || Callers(3, pc[:]) == 0 {
 		return
 	}
-	var pc [1]uintptr
-	if Callers(3, pc[:]) == 1 && !steppedIsStandard(FuncForPC(pc[0]-1).Name()) {
-		SteppedOnStallPoint(pc[0], selected)
+
+	held := &gp.steppedLocks
+	if held.goid != gp.goid || held.count == 0 {
+		*held = steppedLocks{gp.goid, 0, pc[0]}
+	}
+	if SteppedOnStallPoint != nil {
+		if here := steppedPackageAt(pc[0]); !steppedIsStandard(here) {
+			SteppedOnStallPoint(pc[0], selected, steppedPackageAt(held.outermost) != here)
+		}
+	}
+	if selected < 0 {
+		held.count++
 	}
 }
 
-// steppedIsStandard takes a name such as "net/http.Get". The overlay appends steppedStandardFolders.
-func steppedIsStandard(function string) bool {
-	folder, _, hasSlash := stringslite.Cut(function, "/")
-	if !hasSlash {
-		folder, _, _ = stringslite.Cut(function, ".")
+// SteppedUnlock is called by the methods that release a lock.
+func SteppedUnlock() {
+	if held := &getg().steppedLocks; held.count > 0 {
+		held.count--
 	}
+}
+
+func steppedPackageAt(pc uintptr) string {
+	name, _, _ := stringslite.Cut(FuncForPC(pc-1).Name(), "[")
+	slash := bytealg.LastIndexByteString(name, '/') + 1
+	last, _, _ := stringslite.Cut(name[slash:], ".")
+	return name[:slash+len(last)]
+}
+
+// steppedIsStandard takes a path such as "net/http". The overlay appends steppedStandardFolders.
+func steppedIsStandard(path string) bool {
+	folder, _, _ := stringslite.Cut(path, "/")
 	return stringslite.Index(steppedStandardFolders, " "+folder+" ") >= 0
 }
 

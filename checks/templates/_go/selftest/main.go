@@ -121,7 +121,7 @@ func numbers() string {
 
 func stallPoints() string {
 	var points []string
-	runtime.SteppedOnStallPoint = func(_ uintptr, selected int) {
+	runtime.SteppedOnStallPoint = func(_ uintptr, selected int, _ bool) {
 		points = append(points, map[bool]string{true: "lock", false: "select"}[selected < 0])
 	}
 	var mutex sync.RWMutex

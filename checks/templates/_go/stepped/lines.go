@@ -28,7 +28,8 @@ type input struct {
 type order struct {
 	Type, Command, Member, Error   string
 	Added, Removed, Applied, Liars []string
-	Place, Visit                   int
+	Place                          string
+	Rank, Visit                    int
 	Duration                       float64
 	MsgID                          int      `json:"msg_id"`
 	InReplyTo                      int      `json:"in_reply_to"`

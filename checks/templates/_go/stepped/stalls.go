@@ -3,47 +3,54 @@
 package stepped
 
 // This file lets a goroutine stall before it takes a lock or after a select, as if the operating
-// system had descheduled it. The simulator chooses each stall in advance, by counting places.
+// system had descheduled it. The simulator plans each stall in advance.
 
 import (
 	"fmt"
-	"path/filepath"
+	"path"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 )
 
-// A place is a call of Lock or RLock, or one case of a select.
-type place struct {
+type callSite struct {
 	pc       uintptr
 	selected int
 }
 
-func (p place) String() string {
-	frame, _ := runtime.CallersFrames([]uintptr{p.pc}).Next()
-	where := "after the select"
-	if p.selected < 0 {
-		where = "before the lock"
+var places = map[callSite]string{}
+
+// placeOf names a lock as in "raft.go:97", and a case of a select as in "raft.go:683/2".
+func placeOf(site callSite) string {
+	if places[site] == "" {
+		frame, _ := runtime.CallersFrames([]uintptr{site.pc}).Next()
+		places[site] = fmt.Sprintf("%s:%d", strings.ReplaceAll(path.Base(frame.File), " ", "_"), frame.Line)
+		if site.selected >= 0 {
+			places[site] += fmt.Sprintf("/%d", site.selected)
+		}
 	}
-	return fmt.Sprintf("%s at %s:%d", where, filepath.Base(frame.File), frame.Line)
+	return places[site]
 }
 
-// A stall waits for one visit to one place. It counts distinct places, so that a rare place is as
-// likely to be chosen as a busy one.
+// A stall waits for one visit to one place. A random stall names no place, and takes the rank-th of
+// the distinct places that are passed from now on. So a rare place is as likely as a busy one.
 type stall struct {
-	id       int
-	duration time.Duration
-	// The stall happens at the visit-th visit to the rank-th of the places that are passed from now on.
+	id          int
+	duration    time.Duration
+	place       string
 	rank, visit int
-	passed      []place
+	passed      []string
 }
 
-// isDue counts a visit to a place, and reports whether the stall happens there.
-func (s *stall) isDue(p place) bool {
-	if len(s.passed) < s.rank && !slices.Contains(s.passed, p) {
-		s.passed = append(s.passed, p)
+// isDue counts a visit to a place, and reports whether the stall is to happen there.
+func (s *stall) isDue(place string) bool {
+	if len(s.passed) < s.rank && !slices.Contains(s.passed, place) {
+		if s.passed = append(s.passed, place); len(s.passed) == s.rank {
+			s.place = place
+		}
 	}
-	if len(s.passed) < s.rank || s.passed[s.rank-1] != p {
+	if place != s.place {
 		return false
 	}
 	s.visit--
@@ -51,7 +58,7 @@ func (s *stall) isDue(p place) bool {
 }
 
 func (n *Node) planStall(o *order) {
-	n.stalls = append(n.stalls, &stall{id: o.MsgID, duration: milliseconds(o.Duration), rank: o.Place, visit: o.Visit})
+	n.stalls = append(n.stalls, &stall{id: o.MsgID, duration: milliseconds(o.Duration), place: o.Place, rank: o.Rank, visit: o.Visit})
 }
 
 func (n *Node) cancelStalls() {
@@ -63,7 +70,7 @@ func (n *Node) exemptFromStalls() {
 	n.exempt = runtime.SteppedGoroutine()
 }
 
-// watchStallPoints must precede each step. Without a planned stall, a lock costs no more than usual.
+// watchStallPoints must precede each step.
 func (n *Node) watchStallPoints() {
 	runtime.SteppedOnStallPoint = nil
 	if len(n.stalls) > 0 {
@@ -71,20 +78,28 @@ func (n *Node) watchStallPoints() {
 	}
 }
 
-func (n *Node) passStallPoint(pc uintptr, selected int) {
+func (n *Node) passStallPoint(pc uintptr, selected int, holdsForeignLock bool) {
 	if runtime.SteppedGoroutine() == n.exempt {
 		return
 	}
-	here := place{pc, selected}
-	for at, s := range n.stalls {
-		if s.isDue(here) {
-			n.stalls = slices.Delete(n.stalls, at, at+1)
-			n.tell("stalled", fields{"in_reply_to": s.id, "text": here.String()})
-			// Others may wait for a mutex that this goroutine holds, which is no deadlock.
-			n.pending++
-			time.Sleep(s.duration)
-			n.pending--
-			return
+	place := placeOf(callSite{pc, selected})
+
+	var due *stall
+	n.stalls = slices.DeleteFunc(n.stalls, func(s *stall) bool {
+		isDue := s.isDue(place)
+		// The lock of a logger or of a cache may be global, and would then stop the other nodes too.
+		if isDue && due == nil && !(s.rank > 0 && holdsForeignLock) {
+			due = s
 		}
+		return isDue
+	})
+	if due == nil {
+		return
 	}
+
+	n.tell("stalled", fields{"in_reply_to": due.id, "place": place})
+	// Others may wait for a mutex that this goroutine holds, which is no deadlock.
+	n.pending++
+	time.Sleep(due.duration)
+	n.pending--
 }

@@ -3,7 +3,7 @@
  * standard library from patched copies, so the user's toolchain stays as it is. The patches call the
  * functions of `checks/templates/_go/runtime/stepped.go`.
  */
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../../../base/host/paths.ts";
 
@@ -18,6 +18,8 @@ type Patch = readonly [original: string, replacement: string];
 const after = (line: string, addition: string): Patch => [line, `${line} ${addition}`];
 const stallBefore = (method: string): Patch =>
   after(`func ${method}() {`, "runtime.SteppedStallPoint(-1);");
+const countUnlock = (method: string): Patch =>
+  after(`func ${method}() {`, "runtime.SteppedUnlock();");
 const linkRandomTo = (name: string): Patch => ["runtime_rand runtime.rand", `runtime_rand ${name}`];
 
 /** The patches of each file below `src`. None adds a line, so stack traces keep their numbers. */
@@ -27,23 +29,18 @@ const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
     // A goroutine may stall after a select that has no default, and before it takes a lock.
     after("\nretc:", "if block { SteppedStallPoint(casi) };"),
   ],
-  "sync/mutex.go": [after("import (", '"runtime";'), stallBefore("(m *Mutex) Lock")],
+  "sync/mutex.go": [after("import (", '"runtime";'), stallBefore("(m *Mutex) Lock"), countUnlock("(m *Mutex) Unlock")],
   "sync/rwmutex.go": [
     after("import (", '"runtime";'),
     stallBefore("(rw *RWMutex) Lock"),
     stallBefore("(rw *RWMutex) RLock"),
+    countUnlock("(rw *RWMutex) Unlock"),
+    countUnlock("(rw *RWMutex) RUnlock"),
   ],
   "runtime/time.go": [["t.rand = cheaprand()", "t.rand = steppedOrder(getg())"]],
   // A map gets its seed here. The result is the same throughout a step, so that a library which fills
   // a cache in its first run does not change the seeds of later maps.
   "runtime/rand.go": [after("func rand() uint64 {", "return steppedSeed | 1<<63;")],
-  // A map of more than eight keys is ordered by their hashes, whose key is drawn for each process.
-  "runtime/alg.go": [
-    after(
-      "func alginit() {",
-      "for i := range hashkey { hashkey[i] = uintptr(steppedDraw(&steppedNumbers)) }; return;",
-    ),
-  ],
   "runtime/proc.go": [
     // No goroutine is preempted, or loses its processor in a system call.
     after("func retake(now int64) uint32 {", "return 0;"),
@@ -60,7 +57,7 @@ const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
       "var isIdleInSynctest = [len(waitReasonStrings)]bool{",
       "waitReasonSyncMutexLock: true, waitReasonSyncRWMutexRLock: true, waitReasonSyncRWMutexLock: true,",
     ),
-    ["*synctestBubble\n", "*synctestBubble; steppedWaits uint32\n"],
+    ["*synctestBubble\n", "*synctestBubble; steppedWaits uint32; steppedLocks steppedLocks\n"],
   ],
   "runtime/sema.go": [
     // A mutex changes its order of waiters once one of them has waited for 1 ms.
@@ -85,6 +82,17 @@ const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
   "os/tempfile.go": [linkRandomTo("runtime.steppedEntropy")],
 };
 
+/** A map of more than eight keys is ordered by their hashes, whose key is drawn for each process. */
+const hashPatchesOf = (goroot: string): typeof PATCHES => {
+  const fixKey = (start: string, key: string): Patch =>
+    after(start, `for i := range hashkey { hashkey[i] = uintptr(${key}) }; return;`);
+  // Go 1.27 has moved that code.
+  const moved = "internal/runtime/maps/runtime_alg.go";
+  return existsSync(join(goroot, "src", moved))
+    ? { [moved]: [fixKey("func AlgInit() {", "uint64(2*i+1) * 0x9e3779b97f4a7c15")] }
+    : { "runtime/alg.go": [fixKey("func alginit() {", "steppedDraw(&steppedNumbers)")] };
+};
+
 /**
  * Writes the patched copies into a folder, and returns the path of the file for `-overlay`.
  * @throws Error if a file of the toolchain is not as in the tested releases.
@@ -96,7 +104,7 @@ export const writeOverlay = (goroot: string, folder: string): string => {
   writeFileSync(added, `${functions}\nconst steppedStandardFolders = "${standard}"\n`);
   const replaced = { [join(goroot, "src/runtime/stepped.go")]: added };
 
-  for (const [path, patches] of Object.entries(PATCHES)) {
+  for (const [path, patches] of Object.entries({ ...PATCHES, ...hashPatchesOf(goroot) })) {
     const file = join(goroot, "src", path);
     let text = readFileSync(file, "utf8");
     for (const [original, replacement] of patches) {
