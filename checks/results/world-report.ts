@@ -530,7 +530,10 @@ export const worldReportFields = {
         restores: count,
         reads: count,
         membershipChanges: count,
-        lies: optional(count, "The lies that correct nodes have received; absent if there were none."),
+        lies: optional(
+          count,
+          "The lies that correct nodes have received; absent if there were none.",
+        ),
         stalls: optional(count, "How often a goroutine has stalled; absent if none has."),
         outages: optional(
           S.Array(S.Struct({ fault: S.Literal(...LASTING_FAULTS), runs: count, ofLeader: count })),

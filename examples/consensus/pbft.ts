@@ -1,14 +1,16 @@
 /**
  * The PBFT of `impl`, unchanged, against twins: two copies of a node with one identity and one key,
  * which equivocate when a partition separates them. Four replicas survive one twin, and fork with
- * two, as the bound n > 3f says.
+ * two, as the bound n > 3f says. They also survive a twin that lies.
  */
 import { consensus, type ConsensusNode, type Replica } from "strategos/sim";
+import { codecOf } from "../../impl/codec.ts";
 import type { Boot } from "../../impl/core.ts";
 import { foundingOf } from "../../impl/parts/founding.ts";
 import type { StateMachine } from "../../impl/services/state-machine.ts";
 import { type Group, type Keys, PbftNode, type PbftTypes } from "../../impl/traitors/pbft.ts";
-import { chunksOf, commandsIn, runCore } from "./glue/core.ts";
+import { PbftMessage } from "../../impl/traitors/pbft/messages.ts";
+import { chunksOf, commandsIn, idOf, runCore } from "./glue/core.ts";
 import { statusOf } from "./glue/log.ts";
 
 /** Every replica sends heartbeats to all others, so few of them make a run cheaper. */
@@ -26,7 +28,7 @@ function startPbft(node: ConsensusNode, group: Partial<Group>): Replica {
     const core = new PbftNode(boot, {
       ...TIMING,
       group: { ...TINY_GROUP, replicas, ...group },
-      keys: idealKeys(boot.self, replicas),
+      keys: idealKeys(node),
       machine: () => commandList(node),
       timeout: 6 * TIMING.electionTimeout,
       pendingMax: Infinity,
@@ -47,15 +49,44 @@ function startPbft(node: ConsensusNode, group: Partial<Group>): Replica {
   };
 }
 
-/** Twins forge nothing, so a signature only has to name its signer and its statement. */
-function idealKeys(self: number, replicas: number): Keys {
-  // A node signs with one key as a replica and as a client.
-  const signed = (site: number, statement: unknown) =>
-    Buffer.from(JSON.stringify([site % replicas, statement]));
+function idealKeys({ sign, verify, members }: ConsensusNode): Keys {
   return {
-    sign: (statement) => signed(self, statement),
+    sign: (statement) => Buffer.from(sign(JSON.stringify(statement))),
+    // A node signs with one key as a replica and as a client.
     isGenuine: (site, statement, signature) =>
-      Buffer.compare(signed(site, statement), signature) === 0,
+      site < 2 * members.length &&
+      verify(idOf(site % members.length), JSON.stringify(statement), signature),
+  };
+}
+
+const CODEC = codecOf(PbftMessage);
+
+/** A liar is a client too, and may request anything. The application ignores what is no command. */
+const isCommand = (command: unknown): boolean => /^c\d+$/.test(String(command));
+
+/** Passes each message through the codec of the real transport, which drops a malformed one. */
+function startWithCodec(node: ConsensusNode): Replica {
+  const { receive, ...replica } = startPbft(
+    {
+      ...node,
+      send: (to, message) => node.send(to, CODEC.encode(message as PbftMessage)),
+      apply: (command) => isCommand(command) && node.apply(command),
+    },
+    {},
+  );
+  const decode = (json: unknown) => {
+    try {
+      return CODEC.decode(json);
+    } catch {
+      return null;
+    }
+  };
+  return {
+    ...replica,
+    receive(from, json) {
+      const message = decode(json);
+      if (message !== null) receive!(from, message);
+    },
   };
 }
 
@@ -63,7 +94,7 @@ function idealKeys(self: number, replicas: number): Keys {
 function commandList({ host }: ConsensusNode): StateMachine {
   let commands: string[] = [];
   return {
-    apply: (command) => String(commands.push(command)),
+    apply: (command) => (isCommand(command) ? String(commands.push(command)) : ""),
     query: () => JSON.stringify(commands),
     restore: (chunks) => void (commands = commandsIn(chunks)),
     snapshot() {
@@ -73,21 +104,28 @@ function commandList({ host }: ConsensusNode): StateMachine {
   };
 }
 
+const COMMON = {
+  electionTimeout: TIMING.electionTimeout,
+  // A command takes about 60 messages, so runs are shorter than by default.
+  duration: 10 * TIMING.electionTimeout,
+  clients: "any",
+  // The replicas share schemas and constants, which never change, but are slow to load.
+  accepts: ["shared-module"],
+} as const;
+
 const pbft = (name: string, size: { nodes: number; twins: number }, group: Partial<Group> = {}) =>
-  consensus({
-    name,
-    ...size,
-    electionTimeout: TIMING.electionTimeout,
-    // A command takes about 60 messages, so runs are shorter than by default.
-    duration: 10 * TIMING.electionTimeout,
-    clients: "any",
-    // The replicas share schemas and constants, which never change, but are slow to load.
-    accepts: ["shared-module"],
-    start: (node) => startPbft(node, group),
-  });
+  consensus({ ...COMMON, name, ...size, start: (node) => startPbft(node, group) });
 
 /** Any two quorums of three share a correct replica, which votes for one batch only. */
 export default pbft("pbft with one twin", { nodes: 4, twins: 1 });
+
+/** A correct replica checks every signature and certificate, and drops what is malformed. */
+export const oneLiar = consensus({
+  ...COMMON,
+  name: "pbft with one liar",
+  liars: 1,
+  start: startWithCodec,
+});
 
 /** Each correct replica can form a quorum with one copy of each twin. */
 export const twoTwins = pbft("pbft with two twins", { nodes: 4, twins: 2 }, NO_CHECKPOINTS);

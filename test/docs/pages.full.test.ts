@@ -74,6 +74,7 @@ const SEQUENCES = [
     "docs/code/server-drivers.md",
   ],
   ["docs/code/testing-consensus.md"],
+  ["docs/code/testing-bft.md"],
   ["docs/code/applications.md"],
   ["docs/code/library.md"],
   ["docs/design/runs.md", "docs/design/regression-tests.md"],

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { simulate, type World } from "../../checks/sim.ts";
 import bully, { splitBrain, staleVictory } from "../../examples/consensus/bully.ts";
 import multiPaxos from "../../examples/consensus/multi-paxos.ts";
-import pbft, { smallQuorum, twoTwins } from "../../examples/consensus/pbft.ts";
+import pbft, { oneLiar, smallQuorum, twoTwins } from "../../examples/consensus/pbft.ts";
 import raft from "../../examples/consensus/raft.ts";
 import zab from "../../examples/consensus/zab.ts";
 import { runs } from "../support/tiers.ts";
@@ -18,6 +18,7 @@ describe("the contract raises no alarm for", () => {
     ["Multi-Paxos", multiPaxos, LOG_EVENTS],
     ["ZAB", zab, LOG_EVENTS],
     ["PBFT with one twin among four", pbft, LOG_EVENTS],
+    ["PBFT with one liar among four", oneLiar, [...LOG_EVENTS, "lies"]],
     ["Bully under its assumptions", bully, []],
   ] as const)("%s", async (_, world, events) => {
     const { verdict, reason, vacuity, coverage } = await simulate(world, { runs: RUNS });
@@ -28,7 +29,7 @@ describe("the contract raises no alarm for", () => {
       vacuity: [],
     });
     expect(coverage.consensus!.elections).toBeGreaterThan(RUNS);
-    expect(events.filter((event) => coverage.consensus![event] === 0)).toEqual([]);
+    expect(events.filter((event) => !coverage.consensus![event])).toEqual([]);
   });
 });
 

@@ -186,11 +186,19 @@ export const drawStormPlan = (profile: StormProfile, seed: number, index: number
 };
 
 /** Adds an episode from which the liars lie, until the faults end. */
-const withLies = (random: Random, profile: StormProfile, plan: StormPlan, isFirst: boolean): StormPlan => {
+const withLies = (
+  random: Random,
+  profile: StormProfile,
+  plan: StormPlan,
+  isFirst: boolean,
+): StormPlan => {
   if (!profile.hasLiars || (!isFirst && random.next() >= LIE_SHARE)) return plan;
   const wait = isFirst ? 0 : random.pick([0, 0, 8 * profile.patience * random.next()]);
   const actions = drawActions(random, "lie", profile.hosts);
-  return [...plan, { track: OWN_TRACK.lie, mark: "election", awaitsMark: false, wait, lag: 0, actions }];
+  return [
+    ...plan,
+    { track: OWN_TRACK.lie, mark: "election", awaitsMark: false, wait, lag: 0, actions },
+  ];
 };
 
 /**
@@ -214,7 +222,11 @@ const withStalls = (random: Random, profile: StormProfile, plan: StormPlan): Sto
     lag: 0,
     actions: [{ kind, rank: 0, seed: random.below(2 ** 32), skip: 0, count: 1 + random.below(2) }],
   });
-  const beginnings = ["election", "election", ...["term", "vote"].filter((kind) => marks.has(kind))];
+  const beginnings = [
+    "election",
+    "election",
+    ...["term", "vote"].filter((kind) => marks.has(kind)),
+  ];
   return range(MAX_EPISODES / 3).flatMap((cycle) => [
     at(random.pick(beginnings)!, "stall", cycle === 0),
     at(GOROUTINE_STALL, "isolate"),

@@ -91,7 +91,10 @@ const FIELDS: Readonly<
   },
   stalled: {
     ...REPLY,
-    place: ["a place such as raft.go:97", (value) => isText(value) && /^[^\s;]+:[\d/]+$/.test(String(value))],
+    place: [
+      "a place such as raft.go:97",
+      (value) => isText(value) && /^[^\s;]+:[\d/]+$/.test(String(value)),
+    ],
   },
   propose_ok: REPLY,
   read_ok: {

@@ -61,7 +61,8 @@ export class GoroutineStalls {
     this.#process = process;
     this.#point = run.choices.point(`stall ${machine.name}`, {
       kind: "before",
-      menu: () => range(LISTED_PLACES).map((at) => durationsOf(run).map((ms) => `${ms} ${at + 1} 1`)),
+      menu: () =>
+        range(LISTED_PLACES).map((at) => durationsOf(run).map((ms) => `${ms} ${at + 1} 1`)),
       allows: (value) => /^\d+(?:\.\d+)? \S+ [1-9]\d*$/.test(value),
       draw: (random) => drawStall(run, random),
     });

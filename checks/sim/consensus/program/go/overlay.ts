@@ -29,7 +29,11 @@ const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
     // A goroutine may stall after a select that has no default, and before it takes a lock.
     after("\nretc:", "if block { SteppedStallPoint(casi) };"),
   ],
-  "sync/mutex.go": [after("import (", '"runtime";'), stallBefore("(m *Mutex) Lock"), countUnlock("(m *Mutex) Unlock")],
+  "sync/mutex.go": [
+    after("import (", '"runtime";'),
+    stallBefore("(m *Mutex) Lock"),
+    countUnlock("(m *Mutex) Unlock"),
+  ],
   "sync/rwmutex.go": [
     after("import (", '"runtime";'),
     stallBefore("(rw *RWMutex) Lock"),
