@@ -103,8 +103,9 @@ const wrongVacuity = ({ verdict, vacuity }: Claims, plain: CheckReport): readonl
   return invented.map((reason) => `false vacuity: ${reason}`);
 };
 
-/** Matches the reason for vacuity that results if a fault could only have hit obsolete messages. */
-export const UNUSED_MESSAGE_FAULT = /^the budget of (drop|duplicate)\b.* is never used$/;
+/** Matches the reasons for vacuity that result if a fault, or any step, could only have obsolete messages. */
+export const ONLY_OBSOLETE_STEPS =
+  /^the budget of (drop|duplicate)\b.* is never used$|no action is ever enabled$/;
 
 /** Whether a result has such a reason for vacuity that the plain search does not have. */
 export const addsVacuity = ({ vacuity = [] }: Claims, plain: CheckReport, reason: RegExp) =>

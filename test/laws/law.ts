@@ -30,6 +30,8 @@ export const spread = <T>(items: readonly T[], count: number): readonly T[] =>
 
 /** If more random models than this are drawn for each usable one, the generator is broken. */
 const MAX_DRAWS_EACH = 20;
+/** A sample of one or two models may be unlucky in its first draws. */
+const MIN_DRAWS = 200;
 
 /**
  * Tests a metamorphic law on `models` random models, not counting skipped ones, and counts their
@@ -40,7 +42,7 @@ export const runLaw = async (one: Law, seed: number, models: number, first = 1) 
   const cases = new Map<string, number>();
   let compared = 0;
   for (let run = first; compared < models; run++) {
-    if (run - first > MAX_DRAWS_EACH * models)
+    if (run - first > Math.max(MIN_DRAWS, MAX_DRAWS_EACH * models))
       throw new Error(`${one.name} skips nearly all models`);
     const spec = one.draw(prngOf(seed, run));
     const kinds = await one.test(spec).catch((error: unknown) => {

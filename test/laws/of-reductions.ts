@@ -1,7 +1,7 @@
 /** Metamorphic laws: each state-space reduction preserves the verdict, or names its assumption. */
 import { strict as assert } from "node:assert";
 import type { Prng } from "../fuzz/prng.ts";
-import { addsVacuity, assumptionsOf, UNUSED_MESSAGE_FAULT } from "./claims.ts";
+import { addsVacuity, assumptionsOf, ONLY_OBSOLETE_STEPS } from "./claims.ts";
 import * as edges from "./edges.ts";
 import { law } from "./law.ts";
 import { checked, expectSame, MAX_STATES, reference, varied } from "./outcome.ts";
@@ -150,7 +150,7 @@ const obsolete = law({
     if (reduced.problem?.rule.startsWith("obsolete.")) return ["refused"];
     if (assumptionsOf(reduced).some((one) => one.includes("obsolete"))) return ["assumed"];
     // A message that was removed as obsolete cannot be dropped.
-    if (addsVacuity(reduced, plain, UNUSED_MESSAGE_FAULT)) return null;
+    if (addsVacuity(reduced, plain, ONLY_OBSOLETE_STEPS)) return null;
     return [...expectSame(reduced, plain), ...(reduced.states < plain.states ? ["smaller"] : [])];
   },
   covers: ["refused", "assumed", "smaller"],

@@ -8,7 +8,7 @@ import { withObsolete } from "../fuzz/obsolete.ts";
 import type { Recipe } from "../fuzz/recipe.ts";
 import { explore } from "../fuzz/reference.ts";
 import { systemOf } from "../fuzz/semantics.ts";
-import { assumptionsOf } from "./claims.ts";
+import { addsVacuity, assumptionsOf, ONLY_OBSOLETE_STEPS } from "./claims.ts";
 import { type Law, law } from "./law.ts";
 import { comparedWithReduce } from "./of-reductions.ts";
 import {
@@ -339,6 +339,7 @@ const timedReductions = law({
     const pruned = lean && (await checked(lean));
     if (!pruned || pruned.problem?.rule.startsWith("obsolete.")) return labels;
     if (assumptionsOf(pruned).some((one) => one.includes("obsolete"))) return labels;
+    if (addsVacuity(pruned, plain, ONLY_OBSOLETE_STEPS)) return labels;
     return [...expectSame(pruned, plain), ...(pruned.states < plain.states ? ["smaller"] : [])];
   },
   covers: [...VERDICTS, "smaller"],

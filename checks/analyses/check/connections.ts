@@ -8,7 +8,7 @@ import type { Connections } from "../../../models/language/protocol.ts";
 import { UsageError, unlessThrows } from "../../base/errors.ts";
 import { guessDialler, MAX_BROKEN, noticeTags } from "../../model/faults/connections.ts";
 import { withRelaxation, type Instance, type Node } from "../../model/instance.ts";
-import { isInOrder } from "../../model/instance/network-kinds.ts";
+import { isInOrder, kindOfNetwork } from "../../model/instance/network-kinds.ts";
 import { isDefaultStated } from "../../model/instance/relaxations.ts";
 import { KINDS } from "../../model/kinds.ts";
 import { type Assumption, assume, withVerification } from "../../results/assumptions.ts";
@@ -54,7 +54,8 @@ const nodesCrashingUnnoticed = (instance: Instance): readonly Node[] => {
   const staysOrdered = ({ faults }: Node, { receives }: Node): boolean =>
     scenario.resetsLinks === true &&
     faults.restart >= 0 &&
-    receives.some(({ network }) => isInOrder(network));
+    // Counted votes have no network of their own, so ask the scenario too.
+    receives.some(({ tag, network }) => [network, kindOfNetwork(scenario, tag)].some(isInOrder));
   if (scenario.resetsLinks !== true && !nodes.some(hasRules)) return [];
 
   const dials = guessDialler(model, nodes);

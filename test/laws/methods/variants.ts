@@ -4,7 +4,7 @@ import type { InternalCheckOptions } from "../../../checks/analyses/check/option
 import type { CheckOptions, CheckReport } from "../../../checks/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { FASTEST_SEARCH, scaledPortfolio } from "../../analyses/check/scaled-portfolio.ts";
-import { type Claims, UNUSED_MESSAGE_FAULT } from "../claims.ts";
+import { type Claims, ONLY_OBSOLETE_STEPS } from "../claims.ts";
 import { scenarioOf, varied } from "../outcome.ts";
 import { claimsOfBounds, claimsOfProof, claimsOfScenes } from "./commands.ts";
 import { ALL_KINDS, type DrawnProperty } from "./properties.ts";
@@ -98,7 +98,7 @@ export const VARIANTS: Readonly<Record<VariantName, Variant>> = {
   // All other variants, and the plain search, get the model without its `obsolete`.
   obsolete: {
     // A message that was removed as obsolete cannot be dropped or duplicated.
-    ownVacuity: UNUSED_MESSAGE_FAULT,
+    ownVacuity: ONLY_OBSOLETE_STEPS,
     wasUsed: changesStates("obsolete"),
   },
   // A check normalises versions only if they grow without bound, and then no plain search ends.
