@@ -38,6 +38,20 @@ it("without Vitest, Node runs the test, which finds the bug that a comment sugge
   expect(tested).toEqual({ text: expect.stringMatching(/at index \d/), status: 1 });
 });
 
+it("the BFT starter compiles, and in JavaScript forks with the bug that a comment suggests", async () => {
+  const typed = new Project();
+  const compilerOptions = { module: "nodenext", strict: true, noEmit: true, skipLibCheck: true };
+  typed.write("tsconfig.json", JSON.stringify({ compilerOptions }));
+  await init(typed, "--consensus --bft");
+  expect(await typed.run(["npx tsc -p ."])).toEqual([{ text: "", status: 0 }]);
+
+  const project = new Project();
+  await init(project, "--consensus --bft");
+  edit(project, "sim/bft.js", / &&\n.*To see a fork.*\n.*/, "");
+  const [searched] = await project.run(["npx strategos simulate sim/bft.world.js --runs 300"]);
+  expect(searched).toEqual({ text: expect.stringMatching(/lies to n\d: block is/), status: 1 });
+});
+
 it("the Python starter passes in workers, and an exception in it replays", async () => {
   const project = new Project();
   await init(project, "--consensus --python log");
@@ -60,6 +74,8 @@ it("the Python starter passes in workers, and an exception in it replays", async
 
 it.for([
   ["--python", "--python needs --consensus"],
+  ["--bft", "--bft needs --consensus"],
+  ["--consensus --bft --python", "--bft and --python are mutually exclusive"],
   ["--consensus --postgres", "--consensus and --postgres are mutually exclusive"],
   ["--consensus --app", "--app and --consensus are mutually exclusive"],
 ] as const)("init %s is refused", async ([flags, message]) => {

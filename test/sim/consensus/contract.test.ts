@@ -287,6 +287,16 @@ it("stops a twin that throws, and names that", async () => {
   expect((await throwing("n1-twin", "n2")).reason).toMatch(/^n1-twin throws/);
 });
 
+it("prints what the glue declares that it avoids", async () => {
+  const change: Change = ({ assume }) => {
+    assume("no snapshot arrives during a write");
+    return {};
+  };
+  const { assumptions, refused } = await searchPrimary(change, {}, ONE_RUN);
+  expect(assumptions).toContain("no snapshot arrives during a write");
+  expect(refused).toBeUndefined();
+});
+
 it("removes no member that is needed to tolerate a twin", async () => {
   const removed = new Set<string>();
   const change: Change = () => ({ removeMember: (id) => removed.add(id) });
@@ -378,6 +388,7 @@ it.for<[RegExp, object]>([
   [/some of crash, partition/, { lastingFaults: ["pause"] }],
   [/at most 32/, { nodes: 1e6 }],
   [/two nodes must be correct/, { twins: 3 }],
+  [/liars: at least two nodes/, { liars: 3 }],
   [/sockets do not/, { twins: 1, links: "tcp" }],
 ])("refuses options: %s", ([message, options]) => {
   expect(() => consensus({ electionTimeout: 100, start: primary, ...options })).toThrow(message);

@@ -23,7 +23,8 @@ describe("a node of a program", () => {
       reason: "n1 throws an error with which the program exited with status 3: out of luck",
       schedule: { deviations: [] },
     });
-    expect((await searchProgram(program, { twins: 1 })).verdict).not.toBe("nothing-found");
+    const { verdict, refused } = await searchProgram(program, { twins: 1 });
+    expect(verdict !== "nothing-found" || refused !== undefined).toBe(true);
   });
 
   it("is told in its pass that it has no wall clock", async () => {

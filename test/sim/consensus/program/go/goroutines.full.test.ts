@@ -43,11 +43,21 @@ it("patches a toolchain that Go has downloaded", { timeout: 600_000 }, async () 
   expect(await project.simulate("--runs 2", variables)).toMatchObject({ problem: null });
 });
 
-it("refuses another version of Go in one sentence", async () => {
-  const project = await primaryProject({ goroutines: true });
-  project.write("old/go", `#!/bin/sh\necho '{"GOVERSION":"go1.24.3"}'\n`);
-  await project.run("chmod +x old/go");
-  expect((await project.simulate("", 'PATH="$PWD/old:$PATH"')).problem?.message).toMatch(
-    /`goroutines` needs Go 1.25 or 1.26, and not go1.24.3, so install/,
-  );
+describe("a release of Go that is not tested", { timeout: 600_000 }, () => {
+  const searchWith = async (script: string) => {
+    const project = await primaryProject({ goroutines: true });
+    const renamed = `if [ "$1" = env ]; then go "$@" | sed 's/"go1[.][0-9.]*"/"go1.99.0"/'; exit; fi`;
+    return project.simulate("--runs 2", await project.wrapGo(`${renamed}\n${script}`));
+  };
+
+  it("is used if it passes the self-test", async () => {
+    expect(await searchWith("")).toMatchObject({ problem: null, verdict: "nothing-found" });
+  });
+
+  it("is refused in one sentence if its select stays random", async () => {
+    const unpatch = `sed -i.old 's/steppedOrder(getg()) %/cheaprand() %/' "$GOTMPDIR/runtime-select.go"`;
+    expect((await searchWith(unpatch)).problem?.message).toMatch(
+      /cannot make go1.99.0 deterministic \(.*one seed gives different selects\), so install Go 1.25 or 1.26/,
+    );
+  });
 });

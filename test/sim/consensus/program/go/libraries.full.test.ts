@@ -7,38 +7,64 @@ const RUNS = "--runs 60";
 const CLEAN = { text: "", status: 0 };
 
 describe.runIf(process.platform === "linux")("etcd's Raft", { timeout: 600_000 }, () => {
-  const withKnownBugs = () => GoProject.init({ library: "go.etcd.io/etcd v3.4.23" });
-  const withoutKnownBugs = async () => {
-    const project = await withKnownBugs();
+  const init = async () => {
+    const project = await GoProject.init({ library: "go.etcd.io/etcd v3.4.23" });
     project.edit("sim/raft.world.js", 'clients: "any"', 'clients: "leader"');
-    project.edit("sim/main.go", "return etcdraft", "node.Disable(stepped.ChangeMembers); $&");
     return project;
   };
 
-  it("passes, with reads, snapshots, transfers and membership changes", async () => {
-    const project = await withoutKnownBugs();
+  it("passes, and names what the glue and the starter avoid", async () => {
+    const project = await init();
     expect(await project.run("go vet -trimpath ./...")).toEqual(CLEAN);
     const report = await project.simulate(RUNS);
     expect(report).toMatchObject(PASS);
     expect(report.assumptions.filter((text) => text.startsWith("no violation involves"))).toEqual([
       "no violation involves joint changes, which no run has reported",
     ]);
+    expect(report.assumptions).toContain(
+      "no client requests remove_member, which the program disables",
+    );
+    expect(report.assumptions.join()).not.toContain("no run has sent one");
   });
 
   it("shows the bug of version 3.4 in joint changes", async () => {
-    const { reason } = await (await withKnownBugs()).violation();
-    expect(reason).toMatch(/panic: can't leave a non-joint config \(raft.go:\d+\)/);
+    const project = await init();
+    project.edit("sim/main.go", /node.Disable.*/, "");
+    const { failures } = await project.simulate("--runs 100 --failures 2");
+    expect(failures!.map(({ reason }) => reason)).toContainEqual(
+      expect.stringMatching(/panic: can't leave a non-joint config \(raft.go:\d+\)/),
+    );
+  });
+
+  it("shows a removed leader that drops all proposals, and each node's voters", async () => {
+    const project = await init();
+    project.edit("sim/main.go", "stepped.RemoveMember, ", "");
+    const { reason, counterexample } = await project.violation();
+    expect(reason).toMatch(/raft proposal dropped/);
+    const leader = counterexample!.cluster!.nodes.find(({ isLeader }) => isLeader)!;
+    expect(leader.voters).not.toContain(leader.name);
   });
 
   it("shows the state machine's bug that the starter suggests", async () => {
-    const project = await withoutKnownBugs();
+    const project = await init();
     project.edit("sim/main.go", /stepped.Message\(snapshot\).*/, "");
     expect((await project.violation()).reason).toMatch(/the state machines diverge/);
   });
 });
 
 describe.runIf(process.platform === "linux")("HashiCorp's Raft", { timeout: 600_000 }, () => {
-  const init = () => GoProject.init({ library: "github.com/hashicorp/raft v1.1.2" });
+  const unchanged = () => GoProject.init({ library: "github.com/hashicorp/raft v1.1.2" });
+  const init = async () => {
+    const project = await unchanged();
+    project.edit("sim/main.go", "QueuedHeartbeats: false", "QueuedHeartbeats: true");
+    return project;
+  };
+
+  it("shows that a heartbeat's fast path races with the main loop", async () => {
+    const { schedule, reason } = await (await unchanged()).violation();
+    expect(reason).toMatch(/at index|both elected|machines diverge/);
+    expect(schedule!.token).toContain("; stall ");
+  });
 
   it("passes, with reads, snapshots, transfers and membership changes", async () => {
     const project = await init();
@@ -49,11 +75,14 @@ describe.runIf(process.platform === "linux")("HashiCorp's Raft", { timeout: 600_
     expect(report.assumptions.filter((text) => text.startsWith("no violation involves"))).toEqual([
       "no violation involves joint changes, which no run has reported",
     ]);
+    expect(report.assumptions.join()).toMatch(
+      /no heartbeat takes the fast path[^]*no run has sent one/,
+    );
   });
 
   it("shows a follower that installs the same snapshot for ever", async () => {
     const project = await init();
-    project.edit("sim/main.go", "config.TrailingLogs = 10240", "");
+    project.edit("sim/main.go", "config.CommitTimeout =", "config.TrailingLogs = 1; $&");
     expect((await project.violation()).reason).toMatch(/keep answering each other/);
   });
 

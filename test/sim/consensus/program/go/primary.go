@@ -19,6 +19,8 @@ import (
 type replica struct {
 	node  *stepped.Node
 	mutex sync.Mutex
+	other sync.Mutex
+	count int
 }
 
 type misdeclared struct{ *replica }
@@ -35,6 +37,8 @@ var (
 	secrets       = cryptorand.Reader
 	timerPool     = sync.Pool{New: func() any { return time.NewTimer(time.Hour) }}
 	sharedChannel chan bool
+	isCached      [3]bool
+	cacheLock     sync.Mutex
 )
 
 func main() {
@@ -69,6 +73,13 @@ func (r *replica) Tick() {
 func (r *replica) Receive(_ string, message stepped.Message) {
 	var commands []string
 	message.Decode(&commands)
+	if os.Getenv("VARIANT") == "needs-order" {
+		r.mutex.Lock()
+		defer r.mutex.Unlock()
+		if len(commands) < len(r.node.Applied()) {
+			panic("a message has overtaken another")
+		}
+	}
 	for _, command := range commands[min(len(commands), len(r.node.Applied())):] {
 		r.apply(command)
 	}
@@ -136,6 +147,40 @@ var variants = map[string]func(r *replica){
 			time.Sleep(10 * time.Millisecond)
 		}()
 	},
+	"stale-check": func(r *replica) {
+		count := r.increment()
+		r.mutex.Lock()
+		defer r.mutex.Unlock()
+		r.assertCount(count)
+	},
+	"stale-select": func(r *replica) {
+		r.count++
+		count, a, b := r.count, make(chan bool, 1), make(chan bool)
+		select {
+		case a <- true:
+		case <-b:
+		}
+		r.assertCount(count)
+	},
+	"lock-order": func(r *replica) {
+		first, second := &r.mutex, &r.other
+		if r.count++; r.count%2 == 0 {
+			first, second = second, first
+		}
+		first.Lock()
+		second.Lock()
+		second.Unlock()
+		first.Unlock()
+	},
+	// Only the first run of a process takes the lock of the cache.
+	"lazy-locks": func(r *replica) {
+		if at := len(r.node.Applied()); at < len(isCached) && !isCached[at] {
+			cacheLock.Lock()
+			isCached[at] = true
+			cacheLock.Unlock()
+		}
+		r.increment()
+	},
 	"chance": func(r *replica) { r.node.Log(drawOrders()) },
 	"shares": func(*replica) {
 		if sharedChannel == nil {
@@ -153,6 +198,19 @@ var variants = map[string]func(r *replica){
 			panic("the first goroutine has run last")
 		}
 	},
+}
+
+func (r *replica) increment() int {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	r.count++
+	return r.count
+}
+
+func (r *replica) assertCount(count int) {
+	if r.count != count {
+		panic("the count has changed")
+	}
 }
 
 // drawOrders uses each source of nondeterminism that the patched runtime controls.

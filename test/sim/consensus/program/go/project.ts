@@ -16,12 +16,18 @@ export class GoProject {
   readonly #environment: string;
 
   /** @param library a requirement for go.mod, which one of Debian's packages must provide. */
-  static async init({ library = "", goroot = GO_ROOTS.at(-1)! } = {}): Promise<GoProject> {
+  static async init({
+    library = "",
+    goroot = GO_ROOTS.at(-1)!,
+    flags = [] as string[],
+  } = {}): Promise<GoProject> {
     const created = new GoProject(goroot, library !== "");
     const cwd = join(created.#project.folder, MODULE);
     mkdirSync(cwd, { recursive: true });
     created.write("go.mod", `module example.org/app\n\ngo 1.22\n\nrequire (\n\t${library}\n)\n`);
-    expect((await strategosHere(["init", "--consensus", "--go"], { cwd })).status).toBe(0);
+    expect((await strategosHere(["init", "--consensus", "--go", ...flags], { cwd })).status).toBe(
+      0,
+    );
     return created;
   }
 
@@ -45,9 +51,19 @@ export class GoProject {
     return (await this.#project.run([setUp, command]))[1]!;
   }
 
+  /** Writes a `go` that runs a script before the real one. Returns the assignment that puts it on the path. */
+  async wrapGo(script: string): Promise<string> {
+    this.write("wrapped/go", `#!/bin/sh\nPATH=\${PATH#*:}\n${script}\nexec go "$@"\n`);
+    await this.run("chmod +x wrapped/go");
+    return 'PATH="$PWD/wrapped:$PATH"';
+  }
+
   /** @param variables assignments for the environment, such as `VARIANT=panic`. */
   async simulate(flags: string, variables = ""): Promise<WorldReport> {
-    const command = `strategos simulate sim/raft.world.js --json --jobs 1 --step-timeout 120`;
+    const defaults = ["--jobs 1", "--step-timeout 120"].filter(
+      (flag) => !flags.includes(flag.split(" ")[0]!),
+    );
+    const command = `strategos simulate sim/raft.world.js --json ${defaults.join(" ")}`;
     return JSON.parse((await this.run(`${variables} ${command} ${flags} 2>/dev/null`)).text);
   }
 
