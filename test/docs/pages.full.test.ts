@@ -88,6 +88,7 @@ const SEQUENCES = [
  */
 const EXCERPTS: Readonly<Record<string, number>> = {
   "docs/code/testing-consensus.md": 1,
+  "docs/code/testing-bft.md": 1,
   "docs/design/models.md": 4,
   "docs/design/recipe-history.md": 1,
   "docs/design/joint-steps.md": 2,

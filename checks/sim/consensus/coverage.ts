@@ -7,7 +7,7 @@ import type { Run } from "../kernel/interfaces.ts";
 import { GOROUTINE_STALL, MEMBERSHIP_REQUEST } from "../kernel/marks.ts";
 import type { ObservedNode, SearchCoverage } from "../world/consensus-state.ts";
 import type { Properties } from "../world/properties.ts";
-import { RECEIVED_LIE, VISIBLE_INTEGER } from "./lies/liars.ts";
+import { ENCODED_FIELD, RECEIVED_LIE, VISIBLE_INTEGER } from "./lies/liars.ts";
 import { IDEAL_SIGNATURE } from "./lies/signatures.ts";
 import { outageTalliesOf } from "./outage.ts";
 import { CHANGE_IN_OUTAGE, confirmedTally } from "./served.ts";
@@ -149,7 +149,9 @@ const unreadResults = (marks: Marks): WorldAssumption[] =>
     .map((operation) => ({ kind: "unread-results", operation }));
 
 const untestedLies = (marks: Marks): WorldAssumption[] => [
-  ...(marks.has(VISIBLE_INTEGER) ? [] : [{ kind: "opaque-messages" } as const]),
+  ...(marks.has(VISIBLE_INTEGER) && !marks.has(ENCODED_FIELD)
+    ? []
+    : [{ kind: "opaque-messages" } as const]),
   ...(marks.has(IDEAL_SIGNATURE) ? [] : [{ kind: "real-signatures" } as const]),
 ];
 

@@ -16,7 +16,7 @@ export interface ConsensusOptions extends WorldDefaults {
   readonly program?: readonly string[];
   /**
    * The main package of a Go program that calls `stepped.Run`, such as `"."`, or a `_test.go` file
-   * whose `TestStepped` does. Each search builds it, in the folder of the world's file.
+   * whose `TestStepped` calls `stepped.RunTest`. Each search builds it, in the world's folder.
    */
   readonly go?: string;
   /**

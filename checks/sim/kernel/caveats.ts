@@ -233,12 +233,12 @@ const ASSUMPTIONS = {
   ]),
   "failed-liar": bound(() => "a liar may stop with an uncaught error, as one did"),
   "opaque-messages": open(() => [
-    "no lie needs to change a number, since the liars' messages show none",
-    "if they hold encoded bytes, send those as JSON",
+    "no violation needs a lie inside encoded data, though the liars' messages show no number, or have binary fields of varying length",
+    "lies see only into objects and JSON, so send that data as JSON",
   ]),
   "real-signatures": bound(() => [
-    "the code has only ideal signatures, or none",
-    "a real one rejects every lie, so use node.sign and node.verify",
+    "the messages need no signatures, since no node has called node.verify",
+    "a real signature rejects every lie, so replace it with node.sign and node.verify",
   ]),
   "failed-twin": open(() => [
     "the uncaught errors that stopped twins come from their shared identity",
@@ -317,7 +317,7 @@ const ASSUMPTIONS = {
   ]),
   "no-stalls": bound(() => [
     "no goroutine stalls at a lock or a select, which no run has tested",
-    "that needs a budget for `pause`, and the package stepped that `init` writes now",
+    "if the code has any, give `pause` a budget, and renew the package stepped with `init`",
   ]),
   "no-sent-snapshot": bound(() => [
     "no node needs the snapshot of another, since no run has sent one",

@@ -64,7 +64,7 @@ export interface Subject {
   readonly goesPast?: FailureRule | undefined;
   /** Replaces the option `settle`, so that shrinking spends less time on each run that stalls. */
   readonly settle?: number;
-  /** Likewise replaces `stepTimeout`, for each run that ends in an endless step. */
+  /** Replaces the option `stepTimeout`, so that shrinking spends less time on each endless step. */
   readonly stepTimeout?: number;
 }
 

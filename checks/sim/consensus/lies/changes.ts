@@ -36,7 +36,7 @@ const ofInteger =
     return typeof sample === "string" ? `${changed}` : Number(changed);
   };
 
-export const elementsOf = (value: unknown): readonly unknown[] => {
+export const listElementsOf = (value: unknown): readonly unknown[] => {
   const parts = openBranch(value)?.parts;
   return Array.isArray(parts) ? parts : [];
 };
@@ -44,7 +44,7 @@ export const elementsOf = (value: unknown): readonly unknown[] => {
 const ofList =
   (change: (elements: readonly unknown[], element: unknown) => readonly unknown[]): Change =>
   ({ value }, position) => {
-    const elements = elementsOf(value);
+    const elements = listElementsOf(value);
     if (position > elements.length) return value;
     return openBranch(value)!.close(change(elements, elements[position - 1]));
   };

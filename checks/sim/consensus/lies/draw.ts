@@ -1,6 +1,6 @@
 /** Draws the edits of a random lie. */
 import type { Random } from "../../../base/random.ts";
-import { type ChangedField, type ChangeName, elementsOf, isInteger } from "./changes.ts";
+import { type ChangedField, type ChangeName, listElementsOf, isInteger } from "./changes.ts";
 import type { LiarKnowledge } from "./knowledge.ts";
 import { changedFieldOf, type FieldEdit } from "./lie.ts";
 import { type FieldPath, nameAt, openBranch, partAt } from "./message-parts.ts";
@@ -55,12 +55,12 @@ const drawEdit = (
 const typeOf = ({ value, others }: ChangedField): keyof typeof PLAUSIBLE => {
   if (isInteger(value ?? others(1)[0])) return "integer";
   if (typeof value === "boolean") return "flag";
-  return elementsOf(value).length > 0 ? "list" : "other";
+  return listElementsOf(value).length > 0 ? "list" : "other";
 };
 
 const positionsOf = (change: ChangeName, { value, others }: ChangedField): number => {
   if (change === "seen") return others(MAX_OTHERS).length;
-  return change === "repeated" || change === "filled" ? elementsOf(value).length : 0;
+  return change === "repeated" || change === "filled" ? listElementsOf(value).length : 0;
 };
 
 /** Walks down from the top of a message, so that the fields of a large certificate do not crowd out the rest. */

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { getOrCreate } from "../../../base/collections.ts";
 import { isInteger } from "./changes.ts";
-import { visitFields } from "./message-parts.ts";
+import { binaryLengthOf, visitFields } from "./message-parts.ts";
 
 /** A search for other values of a field looks at this many of its latest occurrences. */
 const MAX_AGE = 200;
@@ -14,6 +14,8 @@ export class LiarKnowledge {
   readonly #values = new Map<string, unknown[]>();
   /** The names of the fields in the branches with each name. */
   readonly #children = new Map<string, Set<string>>();
+  /** The lengths of the binary values of the fields with each name. */
+  readonly #binaryLengths = new Map<string, Set<number>>();
   #hasSeenInteger = false;
 
   learn(message: unknown): void {
@@ -22,8 +24,17 @@ export class LiarKnowledge {
 
   /** Whether any message so far shows an integer, as the number of a view or of a block would be. */
   get hasSeenInteger(): boolean {
-    if (!this.#hasSeenInteger) this.#read();
+    this.#read();
     return this.#hasSeenInteger;
+  }
+
+  /**
+   * Whether a field holds encoded data that no lie sees into, as the payload of an envelope does. A
+   * hash or a key is binary too, but always has one length.
+   */
+  get hasSeenEncodedField(): boolean {
+    this.#read();
+    return this.#binaryLengths.values().some(({ size }) => size > 1);
   }
 
   /** The fields that a record with this name has had. Protobuf's JSON omits those that are 0. */
@@ -50,6 +61,8 @@ export class LiarKnowledge {
         if (values.at(-1) !== value) values.push(value);
         getOrCreate(this.#children, parent, () => new Set()).add(name);
         this.#hasSeenInteger ||= isInteger(value);
+        const length = binaryLengthOf(value);
+        if (length !== null) getOrCreate(this.#binaryLengths, name, () => new Set()).add(length);
       });
   }
 }

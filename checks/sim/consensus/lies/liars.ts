@@ -21,6 +21,8 @@ import { editsText, type Lie, lieOf } from "./lie.ts";
 export const RECEIVED_LIE = "received lie";
 /** The tally of the runs in which a liar's messages have shown an integer. */
 export const VISIBLE_INTEGER = "visible integer";
+/** The tally of the runs in which they have had a field of encoded data. */
+export const ENCODED_FIELD = "encoded field";
 
 /** Each message makes this many choices, whether or not they are lies. */
 export const LIES_PER_MESSAGE = 3;
@@ -86,6 +88,7 @@ export class Liars {
   /** Call it at the end of a run. */
   finish(): void {
     if (this.#knowledge.hasSeenInteger) tally(this.#run, VISIBLE_INTEGER);
+    if (this.#knowledge.hasSeenEncodedField) tally(this.#run, ENCODED_FIELD);
   }
 
   #pointOf(from: ObservedNode, to: ObservedNode): ChoicePoint {

@@ -9,7 +9,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { counted, nonEmptyTexts, truncated } from "../../../base/text.ts";
 import { messageLabel } from "../message-label.ts";
-import { type ChangedField, type ChangeName, CHANGES, elementsOf, isInteger } from "./changes.ts";
+import {
+  type ChangedField,
+  type ChangeName,
+  CHANGES,
+  listElementsOf,
+  isInteger,
+} from "./changes.ts";
 import type { LiarKnowledge } from "./knowledge.ts";
 import { fieldAt, type FieldPath, openBranch, visitFields, withField } from "./message-parts.ts";
 
@@ -117,16 +123,30 @@ const describeEdit = (edit: FieldEdit, old: unknown, changed: unknown, copies: n
   const { path, change, position } = edit;
   const name = path.map((key) => (/^\d+$/.test(key) ? `[${key}]` : `.${key}`)).join("");
   const isRepetition = change === "repeated" || change === "filled";
+  const [after, before] = contrastedTexts(changed, old);
   return [
-    `${name.replace(/^\./, "")} is ${valueText(changed)} instead of ${valueText(old)}`,
+    `${name.replace(/^\./, "")} is ${after} instead of ${before}`,
     isRepetition ? `, by repeating element ${position - 1}` : "",
-    copies > 0 ? `, as ${copies === 1 ? "is" : "are"} ${counted(copies, "equal field")}` : "",
+    copies > 0 ? `, also in ${counted(copies, "other field")}` : "",
   ].join("");
+};
+
+/** Two long values that begin alike are shown from shortly before their first difference. */
+const contrastedTexts = (changed: unknown, old: unknown): readonly string[] => {
+  const texts = [valueText(changed), valueText(old)];
+  if (texts[0] !== texts[1]) return texts;
+
+  const [after, before] = [messageLabel(changed), messageLabel(old)];
+  const at = after.split("").findIndex((character, index) => character !== before[index]);
+  const start = at - MAX_VALUE / 2;
+  return start > 0
+    ? [after, before].map((text) => `…${truncated(text.slice(start), MAX_VALUE)}`)
+    : [after, before].map((text) => truncated(text, MAX_VALUE));
 };
 
 const valueText = (value: unknown): string => {
   if (value === undefined) return "missing";
   const text = messageLabel(value);
-  const { length } = elementsOf(value);
+  const { length } = listElementsOf(value);
   return text.length > MAX_VALUE && length > 0 ? `a list of ${length}` : truncated(text, MAX_VALUE);
 };

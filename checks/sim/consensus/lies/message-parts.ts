@@ -2,7 +2,7 @@
  * Reads and changes a message as a tree of records and lists, without a schema. A map, a set, and
  * JSON inside a text or inside bytes count as branches too, since signed envelopes often hold those.
  */
-import { Buffer } from "node:buffer";
+import { Buffer, isUtf8 } from "node:buffer";
 import { types } from "node:util";
 import { type Fields, orNull } from "../../../base/values.ts";
 import { JsonText } from "../json-text.ts";
@@ -18,8 +18,12 @@ interface Branch {
   readonly close: (parts: Parts) => unknown;
 }
 
-/** Fields below this depth are left alone, so that a cyclic message has finitely many. */
+/** Fields below this depth are left alone, and so are those of an object that a message holds again. */
 const MAX_DEPTH = 12;
+
+const JSON_START = /^[{[]/;
+/** The Base64 of `{"` begins with `ey`, and that of `[` with `W`. */
+const BASE64_JSON_START = /^(?:ey|W)/;
 
 /** Returns the parts of a value; null if it is a leaf. */
 export const openBranch = (value: unknown): Branch | null => {
@@ -28,7 +32,8 @@ export const openBranch = (value: unknown): Branch | null => {
   if (value instanceof JsonText) return openJson(value.text, (text) => new JsonText(text));
   if (types.isUint8Array(value)) {
     const close = (text: string) => likeBytes(value, Buffer.from(text));
-    return value[0] === "{".charCodeAt(0) ? openJson(Buffer.from(value).toString(), close) : null;
+    const mayBeJson = JSON_START.test(String.fromCharCode(value[0] ?? 0));
+    return mayBeJson ? openJson(Buffer.from(value).toString(), close) : null;
   }
 
   if (types.isSet(value)) return { parts: [...value], close: (parts) => new Set(listOf(parts)) };
@@ -48,10 +53,9 @@ const entryOf = ({ key, value }: Fields) => [key, value] as const;
 const likeBytes = (original: Uint8Array, bytes: Buffer): Uint8Array =>
   Buffer.isBuffer(original) ? bytes : new Uint8Array(bytes);
 
-/** The Base64 of a text that begins with `{"` begins with `ey`. */
 const openText = (text: string): Branch | null => {
-  if (text.startsWith("{") || text.startsWith("[")) return openJson(text, (changed) => changed);
-  if (!text.startsWith("ey")) return null;
+  if (JSON_START.test(text)) return openJson(text, (changed) => changed);
+  if (!BASE64_JSON_START.test(text)) return null;
   const decoded = Buffer.from(text, "base64").toString();
   return openJson(decoded, (changed) => Buffer.from(changed).toString("base64"));
 };
@@ -118,18 +122,32 @@ export const withField = (message: unknown, [key, ...rest]: FieldPath, value: un
 export type FieldVisitor = (name: string, value: unknown, path: FieldPath, parent: string) => void;
 
 /** Visits each field of a message, a branch before its parts. */
-export const visitFields = (
-  message: unknown,
-  visit: FieldVisitor,
-  parent = "",
-  path: FieldPath = [],
-): void => {
-  const parts = path.length < MAX_DEPTH ? openBranch(message)?.parts : undefined;
-  for (const [key, value] of Object.entries(parts ?? {})) {
-    if (value === undefined) continue;
-    const name = nameAt(parent, parts!, key);
-    const inner = [...path, key];
-    visit(name, value, inner, parent);
-    visitFields(value, visit, name, inner);
-  }
+export const visitFields = (message: unknown, visit: FieldVisitor): void => {
+  const seen = new Set<unknown>();
+  const visitParts = (branch: unknown, parent: string, path: FieldPath): void => {
+    if (path.length === MAX_DEPTH || seen.has(branch)) return;
+    if (typeof branch === "object") seen.add(branch);
+
+    const parts = openBranch(branch)?.parts;
+    for (const [key, value] of Object.entries(parts ?? {})) {
+      if (value === undefined) continue;
+      const name = nameAt(parent, parts!, key);
+      const inner = [...path, key];
+      visit(name, value, inner, parent);
+      visitParts(value, name, inner);
+    }
+  };
+  visitParts(message, "", []);
+};
+
+/** Words and hexadecimal numbers are valid Base64 too, but do not mix these kinds of character. */
+const BASE64 = /^(?=.*[a-z])(?=.*[A-Z])(?=.*[\d+/=])[A-Za-z\d+/]{14,}={0,2}$/;
+
+/** Returns the length of bytes, or of their Base64, that are no text; null for any other value. */
+export const binaryLengthOf = (value: unknown): number | null => {
+  const isBase64 = typeof value === "string" && value.length % 4 === 0 && BASE64.test(value);
+  const bytes = isBase64 ? Buffer.from(value, "base64") : value;
+  if (!types.isUint8Array(bytes)) return null;
+  const isText = isUtf8(bytes) && bytes.every((byte) => byte >= " ".charCodeAt(0));
+  return isText || openBranch(value) !== null ? null : bytes.length;
 };

@@ -16,6 +16,7 @@ const EXIT_MARK = "\x01exit ";
 const SUPERVISOR = String.raw`exec <&4 >&5 2>&6 4<&- 5>&- 6>&-
 (PATH=$PATH:/usr/bin:/bin; while sleep 1; do printf '\000'; done; kill -s KILL 0) 2>/dev/null &
 test -n "$PYTHONHASHSEED" || export PYTHONHASHSEED=0
+trap : QUIT
 (exec "$@")
 printf '\001exit %s\n' $?`;
 
@@ -116,6 +117,23 @@ export class BlockingProcess {
     const text = this.stderr;
     this.#stderr = "";
     return text;
+  }
+
+  /** Ends the program by SIGQUIT, and returns what it then writes to standard error, as Go does its stacks. */
+  quit(): string {
+    this.#drainStderr();
+    this.#group.signal("SIGQUIT");
+    // A wake-up would empty the file, so this reads past `readLine`. It waits for two at most.
+    for (let wakeUps = 0, text = ""; wakeUps < 2 && !text.includes(EXIT_MARK);) {
+      text = this.#buffer.toString("latin1", 0, this.#read());
+      if (text === "" || text.includes("\0")) wakeUps++;
+    }
+
+    const { stderr } = this.#files;
+    const written = Buffer.alloc(Math.min(fs.fstatSync(stderr).size, MAX_OUTPUT_MIB * 2 ** 20));
+    fs.readSync(stderr, written, 0, written.length, 0);
+    fs.ftruncateSync(stderr);
+    return written.toString();
   }
 
   /** Kills the program and its descendants. */

@@ -9,6 +9,7 @@ import type { Run } from "../../kernel/interfaces.ts";
 import type { ContractSettings } from "../settings.ts";
 import { BlockingProcess } from "./blocking-process.ts";
 import { buildGoProgram } from "./go/build.ts";
+import { busyStacksIn } from "./go/stack-dump.ts";
 
 /** The command of each search's Go program. Local workers are given it, and so build nothing. */
 export const builtPrograms = new WeakMap<object, readonly string[]>();
@@ -40,6 +41,11 @@ export class Executable {
     return goroutines
       ? "Look for a global variable that a run changes, real I/O, or a large map whose keys are pointers"
       : "Look for a global variable that a run changes. If the code reads the clock, iterates over a map or uses math/rand/v2, set `goroutines: true`";
+  }
+
+  /** Ends a Go program that is in an endless loop, and returns the stacks of its busy goroutines. */
+  stacksOfLoop(process: BlockingProcess): string {
+    return this.#settings.go === undefined ? "" : busyStacksIn(process.quit());
   }
 
   /** Starts a new process. The first call of a search builds a Go program. */

@@ -57,7 +57,9 @@ class ProgramNode {
   readonly #incarnation = currentIncarnation()!;
   readonly #settings: NodeSettings;
   #stalls: GoroutineStalls | null = null;
-  /** For each sender whose latest message has led to a stall, its later messages, which wait. */
+  /** The number of stalls in progress; always 0 if links may reorder messages. */
+  #openStalls = 0;
+  /** For each sender of which a stall may hold up one message, its later messages, which wait. */
   readonly #held = new Map<string, unknown[]>();
   /** The requests of this incarnation. A request's `msg_id` is its index plus one. */
   readonly #requests: { type: ProgramOperation; settle: (reply: Reply) => void }[] = [];
@@ -131,8 +133,9 @@ class ProgramNode {
 
   #receive(from: string, message: unknown): void {
     const held = this.#held.get(from);
-    if (held === undefined) this.#step(from, message);
-    else held.push(message);
+    if (held !== undefined) return void held.push(message);
+    if (this.#openStalls > 0) this.#held.set(from, []);
+    this.#step(from, message);
   }
 
   #step(src: string, body: unknown): void {
@@ -142,7 +145,7 @@ class ProgramNode {
 
     this.#time = Math.max(this.#time, Math.floor(machine.monotonic()));
     const input = { src, dest: machine.name, time: this.#time, body };
-    // A stall has changed the program's answer even if the node crashes earlier in this step.
+    // A crash drops the step's remaining outputs. A stall is still recorded, since a replay needs it.
     for (const output of this.#program.exchange(run, input))
       if (this.#incarnation.isAlive || output.type === "stalled") this.#perform(output, src);
   }
@@ -231,21 +234,24 @@ class ProgramNode {
   }
 
   /**
-   * If the goroutine that handles a message stalls, the sender's next messages could overtake it.
-   * Where links keep their order, those therefore wait until the stall is over.
+   * The goroutine that handles a message may stall, or wait for a lock that a stalled one holds. The
+   * sender's next messages could then overtake it. So where links keep their order, a node gets only
+   * one message of each sender until its stalls are over.
    */
   #noteStall(id: number, place: string, src: string): void {
     const duration = this.#stalls?.record(id, place) ?? null;
     if (duration === null)
       return this.#reject(`printed "stalled", but no "stall" has had the msg_id ${id}`);
-    const keepsOrder = src !== SIMULATOR && this.#settings.links !== "unreliable";
-    if (!keepsOrder || this.#held.has(src) || !this.#incarnation.isAlive) return;
+    if (this.#settings.links === "unreliable" || !this.#incarnation.isAlive) return;
 
-    const held: unknown[] = [];
-    this.#held.set(src, held);
+    if (src !== SIMULATOR && !this.#held.has(src)) this.#held.set(src, []);
+    this.#openStalls++;
     setTimeout(() => {
-      this.#held.delete(src);
-      for (const message of held) this.#receive(src, message);
+      if (--this.#openStalls > 0) return;
+      const waiting = [...this.#held];
+      this.#held.clear();
+      for (const [from, messages] of waiting)
+        for (const message of messages) this.#receive(from, message);
     }, duration + 1);
   }
 

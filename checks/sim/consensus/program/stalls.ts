@@ -94,6 +94,7 @@ export class GoroutineStalls {
     };
     this.#planned.set(order.msg_id, { deviation: choices.taken.at(-1)!, order });
     tell(order);
+    // A new process gets this same object, and must stall only at the place that `record` fills in.
     order.rank = 0;
   }
 

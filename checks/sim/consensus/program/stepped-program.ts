@@ -210,6 +210,12 @@ export class SteppedProgram {
       const isEndlessStep = error instanceof ProgramTimeout;
       if (isEndlessStep && run.blamesEndlessStep(input.dest)) {
         this.#death = error;
+        if (process === this.#process)
+          run.log?.print(
+            input.dest,
+            run.now,
+            process.takeStderr() + this.#executable.stacksOfLoop(process),
+          );
         return { lines: [], outputs: [{ type: "death", text: "", isEndlessStep } as const] };
       }
       this.#fail(
@@ -275,7 +281,8 @@ const blamesNode = ({ status }: ProgramExit, { input }: Exchange): boolean =>
  */
 const lastWordsIn = (stderr: string): string => {
   const lines =
-    stderr.match(/^(?:fatal error: |panic: |.*Assertion ).*/gm) ?? stderr.match(/\S.*/g);
+    stderr.match(/^(?:fatal error: |panic: |.*Assertion | +\w+\.go:\d+: ).*/gm) ??
+    stderr.match(/\S.*/g);
   return lines === null
     ? ""
     : `: ${lines

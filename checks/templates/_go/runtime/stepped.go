@@ -117,6 +117,20 @@ func (b *SteppedBubble) LockWaiter(now, limit int64, stack []uintptr) int {
 	return gcallers(oldest, 0, stack)
 }
 
+// Starters returns the packages that have started the bubble's living goroutines.
+func (b *SteppedBubble) Starters() (packages []string) {
+	var places []uintptr
+	forEachGRace(func(gp *g) {
+		if gp.bubble == &b.bubble && readgstatus(gp) != _Gdead {
+			places = append(places, gp.gopc)
+		}
+	})
+	for _, pc := range places {
+		packages = append(packages, SteppedPackageAt(pc))
+	}
+	return packages
+}
+
 // steppedDraw advances a stream of SplitMix64.
 //
 //go:nosplit
@@ -169,11 +183,21 @@ func SteppedGoroutine() uint64 {
 	return getg().goid
 }
 
-// steppedLocks counts the locks that a goroutine holds, and has the place of the outermost.
+// steppedLocks counts the locks that a goroutine holds, and has the places of the first few.
 type steppedLocks struct {
-	goid      uint64
-	count     int
-	outermost uintptr
+	goid   uint64
+	count  int
+	places [4]uintptr
+}
+
+// isAnyForeign reports whether a lock may have been taken outside a package.
+func (held *steppedLocks) isAnyForeign(here string) bool {
+	for at := range held.count {
+		if at == len(held.places) || SteppedPackageAt(held.places[at]) != here {
+			return true
+		}
+	}
+	return false
 }
 
 // SteppedStallPoint is called by select, and by the methods that take a lock. It skips the standard
@@ -188,15 +212,18 @@ func SteppedStallPoint(selected int) {
 	}
 
 	held := &gp.steppedLocks
-	if held.goid != gp.goid || held.count == 0 {
-		*held = steppedLocks{gp.goid, 0, pc[0]}
+	if held.goid != gp.goid {
+		*held = steppedLocks{goid: gp.goid}
 	}
 	if SteppedOnStallPoint != nil {
-		if here := steppedPackageAt(pc[0]); !steppedIsStandard(here) {
-			SteppedOnStallPoint(pc[0], selected, steppedPackageAt(held.outermost) != here)
+		if here := SteppedPackageAt(pc[0]); !steppedIsStandard(here) {
+			SteppedOnStallPoint(pc[0], selected, held.isAnyForeign(here))
 		}
 	}
 	if selected < 0 {
+		if held.count < len(held.places) {
+			held.places[held.count] = pc[0]
+		}
 		held.count++
 	}
 }
@@ -208,7 +235,8 @@ func SteppedUnlock() {
 	}
 }
 
-func steppedPackageAt(pc uintptr) string {
+// SteppedPackageAt returns the path of the package of a place, which is given as for CallersFrames.
+func SteppedPackageAt(pc uintptr) string {
 	name, _, _ := stringslite.Cut(FuncForPC(pc-1).Name(), "[")
 	slash := bytealg.LastIndexByteString(name, '/') + 1
 	last, _, _ := stringslite.Cut(name[slash:], ".")

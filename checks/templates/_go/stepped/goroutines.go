@@ -39,6 +39,8 @@ type scheduler struct {
 	// stalls are planned, and have not happened yet. The goroutine with the id exempt never stalls.
 	stalls []*stall
 	exempt uint64
+	// concurrentPlaces caches the results of isConcurrent.
+	concurrentPlaces map[uintptr]bool
 }
 
 func inputOfProcess() io.Reader {

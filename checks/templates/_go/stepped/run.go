@@ -4,6 +4,7 @@ import (
 	"bufio"
 	cryptorand "crypto/rand"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"math/rand"
@@ -27,15 +28,27 @@ var stepping *Node
 // Run serves the simulator until the search ends. It calls start at each start and restart of a node.
 // A crashed node gets no notice, so a replica must keep nothing in global variables.
 //
-// From then on, os.Stdout is the same as os.Stderr, whose lines appear in the trace. If there is no
-// input, as under go test, Run returns at once and changes nothing.
+// From then on, os.Stdout is the same as os.Stderr, whose lines appear in the trace.
 func Run[R Replica](start func(*Node) R) {
+	RunTest(nil, start)
+}
+
+// RunTest is Run for a test, which passes its *testing.T. A call of t.Error or t.Fatal ends the
+// process, and so is a counterexample. If there is no input, as under go test, RunTest returns at once
+// and changes nothing.
+func RunTest[R Replica](t interface{ Failed() bool }, start func(*Node) R) {
 	lines := bufio.NewReaderSize(inputOfProcess(), 1<<16)
 	if _, err := lines.Peek(1); err != nil {
 		return
 	}
 
-	defer runtime.KeepAlive(os.Stdout) // Its finalizer would close the pipe.
+	if t == nil && flag.Lookup("test.run") != nil {
+		reject("a test must call stepped.RunTest(t, start), so that a failure of t is noticed")
+	}
+
+	// The package testing reports to the original os.Stdout, which from now on is only for the simulator.
+	pipe := os.Stdout
+	defer func() { *pipe = *os.Stderr }()
 	os.Stdout = os.Stderr
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(400)
@@ -74,6 +87,9 @@ func Run[R Replica](start func(*Node) R) {
 		default:
 			node := nodes[in.dest]
 			node.step(in, func() { node.handle(in, o) })
+		}
+		if t != nil && t.Failed() {
+			return
 		}
 		_, err = stdout.Write(output)
 		must(err)
@@ -176,7 +192,7 @@ func (n *Node) reportStatus() {
 
 func (n *Node) assertStepping() {
 	if stepping != n {
-		reject(fmt.Sprintf("%s acts outside its own step: nodes must share no variables, and goroutines need `goroutines: true` in the world", n.host))
+		reject(fmt.Sprintf("%s acts outside its own step: nodes must share no variables or mutexes, and goroutines need `goroutines: true` in the world. If a goroutine has stalled with a shared mutex, set `faults: { pause: 0 }`", n.host))
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"path"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -31,6 +32,40 @@ func placeOf(site callSite) string {
 		}
 	}
 	return places[site]
+}
+
+var build, _ = debug.ReadBuildInfo()
+
+// dependencyOf returns the required module that provides a package; "" for the main module.
+func dependencyOf(pkg string) (module string) {
+	if build == nil {
+		return ""
+	}
+	pkg = strings.ReplaceAll(pkg, "%2e", ".") + "/"
+	for _, dependency := range build.Deps {
+		if strings.HasPrefix(pkg, dependency.Path+"/") && len(dependency.Path) > len(module) {
+			module = dependency.Path
+		}
+	}
+	return module
+}
+
+// isConcurrent reports whether a place is in the main module, or in one that runs goroutines in this
+// node. Other modules, such as protobuf or a logger, lock only caches that all nodes share, and
+// often only on their first use. A stall there would stop other nodes, and would not replay.
+func (n *Node) isConcurrent(pc uintptr) bool {
+	is, ok := n.concurrentPlaces[pc]
+	if !ok {
+		module := dependencyOf(runtime.SteppedPackageAt(pc))
+		is = module == "" || slices.ContainsFunc(n.bubble.Starters(), func(pkg string) bool {
+			return dependencyOf(pkg) == module
+		})
+		if n.concurrentPlaces == nil {
+			n.concurrentPlaces = map[uintptr]bool{}
+		}
+		n.concurrentPlaces[pc] = is
+	}
+	return is
 }
 
 // A stall waits for one visit to one place. A random stall names no place, and takes the rank-th of
@@ -86,7 +121,7 @@ func (n *Node) passStallPoint(pc uintptr, selected int, holdsForeignLock bool) {
 
 	var due *stall
 	n.stalls = slices.DeleteFunc(n.stalls, func(s *stall) bool {
-		isDue := s.isDue(place)
+		isDue := (s.rank == 0 || n.isConcurrent(pc)) && s.isDue(place)
 		// The lock of a logger or of a cache may be global, and would then stop the other nodes too.
 		if isDue && due == nil && !(s.rank > 0 && holdsForeignLock) {
 			due = s

@@ -6,7 +6,7 @@ it(
   "blames a correct node for an endless loop, and excuses a liar",
   { timeout: 600_000 },
   async () => {
-    const module = new URL("endless-lies.ts", import.meta.url).href;
+    const module = new URL("endless-lies.ts", import.meta.url);
     const { ofCorrect, replayed, ofLiar } = await callInChild(module, searchEndlessLies);
 
     const reason = expect.stringMatching(/^n[234] is in an endless loop \(.*endless-lies.ts:\d+\)/);

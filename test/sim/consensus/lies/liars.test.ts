@@ -76,7 +76,7 @@ describe("a missing check", () => {
             ({ votes }) => votes.length,
             () => 0,
           );
-        if (id !== "n1") setInterval(ask, 100);
+        if (id !== "n1") setInterval(() => void ask(), 100);
         if (id === "n2") apply(nextCommand());
         return { receive: () => ({ votes: [1] }) };
       },
@@ -98,9 +98,9 @@ describe("a search that tests too little", () => {
     expect([verdict, vacuity]).toEqual(["vacuous", [expect.stringMatching(/^no lie reached/)]]);
   });
 
-  it("is open if their fields are encoded", async () => {
+  it.for([{}, { version: 1 }])("is open if their fields are encoded, beside %j", async (rest) => {
     const glue = encoded(
-      (message) => ({ data: serialize(message) }),
+      (message) => ({ ...rest, data: serialize(message) }),
       ({ data }) => deserialize(data),
     );
     const { refused } = await simulate(ibft(glue), FEW);
@@ -116,6 +116,6 @@ describe("a search that tests too little", () => {
       runs: 2,
       properties: ["only proposed commands"],
     });
-    expect(assumptions.join()).toContain("a real one rejects every lie");
+    expect(assumptions.join()).toContain("a real signature rejects every lie");
   });
 });

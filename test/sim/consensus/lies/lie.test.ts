@@ -42,6 +42,8 @@ it.for<[string, unknown, unknown]>([
   ["votes.0.value null", { votes: new Map([["n1", 1]]) }, { votes: new Map([["n1", null]]) }],
   ["view next", '{"view":1}', '{"view":2}'],
   ["data.view next", { data: base64('{"view":1}') }, { data: base64('{"view":2}') }],
+  ["0 next", Buffer.from("[1]"), Buffer.from("[2]")],
+  ["data.0 next", { data: base64("[1]") }, { data: base64("[2]") }],
   ["view next", Buffer.from('{"view":1}'), Buffer.from('{"view":2}')],
   [
     "view next",
@@ -92,4 +94,30 @@ it("binds a signature to its content, unless a liar has made it", () => {
     verify("n1", "yes", ""),
   ]).toEqual([false, false, false]);
   expect(verify("n2", "yes", undefined as never)).toBe(false);
+});
+
+it("shows two long values from shortly before their difference", () => {
+  const voteFor = (block: string) => ({ vote: { padding: "x".repeat(60), block } });
+  const lie = lieOf("vote seen", voteFor("c1"), knowing(voteFor("c2")));
+  expect(lie!.describe()).toMatch(/^vote is ….*c2.* instead of ….*c1/);
+});
+
+it("reads a message whose parts all refer to each other", () => {
+  const parts = range(30).map((id) => ({ id, others: [] as object[] }));
+  for (const part of parts) part.others.push(...parts);
+  expect(knowing({ parts }).hasSeenInteger).toBe(true);
+});
+
+it.for<[string, unknown[], boolean]>([
+  ["payloads", [Buffer.of(8, 1), Buffer.of(8, 1, 16, 2)], true],
+  [
+    "their Base64",
+    [16, 17].map((size) => Buffer.alloc(size, 8).fill(200, 9).toString("base64")),
+    true,
+  ],
+  ["hashes", [Buffer.alloc(32, 1), Buffer.alloc(32, 2)], false],
+  ["signatures", [Buffer.from("n1:3fa9c1d07b22e4aa"), Buffer.from("n10:3fa9c1d07b22e4aa")], false],
+  ["words", ["RoundChangeRequested", "PreparedProposal"], false],
+])("tells whether %s are encoded data", ([, values, isEncoded]) => {
+  expect(knowing(...values.map((data) => ({ data }))).hasSeenEncodedField).toBe(isEncoded);
 });

@@ -5,7 +5,7 @@ import { orNull } from "../../../../base/values.ts";
 import { deterministicRuntime } from "./runtime.ts";
 import { type GoWorkplace, runTool } from "./toolchain.ts";
 
-/** The function of a test file that calls `stepped.Run`. */
+/** The function of a test file that calls `stepped.RunTest`. */
 const TEST_FUNCTION = "TestStepped";
 
 export interface GoBuild extends GoWorkplace {
@@ -45,5 +45,5 @@ const assertTestFunction = (file: string): void => {
   const source = orNull(() => readFileSync(file, "utf8"));
   if (source === null) throw new Error("there is no such file, relative to the world's folder");
   if (!source.includes(`func ${TEST_FUNCTION}(`))
-    throw new Error(`it needs a function ${TEST_FUNCTION}(*testing.T) that calls stepped.Run`);
+    throw new Error(`it needs a function ${TEST_FUNCTION}(*testing.T) that calls stepped.RunTest`);
 };

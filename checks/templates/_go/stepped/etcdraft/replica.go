@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"reflect"
 	"slices"
 	"strconv"
 
@@ -52,7 +53,9 @@ type Replica struct {
 	removed []uint64
 	// isChanging is true while the Ready in progress has a committed change of the configuration.
 	isChanging bool
-	transport  transport
+	// isRestoring is true from the arrival of a snapshot until the library has no more work ready.
+	isRestoring bool
+	transport   transport
 }
 
 // Start starts a node with the library's defaults, or where it has none, with the example of its README.
@@ -100,6 +103,11 @@ func (r *Replica) Receive(from string, text stepped.Message) {
 		return
 	}
 
+	if m.Type == "MsgTimeoutNow" && r.defersElection() {
+		return
+	}
+	r.isRestoring = r.isRestoring || m.Snapshot != nil
+
 	r.clock.catchUp()
 	if r.transport.receive(r.Raw, numberOf(from), &m) {
 		if err := pass(r.Raw.Step, m.decode(numberOf(from), r.config.ID)); err != nil {
@@ -122,9 +130,22 @@ func (r *Replica) Status() stepped.Status {
 
 // Tick implements stepped.Ticker.
 func (r *Replica) Tick() {
+	if r.defersElection() {
+		r.node.TickAt(r.node.Now() + r.clock.period())
+		return
+	}
 	r.clock.tick()
 	r.transport.reportFailures(r.Raw)
 	r.Process()
+}
+
+// defersElection avoids a panic of version 3.4, which campaigns before it has stored a snapshot.
+func (r *Replica) defersElection() bool {
+	if !r.isRestoring || reflect.TypeOf(r.config).PkgPath() != "go.etcd.io/etcd/raft" {
+		return false
+	}
+	r.node.Assume("no election begins while a node stores a snapshot, since version 3.4 of the library then panics")
+	return true
 }
 
 // Propose implements stepped.Proposer. An entry holds the command, a space, and your operation.
@@ -186,6 +207,7 @@ func (r *Replica) Process() {
 			r.finish(&ready)
 		}
 	}
+	r.isRestoring = r.isRestoring && r.isWriting
 	r.clock.schedule()
 }
 

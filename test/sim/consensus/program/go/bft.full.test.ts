@@ -54,9 +54,10 @@ describe("the starter for BFT", { timeout: 600_000 }, () => {
 
   it("has a counterexample if a lie hangs a correct node", async () => {
     const project = await starterWith('for m.Type == "" {}');
-    const { reason } = await project.simulate(
+    const { reason, output } = await project.simulate(
       "--step-timeout 5 --replay 'v5; 1; lie n1>n2 #1=type missing'",
     );
     expect(reason).toMatch(/^n2 is in an endless loop/);
+    expect(JSON.stringify(output)).toMatch(/a goroutine was busy in.*Receive \(.*main.go:\d+\)/);
   });
 });

@@ -45,7 +45,7 @@ describe("a search", { timeout: 600_000 }, () => {
 });
 
 describe("unexported code", { timeout: 600_000 }, () => {
-  const libraryProject = async (go: string): Promise<GoProject> => {
+  const libraryProject = async (go: string, call = "RunTest(t, start)"): Promise<GoProject> => {
     const project = await GoProject.init();
     await project.run("mkdir raft && mv sim/main.go raft/raft.go");
     project.edit("raft/raft.go", "package main", "package raft");
@@ -53,7 +53,7 @@ describe("unexported code", { timeout: 600_000 }, () => {
       "raft/sim_test.go",
       `package raft
        import ("testing"; "example.org/app/sim/stepped")
-       func TestStepped(*testing.T) { stepped.Run(start) }
+       func TestStepped(t *testing.T) { stepped.${call} }
        func TestOther(*testing.T) { println("the other test") }`,
     );
     project.edit("sim/raft.world.js", 'go: "."', `go: "${go}"`);
@@ -67,6 +67,27 @@ describe("unexported code", { timeout: 600_000 }, () => {
       text: expect.stringMatching(/PASS: TestStepped[^]*the other test/),
       status: 0,
     });
+  });
+
+  it.for([
+    ["Errorf", false],
+    ["Fatalf", false],
+    ["Fatalf", true],
+  ] as const)("fails by t.%s; with goroutines: %s", async ([method, goroutines]) => {
+    const project = await libraryProject(
+      "../raft/sim_test.go",
+      `RunTest(t, func(node *stepped.Node) stepped.Replica {
+         if node.ID == "n2" { t.${method}("broken") }
+         return start(node)
+       })`,
+    );
+    project.edit("sim/raft.world.js", "go: ", `goroutines: ${goroutines}, go: `);
+    expect((await project.violation()).reason).toMatch(/^n2 .*sim_test.go:\d+: broken$/);
+  });
+
+  it("is refused if a failure of the test would go unnoticed", async () => {
+    const project = await libraryProject("../raft/sim_test.go", "Run(start)");
+    expect((await project.simulate("")).problem?.message).toContain("must call stepped.RunTest");
   });
 
   it.for([

@@ -83,6 +83,7 @@ describe.runIf(process.platform === "linux")("HashiCorp's Raft", { timeout: 600_
   it("shows a follower that installs the same snapshot for ever", async () => {
     const project = await init();
     project.edit("sim/main.go", "config.CommitTimeout =", "config.TrailingLogs = 1; $&");
+    project.edit("sim/raft.world.js", /spares: \d+/, "spares: 0");
     expect((await project.violation()).reason).toMatch(/keep answering each other/);
   });
 

@@ -10,6 +10,7 @@ import (
 	"math/rand"
 	randv2 "math/rand/v2"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
@@ -20,6 +21,7 @@ type replica struct {
 	node  *stepped.Node
 	mutex sync.Mutex
 	other sync.Mutex
+	gate  sync.RWMutex
 	count int
 }
 
@@ -63,6 +65,13 @@ func (r *replica) Status() stepped.Status {
 }
 
 func (r *replica) Tick() {
+	// If this stalls, the goroutines of the next messages pile up at the gate.
+	if os.Getenv("VARIANT") == "needs-order-at-gate" && r.node.ID != "n1" {
+		r.gate.Lock()
+		r.other.Lock()
+		r.other.Unlock()
+		r.gate.Unlock()
+	}
 	if r.node.ID == "n1" {
 		for _, peer := range r.node.Peers {
 			r.node.Send(peer, r.node.Applied())
@@ -73,7 +82,9 @@ func (r *replica) Tick() {
 func (r *replica) Receive(_ string, message stepped.Message) {
 	var commands []string
 	message.Decode(&commands)
-	if os.Getenv("VARIANT") == "needs-order" {
+	if strings.HasPrefix(os.Getenv("VARIANT"), "needs-order") {
+		r.gate.RLock()
+		r.gate.RUnlock()
 		r.mutex.Lock()
 		defer r.mutex.Unlock()
 		if len(commands) < len(r.node.Applied()) {

@@ -43,10 +43,45 @@ describe("a stall of a goroutine", { timeout: 600_000 }, () => {
     expect(report.coverage.consensus!.stalls).toBeGreaterThan(10);
   });
 
-  it("reorders no messages on ordered links", async () => {
-    const project = await projectOf({ links: "reliable" });
-    const report = await project.simulate("--runs 60", "VARIANT=needs-order");
-    expect(report).toMatchObject(PASS);
-    expect(report.coverage.consensus!.stalls).toBeGreaterThan(2);
+  it("occurs only in those required modules that run goroutines", async () => {
+    const project = await projectOf();
+    project.write("cache/go.mod", "module example.org/cache\n");
+    project.write(
+      "cache/cache.go",
+      `package cache
+       import "sync"
+       var outer, inner sync.Mutex
+       func Use() { outer.Lock(); inner.Lock(); inner.Unlock(); outer.Unlock() }
+       func Serve() { go func() { <-make(chan bool) }() }`,
+    );
+    project.edit(
+      "go.mod",
+      /$/,
+      "require example.org/cache v0.0.0\nreplace example.org/cache => ./cache\n",
+    );
+    project.write(
+      "sim/cached.go",
+      `package main
+       import "example.org/cache"
+       func init() {
+         variants["cache"] = func(*replica) { cache.Use() }
+         variants["server"] = func(*replica) { cache.Serve(); cache.Use() }
+       }`,
+    );
+
+    const stallsOf = async (variant: string) =>
+      (await project.simulate("--runs 30", `VARIANT=${variant}`)).coverage.consensus!.stalls ?? 0;
+    expect(await stallsOf("cache")).toBe(0);
+    expect(await stallsOf("server")).toBeGreaterThan(0);
   });
+
+  it.for(["needs-order", "needs-order-at-gate"])(
+    "reorders no messages of %s on ordered links",
+    async (variant) => {
+      const project = await projectOf({ links: "reliable" });
+      const report = await project.simulate("--runs 60", `VARIANT=${variant}`);
+      expect(report).toMatchObject(PASS);
+      expect(report.coverage.consensus!.stalls).toBeGreaterThan(2);
+    },
+  );
 });
