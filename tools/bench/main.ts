@@ -23,6 +23,7 @@
  *     harness         messages a second that `strategos test` routes
  *     clusters        writes a second of `strategos cluster`, beside etcd
  *     mutate          the time of `check --mutate`, against as many warm checks
+ *     styles          only by name, since it takes minutes: six models in users' styles, against SPIN
  *     lemmas          only by name, since searches run for minutes: five nodes by local lemmas
  *     lemmas-survey   only by name: lemmas on each scenario of the catalogue above 100,000 states
  *     lemma-solvers   only by name: the SAT solver of lemmas, against Z3
@@ -57,6 +58,7 @@ import { measureSimulation } from "./simulate.ts";
 import { measureSizes } from "./sizes.ts";
 import { measureStarts } from "./start.ts";
 import { measureStepped } from "./stepped.ts";
+import { measureStyles } from "./styles.ts";
 import { measureTransactions } from "./transactions.ts";
 import { measureValidation } from "./validate.ts";
 
@@ -83,6 +85,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   harness: script("harness"),
   clusters: async ({ smoke }) => (process.platform === "linux" ? measureClusters(ROOT, smoke) : []),
   mutate: measureMutation,
+  styles: measureStyles,
   lemmas: measureLemmas,
   "lemmas-survey": surveyLemmas,
   "lemma-solvers": script("lemma-solvers"),
@@ -97,6 +100,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
 };
 const NAMES = ["protocols", ...Object.keys(BENCHMARKS), ...PROTOCOLS.map(({ name }) => name)];
 const ONLY_BY_NAME = new Set([
+  "styles",
   "lemmas",
   "lemmas-survey",
   "lemma-solvers",

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { FIVE_NODES, PROTOCOLS, unreduced } from "../../../tools/bench/protocols.ts";
 import * as spin from "../../../tools/bench/spin.ts";
+import { STYLES, timeSpin } from "../../../tools/bench/styles.ts";
 import { check } from "../../../checks/index.ts";
 import { catalogue } from "../../../models/index.ts";
 import { temporaryFolder, write } from "../../cli/strategos.ts";
@@ -107,5 +108,14 @@ describe.skipIf(!hasSpin).each(FIVE_NODES)(
       const { search } = await verifierFor({ ...tiny, ...full });
       expect((await search(0.5))?.verdict).not.toBe("holds");
     });
+  },
+);
+
+it.skipIf(!hasSpin).for(STYLES)(
+  "gives $model.name the same states in both tools",
+  async (style) => {
+    const report = await check(style.model, { scenario: "tiny" });
+    expect(report).toMatchObject({ verdict: "holds-within-bounds", states: style.states.tiny });
+    await expect(timeSpin(temporaryFolder(), style, "tiny")).resolves.toBeGreaterThan(0);
   },
 );
