@@ -1,11 +1,12 @@
 /** Computes the initial states of a model's nodes. */
 import type { Outcome } from "../../models/language/protocol.ts";
+import { cached } from "../base/collections.ts";
 import { combinations } from "../base/combinatorics.ts";
 import { notDeterministic } from "../base/errors.ts";
 import { initialOutcomesOfNode } from "./apply.ts";
 import { assertNoForgery } from "./byzantine/forgery.ts";
 import { firstDifference } from "./first-difference.ts";
-import { checkedState, type Instance } from "./instance.ts";
+import { checkedState, type Instance, type Node } from "./instance.ts";
 import { evaluatePredicate, runObservation, type ObserveFunction } from "./observed.ts";
 import { guardedContext } from "./misspelt-reads.ts";
 import { isNetworkTimely } from "./standings.ts";
@@ -30,45 +31,63 @@ export const initialOutcomes = (instance: Instance): readonly (readonly Outcome<
     return startsDown ? outcomes.map(({ state }) => ({ state, sends: [] })) : outcomes;
   });
 
+type StartScope = Pick<Instance, "model" | "nodes" | "scenario">;
+type StartFilter = (outcomes: readonly Outcome<object>[]) => boolean;
+
 /** Whether a combination of initial node states satisfies the model's `initially` predicate. */
-export const mayStart = (
-  { model, nodes, scenario }: Pick<Instance, "model" | "nodes" | "scenario">,
-  outcomes: readonly Outcome<object>[],
-): boolean => {
-  if (model.initially === undefined) return true;
+export const mayStart = (scope: StartScope, outcomes: readonly Outcome<object>[]): boolean =>
+  startFilterOf(scope)(outcomes);
+
+/** Like `mayStart`, for many combinations: each initial state of a node is observed only once. */
+const startFilterOf = ({ model, nodes, scenario }: StartScope): StartFilter => {
+  if (model.initially === undefined) return () => true;
 
   const { observation, holds } = model.initially;
   const place = { rule: "initially" };
   const timely = isNetworkTimely({ model, scenario });
-  const receivers = new Set(outcomes.flatMap(({ sends }) => sends.flatMap(({ to }) => to)));
 
-  const observedByRole = Object.entries(observation).map(([roleName, observe]) => {
-    const members = nodes.filter(({ role }) => role === roleName);
-    const values = members.map((node) => {
-      const { id, index, context, startsDown } = node;
-      const state = checkedState(node, outcomes[index]!.state, { rule: `initial.${roleName}` });
-      const dropsMessages = startsDown && scenario.resetsLinks === true;
-      const inboxEmpty = dropsMessages || !receivers.has(id);
-      const nodeContext = guardedContext({ ...context, up: !startsDown, inboxEmpty, timely });
+  const observerOf = (node: Node, observe: ObserveFunction, inboxEmpty: boolean) =>
+    cached((outcome: Outcome<object>): unknown => {
+      const state = checkedState(node, outcome.state, { rule: `initial.${node.role}` });
+      const context = guardedContext({ ...node.context, up: !node.startsDown, inboxEmpty, timely });
 
       // Observe twice, to detect an observation that is not deterministic.
       const [first, second] = [1, 2].map(() =>
-        runObservation(() => (observe as ObserveFunction)(state, nodeContext), place),
+        runObservation(() => observe(state, context), place),
       );
       if (firstDifference(first, second) === null) return first;
       throw notDeterministic(place, "calls");
     });
-    return [roleName, values];
-  });
+  const roles = Object.entries(observation).map(([name, observe]) => ({
+    name,
+    members: nodes
+      .filter(({ role }) => role === name)
+      .map((node) => ({
+        node,
+        withEmptyInbox: observerOf(node, observe as ObserveFunction, true),
+        withMessages: observerOf(node, observe as ObserveFunction, false),
+      })),
+  }));
 
-  const input: object = Object.fromEntries(observedByRole);
-  return evaluatePredicate((...args) => holds(...args), [input], "initially");
+  return (outcomes) => {
+    const receivers = new Set(outcomes.flatMap(({ sends }) => sends.flatMap(({ to }) => to)));
+    const observedByRole = roles.map(({ name, members }) => [
+      name,
+      members.map(({ node, withEmptyInbox, withMessages }) => {
+        const dropsMessages = node.startsDown && scenario.resetsLinks === true;
+        const observe = dropsMessages || !receivers.has(node.id) ? withEmptyInbox : withMessages;
+        return observe(outcomes[node.index]!);
+      }),
+    ]);
+
+    const input: object = Object.fromEntries(observedByRole);
+    return evaluatePredicate((...args) => holds(...args), [input], "initially");
+  };
 };
 
 /** The combinations of the nodes' initial states that the model's `initially` predicate allows. */
-export function* allowedStarts(
+export const allowedStarts = (
   instance: Instance,
   choices: readonly (readonly Outcome<object>[])[],
-): Generator<readonly Outcome<object>[]> {
-  for (const outcomes of combinations(choices)) if (mayStart(instance, outcomes)) yield outcomes;
-}
+): IteratorObject<readonly Outcome<object>[]> =>
+  combinations(choices).filter(startFilterOf(instance));

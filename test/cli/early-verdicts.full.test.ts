@@ -27,7 +27,8 @@ const countersModel = (nodes: number, scenario: string, onTick = "") => `
 it("shows a violation that only simulation reaches, and makes it the verdict at Ctrl-C", async () => {
   // The search would need billions of states to reach a count of 20.
   const cwd = project({ "counters.mjs": countersModel(16, "") });
-  const child = start(process.execPath, [main, "check", "counters.mjs", "--threads", "1"], { cwd });
+  const words = ["check", "counters.mjs", "--threads", "1", "--no-reduce"];
+  const child = start(process.execPath, [main, ...words], { cwd });
   const result = ended(child);
   child.stderr!.on("data", (text: string) => {
     if (text.includes("guided simulation found that low is violated")) child.kill("SIGINT");

@@ -126,8 +126,8 @@ export const TABLES: readonly Mutant[] = [
     name: "inputs-come-in-reverse",
     class: "order not canonical",
     file: "checks/engine/transitions/node-offers.ts",
-    find: "detector } of this.#inputs) {",
-    replace: "detector } of this.#inputs.toReversed()) {",
+    find: "steps.candidateInputs(writer.node.index, writer.local)) {",
+    replace: "steps.candidateInputs(writer.node.index, writer.local).toReversed()) {",
     tests: ["test/semantics/order.test.ts"],
   },
   {

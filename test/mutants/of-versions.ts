@@ -8,8 +8,8 @@ export const VERSIONS: readonly Mutant[] = [
     name: "rules-may-compute-with-versions",
     class: "unsound verdict",
     file: "checks/engine/reductions/versions/verification.ts",
-    find: "verify(ruleCallAt(tables, node, local, event));",
-    replace: "",
+    find: "verify(ruleCallAt(tables, node, local, event));\n    // A step",
+    replace: "\n    // A step",
     tests,
   },
   {

@@ -108,7 +108,6 @@ export const startAfter = (
   outcomes,
   traitors,
   past: run.actions,
-  key: [],
 });
 
 const replayUnreduced = (

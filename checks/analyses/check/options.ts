@@ -51,6 +51,8 @@ export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOption
   readonly request?: MethodRequest;
   /** Called with the search of the scenario itself once it has ended, but not with those that verify it. */
   readonly onSearched?: (search: CheckingSearch) => void;
+  /** Called, and awaited, whenever the number of states that this search has expanded doubles. */
+  readonly onDoubling?: (search: CheckingSearch) => Promise<void>;
   /** Adds the standings of the check's ledger to its report, for `splitEvidence`. */
   readonly withEvidence?: true;
   /** Called when other methods join the search, so that a short check loads nothing for them. */
@@ -62,6 +64,8 @@ interface CheckTuning {
   readonly search?: SearchTuning;
   readonly earlyLiveness?: EarlyLivenessTuning;
   readonly portfolio?: Partial<PortfolioTuning>;
+  /** The number of states after which a plain check tries the reductions of `fastest`. */
+  readonly largeStates?: number;
   /** If false, lemmas on symbolic graphs take no random runs, which would hide a false proof of a tiny model. */
   readonly randomRuns?: false;
 }
@@ -103,6 +107,7 @@ const OBSERVERS = [
   "onProgress",
   "onGraph",
   "onSearched",
+  "onDoubling",
   "onPile",
   "checkpoints",
   "samples",

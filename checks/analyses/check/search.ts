@@ -5,7 +5,7 @@ import { whyNotReducible } from "../../engine/reductions/partial-order/applicabi
 import { searchReduced } from "../../engine/reductions/partial-order/attempts.ts";
 import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import { CheckingSearch } from "../../engine/search/checking-search.ts";
-import type { SearchHooks } from "../../engine/search/hooks.ts";
+import { type SearchHooks, withTestAtDoubling } from "../../engine/search/hooks.ts";
 import type { SearchRunOptions } from "../../engine/search/settings.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import { whyNotNormalisable } from "../../engine/reductions/versions/verification.ts";
@@ -25,7 +25,7 @@ import type { Technique } from "./evidence/techniques.ts";
 import { vacuityReasonsOf } from "./evidence/verdict.ts";
 import { type RejectedReduction, rejectReduction } from "./fallback.ts";
 import { watchingVersions } from "./growing-versions.ts";
-import type { CheckQuestion } from "./options.ts";
+import type { CheckObservers, CheckQuestion } from "./options.ts";
 import type { CheckPlan } from "./plan.ts";
 import { pruningBoundsOf } from "./pruning-bounds.ts";
 import type { InstanceResult } from "./result.ts";
@@ -64,7 +64,7 @@ export const searchAllInterleavings = async (
   tables: Tables = tablesWithout(task, []),
 ): Promise<FinishedSearch> => {
   const earlyLiveness = new EarlyLivenessCheck(task);
-  const search = await runFullSearch(task, tables, earlyLiveness);
+  const search = await runFullSearch(task, tables, earlyLiveness, task.observers.onDoubling);
   task.deadline.addResumedSeconds(search.budget.secondsBeforeResume);
 
   return summarise(task, search, earlyLiveness);
@@ -75,20 +75,25 @@ const runFullSearch = async (
   task: CheckTask,
   tables: Tables,
   earlyLiveness: EarlyLivenessCheck,
+  onDoubling?: CheckObservers["onDoubling"],
 ): Promise<CheckingSearch> => {
   const { properties } = task;
   const { checkpoints } = task.observers;
   const settings = searchSettingsOf(task);
   const search = new CheckingSearch(tables.instance, properties, settings, host, [], tables);
   const livenessHooks = earlyLiveness.watch(search);
+  const hooks =
+    onDoubling === undefined
+      ? livenessHooks
+      : withTestAtDoubling(livenessHooks, () => onDoubling(search));
 
-  if (checkpoints === undefined) await runSearch(task, search, livenessHooks);
+  if (checkpoints === undefined) await runSearch(task, search, hooks);
   else {
     const { withCheckpoints } = await import("../../engine/checkpoint/checkpointer.ts");
     await withCheckpoints(
       search,
       { checkpoints, properties, limits: settings, host },
-      (checkpointHooks) => runSearch(task, search, { ...livenessHooks, ...checkpointHooks }),
+      (checkpointHooks) => runSearch(task, search, { ...hooks, ...checkpointHooks }),
     );
   }
   return search;

@@ -138,8 +138,8 @@ export class CoverageCounts implements Observer {
     this.markEnabled(this.#jointRuleIds[step]!, row);
   }
 
-  countRejection(rule: number): void {
-    this.#declined[rule]!++;
+  countRejection(rule: number, times = 1): void {
+    this.#declined[rule]! += times;
   }
 
   /**

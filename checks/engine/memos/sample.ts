@@ -47,25 +47,25 @@ export class Repeats {
   runs = 0;
   repeated = 0;
   /**
-   * Counts the calls of the most frequent functions of a model: multi-node steps, updates of the
-   * history variable, and rules in synchronous rounds. The count selects a sample of these calls,
-   * which is run twice to detect nondeterminism.
+   * Counts the calls of the most frequent functions of a model. The count selects a sample of these
+   * calls, which is run twice to detect nondeterminism.
    */
   numerous = 0;
 
   /**
    * Counts a call of the model's code, and returns whether to rerun it to detect nondeterminism.
    * @param isNumerous whether such calls can dominate the search time, as multi-node steps, history
-   * updates and rules in synchronous rounds do. Those are sampled; all others are rerun, which
-   * costs a few percent.
+   * updates, and rules in synchronous rounds or with thousands of steps do. Those are sampled; all
+   * others are rerun.
+   * @param calls the number of calls that are rerun together or not at all.
    */
-  decideRepeat(isNumerous: boolean): boolean {
+  decideRepeat(isNumerous: boolean, calls = 1): boolean {
     const isRepeated =
       !isNumerous ||
-      this.numerous++ < ALWAYS_REPEATED_CALLS ||
+      this.numerous++ * calls < ALWAYS_REPEATED_CALLS ||
       this.numerous % REPEAT_INTERVAL === 0;
-    this.runs++;
-    if (isRepeated) this.repeated++;
+    this.runs += calls;
+    if (isRepeated) this.repeated += calls;
     return isRepeated;
   }
 }

@@ -13,7 +13,8 @@
  *
  * A rule rejects an event by returning null. A rejection is *generalised*: it is reused for all
  * inputs that agree in the fields that the rule has read. If a rule compares only `message.term`
- * with `state.term` before it rejects, one call covers all inputs with those two terms.
+ * with `state.term` before it rejects, one call covers all inputs with those two terms. The
+ * rejections of a timer or request with many payloads get no entries at all (`payload-scan.ts`).
  */
 import { isChoice } from "../../../models/language/one-of.ts";
 import { equal, type Outcome } from "../../../models/language/protocol.ts";
@@ -48,7 +49,7 @@ import { print } from "../../model/schema/print.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
-import { messageEvent, NONE } from "../../semantics/network/events.ts";
+import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
 import { CoverageCounts } from "./coverage.ts";
 import {
   decodeOutcomes,
@@ -58,6 +59,7 @@ import {
   isSameResult,
   NO_OUTCOMES,
 } from "./interned-outcomes.ts";
+import { type PayloadScan, scansOf } from "./payload-scan.ts";
 import { Repeats, EvenSample } from "./sample.ts";
 import { charge, RULE_COST } from "./work-meter.ts";
 
@@ -75,6 +77,11 @@ const GENERALISED = -2;
  * chooses. Each outcome follows, as `encodeOutcome` writes it.
  */
 const CHOOSES = -3;
+/** Marks a checkpoint's record that the payloads of a node were scanned in a local state. */
+const SCANNED = -4;
+
+/** Each rule is tested for nondeterminism on all of its first calls that give this many steps. */
+const ALWAYS_REPEATED_STEPS = 2 ** 12;
 
 const NO_STEPS: readonly number[] = [];
 
@@ -93,6 +100,8 @@ export class StepMemo implements Journalled {
   onEntry: Journalled["onEntry"] = null;
   /** Called whenever a rule's result is memoised for a new local state and event. */
   onInput: ((node: number, local: number, event: number) => void) | null = null;
+  /** Called whenever payloads are scanned in a new local state; `onInput` misses their rejections. */
+  onScan: ((node: number, local: number) => void) | null = null;
   /**
    * For each node, looks up a local state, or a single field of it such as `term`, by the state's
    * id. Field values have ids too, which all nodes of one role share.
@@ -119,6 +128,9 @@ export class StepMemo implements Journalled {
   readonly coverage: CoverageCounts;
   /** For each node, caches the inputs that its rules reject, keyed by only the fields read. */
   readonly #rejections: readonly RejectionCache[];
+  readonly #scans: readonly NodeScans[];
+  /** The number of steps of each rule, by its id in the coverage statistics. */
+  readonly #stepCounts: number[] = [];
   readonly #decodedStates: readonly Map<number, object>[];
   readonly #fileUses = new Map<number, InternedFileUse>();
 
@@ -140,6 +152,14 @@ export class StepMemo implements Journalled {
       );
     });
     this.#rejections = instance.nodes.map((node) => this.rejectionsOf(node));
+    this.#scans = instance.nodes.map((node) => {
+      const scans = scansOf(node, this.records[node.index]!, this.repeats);
+      const scanned = new Set(scans.flatMap(({ inputs }) => inputs));
+      const others = [...node.inputs.keys()].filter(
+        (input) => !scanned.has(input) && node.inputs[input]!.kind !== "restart",
+      );
+      return { scans, others, candidates: new Map() };
+    });
   }
 
   /**
@@ -248,15 +268,64 @@ export class StepMemo implements Journalled {
     const [index, local, event, after] = entry as readonly [number, number, number, number];
     const node = this.#instance.nodes[index]!;
     if (after === GENERALISED) return void this.#generalise(node, local, event);
+    if (after === SCANNED) return void this.#scan(node, local);
     const rest = entry.slice(4);
     const single = after === NONE ? [] : [{ label: undefined, after, sends: rest }];
     const interned = after === CHOOSES ? decodeOutcomes(rest) : single;
     this.#memoise(index, local, event, this.#add(node, local, event, interned));
   }
 
-  /** All memoised inputs of a node, as pairs of a local state and an event. */
-  inputs(node: number): Iterable<readonly [number, number]> {
-    return this.#memo[node]!.keys();
+  /**
+   * Returns the indices of the timers and requests that a node's rules may accept in a local state,
+   * ascending. All others are known to be rejected.
+   */
+  candidateInputs(node: number, local: number): readonly number[] {
+    const { scans, others, candidates } = this.#scans[node]!;
+    if (scans.length === 0) return others;
+    const known = candidates.get(local);
+    if (known !== undefined) return known;
+
+    const found = this.#scan(this.#instance.nodes[node]!, local);
+    this.onScan?.(node, local);
+    return found;
+  }
+
+  #scan(node: Node, local: number): readonly number[] {
+    const { scans, others, candidates } = this.#scans[node.index]!;
+    const found = [...others];
+    for (const scan of scans) {
+      const inputs = scan.candidatesIn(local);
+      for (const input of inputs) found.push(input);
+
+      const rejections = scan.inputs.length - inputs.length;
+      this.coverage.countRejection(this.coverage.rule(scan.name), rejections);
+      if (rejections > 0 && this.#sample.advance()) {
+        const event = inputEvent(scan.inputs.find((input, at) => input !== inputs[at])!);
+        this.#sample.keep({ node, local, event, step: NONE });
+      }
+    }
+
+    found.sort((a, b) => a - b);
+    candidates.set(local, found);
+    this.onEntry?.([node.index, local, 0, SCANNED]);
+    return found;
+  }
+
+  /** The events that the scan of a local state has found rejected, and that have no memo entry. */
+  *scannedRejections(node: number, local: number): Generator<number> {
+    const { scans, candidates } = this.#scans[node]!;
+    const offered = new Set(candidates.get(local));
+    for (const { inputs } of scans)
+      for (const input of inputs)
+        if (!offered.has(input) && this.#memo[node]!.get(local, inputEvent(input)) < 0)
+          yield inputEvent(input);
+  }
+
+  /** All inputs of a node whose result is known, as pairs of a local state and an event. */
+  *inputs(node: number): Generator<readonly [number, number]> {
+    yield* this.#memo[node]!.keys();
+    for (const local of this.#scans[node]!.candidates.keys())
+      for (const event of this.scannedRejections(node, local)) yield [local, event];
   }
 
   /**
@@ -433,11 +502,14 @@ export class StepMemo implements Journalled {
 
     charge(RULE_COST);
     const location = this.#locationOf(node, event);
-    const { rule } = this.handler(node, event);
+    const { rule, name } = this.handler(node, event);
     const result = this.#call(rule, node, local, event, location);
     const interned = this.#internResult(node, event, result, location);
 
-    const isRepeated = this.repeats.decideRepeat(this.#instance.inRounds);
+    const isNumerous = (this.#stepCounts[this.coverage.rule(name)] ?? 0) > ALWAYS_REPEATED_STEPS;
+    const isRepeated = this.repeats.decideRepeat(
+      this.#instance.inRounds || (isNumerous && result !== null),
+    );
     let repeated =
       generalises && result === null ? this.#generalise(node, local, event) : undefined;
     // Call the rule again to detect nondeterminism. This is cheap: if both results are equal, the
@@ -475,6 +547,7 @@ export class StepMemo implements Journalled {
     const rule = this.coverage.rule(this.handler(node, event).name);
     const step = interned.length === 0 ? NONE : this.size;
     if (step === NONE) this.coverage.countRejection(rule);
+    this.#stepCounts[rule] = (this.#stepCounts[rule] ?? 0) + interned.length;
     for (const { label, after, sends } of interned) {
       if (label !== undefined) {
         const siblings = this.#choices.get(step)?.siblings ?? interned.map((_, at) => step + at);
@@ -576,6 +649,14 @@ export class StepMemo implements Journalled {
     }));
     return { state: this.state(node.index, interned.after), sends };
   }
+}
+
+interface NodeScans {
+  readonly scans: readonly PayloadScan[];
+  /** The indices of the node's timers and requests that no scan covers. */
+  readonly others: readonly number[];
+  /** The result of `candidateInputs` for each scanned local state. */
+  readonly candidates: Map<number, readonly number[]>;
 }
 
 interface InternedFileUse extends Omit<FileUse, "crashes"> {

@@ -40,11 +40,14 @@ export interface SearchHooks {
 }
 
 /** Adds a test that runs after the hook `atDoubling`, and that ends the search by throwing. */
-export const withTestAtDoubling = (hooks: SearchHooks, test: () => void): SearchHooks => ({
+export const withTestAtDoubling = (
+  hooks: SearchHooks,
+  test: () => void | Promise<void>,
+): SearchHooks => ({
   ...hooks,
   atDoubling: async () => {
     if ((await hooks.atDoubling?.()) === true) return true;
-    test();
+    await test();
     return false;
   },
 });

@@ -136,8 +136,8 @@ export class Search {
   /** Stores the initial states, which form the first BFS level. */
   async #start(options: SearchRunOptions, hooks: SearchHooks, from?: Start): Promise<void> {
     const { tables, found, budget } = this;
-    const shouldStop = (count: number) => count > this.#limits.maxStates || budget.pollLimits();
-    found.starts = from ? [from] : await findInitialStates(tables, budget, options, shouldStop);
+    const { maxStates } = this.#limits;
+    found.starts = from ? [from] : await findInitialStates(tables, budget, options, maxStates);
 
     found.levels.push(0);
     budget.withinLimits(() => {
@@ -162,7 +162,7 @@ export class Search {
     await restoreStates();
     // The checkpoint has the initial states only in packed form. Compute them again, since a trace
     // also needs each node's first messages, and which nodes are traitors.
-    found.starts = from ? [from] : await findInitialStates(tables, budget, options, () => false);
+    found.starts = from ? [from] : await findInitialStates(tables, budget, options, null);
     validateStates();
     hooks.atSafePoint?.("started");
 

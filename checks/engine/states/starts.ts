@@ -1,7 +1,8 @@
 /** Enumerates the initial states as state vectors, sorted by their canonical encoding. */
 import type { Outcome } from "../../../models/language/protocol.ts";
-import { compareLists, distinctBy } from "../../base/collections.ts";
+import { cached, compareLists } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
+import { ListInterner } from "../../base/memory/list-interner.ts";
 import { withSchemaErrors } from "../../model/apply.ts";
 import { allowedStarts, initialOutcomes } from "../../model/initial.ts";
 import { compareBytes } from "../../model/schema/bytes.ts";
@@ -22,8 +23,6 @@ export interface Start {
   readonly traitors: readonly number[];
   /** If the search starts at the end of a saved trace, that trace's actions; otherwise empty. */
   readonly past: readonly Action[];
-  /** Sort key: the traitors, then the canonical bytes of each node's state and inbox. */
-  readonly key: readonly Uint8Array[];
 }
 
 /**
@@ -44,9 +43,10 @@ export function* startsOf(tables: Tables): Generator<Start> {
         ? nodeChoices.slice(0, 1)
         : nodeChoices,
     );
+    const build = startBuilderOf(tables, coalition);
     for (const outcomes of allowedStarts(tables.instance, candidates)) {
       hasStart = true;
-      yield startFrom(tables, coalition, outcomes);
+      yield build(outcomes);
     }
   }
   if (!hasStart)
@@ -58,63 +58,99 @@ export const startFrom = (
   tables: Tables,
   coalition: number,
   outcomes: readonly Outcome<object>[],
-): Start => {
+): Start => startBuilderOf(tables, coalition)(outcomes);
+
+const NO_ACTIONS: readonly Action[] = [];
+
+/** Like `startFrom`, for many combinations: each initial state of a node is encoded only once. */
+const startBuilderOf = (tables: Tables, coalition: number) => {
   const { instance, envelopes, environment, steps, cells, coalitions, turns, learning } = tables;
-  const hasState = cells.map((table) => !table.isStateless(coalition));
-  const locations = instance.nodes.map(({ role }) => ({ rule: `initial.${role}` }));
-  const columns = instance.nodes.map(({ index }) => {
-    if (!hasState[index]) return cells[index]!.intern(0, 0, false, coalition);
-    const intern = () => steps.internState(index, outcomes[index]!.state);
-    const local = withSchemaErrors("state", locations[index]!, intern);
-    return cells[index]!.intern(local, 0, !instance.nodes[index]!.startsDown, coalition);
+  const traitors = [...coalitions[coalition]!];
+  const encoders = instance.nodes.map(({ index, role, startsDown }) => {
+    const table = cells[index]!;
+    if (table.isStateless(coalition))
+      return { cellOf: () => table.intern(0, 0, false, coalition), sendsOf: () => [] };
+
+    const location = { rule: `initial.${role}` };
+    return {
+      cellOf: cached(({ state }: Outcome<object>) => {
+        const local = withSchemaErrors("state", location, () => steps.internState(index, state));
+        return table.intern(local, 0, !startsDown, coalition);
+      }),
+      sendsOf: cached((outcome: Outcome<object>) =>
+        envelopesOf(instance, envelopes.intern, index, outcome, location),
+      ),
+    };
   });
 
-  const sent = instance.nodes
-    .filter(({ index }) => hasState[index])
-    .flatMap(({ index }) =>
-      envelopesOf(instance, envelopes.intern, index, outcomes[index]!, locations[index]!),
-    );
-  const learnt = learning.from(coalitions[coalition]!, sent);
-  // In synchronous rounds, inboxes also hold two things that are not real messages: the signatures
-  // that traitors know, and a token that marks the node which acts next.
-  const pseudoMessages = instance.inRounds ? [...learnt, turns.firstToken(coalition)] : [];
-  for (const envelope of [
-    ...tables.forwarding.with(coalitions[coalition]!, sent),
-    ...pseudoMessages,
-  ]) {
-    const to = envelopes.receiver(envelope);
-    columns[to] = cells[to]!.send(columns[to]!, envelope);
-  }
+  return (outcomes: readonly Outcome<object>[]): Start => {
+    const columns = encoders.map(({ cellOf }, node) => cellOf(outcomes[node]!));
+    const sent: number[] = [];
+    for (const [node, { sendsOf }] of encoders.entries()) sent.push(...sendsOf(outcomes[node]!));
 
-  const nodeKeys = columns.flatMap((cell, node) =>
-    hasState[node] ? sortKeyOf(tables, node, cell) : [],
-  );
-  const traitors = [...coalitions[coalition]!];
-  const key = [Uint8Array.from(traitors), ...nodeKeys];
-  const environmentId = environment.learn(0, instance.inRounds ? [] : learnt);
-  return { columns: [...columns, environmentId, 0], outcomes, traitors, past: [], key };
+    const learnt = learning.from(coalitions[coalition]!, sent);
+    // In synchronous rounds, inboxes also hold two things that are not real messages: the signatures
+    // that traitors know, and a token that marks the node which acts next.
+    const pseudoMessages = instance.inRounds ? [...learnt, turns.firstToken(coalition)] : [];
+    for (const envelope of [
+      ...tables.forwarding.with(coalitions[coalition]!, sent),
+      ...pseudoMessages,
+    ]) {
+      const to = envelopes.receiver(envelope);
+      columns[to] = cells[to]!.send(columns[to]!, envelope);
+    }
+
+    const environmentId = environment.learn(0, instance.inRounds ? [] : learnt);
+    return { columns: columns.concat(environmentId, 0), outcomes, traitors, past: NO_ACTIONS };
+  };
 };
 
+/** The canonical bytes of a node's state and inbox; none for a traitor whose state is not tracked. */
 const sortKeyOf = (tables: Tables, node: number, cell: number): readonly Uint8Array[] => {
   const { envelopes, steps } = tables;
   const cells = tables.cells[node]!;
+  if (cells.isStateless(cells.coalition(cell))) return [];
   const inbox = [...cells.messagesOf(cell)];
   const state = steps.stateBytes(node, cells.local(cell));
   const parts = [state, Uint8Array.of(inbox.length), ...inbox.map((sent) => envelopes.key(sent))];
   return parts.map((bytes) => bytes.slice());
 };
 
-export const sortStarts = (starts: Iterable<Start>): readonly Start[] =>
-  [...starts].toSorted((a, b) => compareLists(a.key, b.key, compareBytes));
+/** Sorts initial states by their traitors, and then by each node's state and inbox. */
+export const sortStarts = (tables: Tables, starts: readonly Start[]): readonly Start[] => {
+  const keys = tables.cells.map((_, node) =>
+    cached((cell: number) => sortKeyOf(tables, node, cell)),
+  );
+  const traitorsKeyOf = cached((traitors: readonly number[]) => Uint8Array.from(traitors));
+
+  return starts.toSorted((a, b) => {
+    if (a.traitors !== b.traitors)
+      return compareBytes(traitorsKeyOf(a.traitors), traitorsKeyOf(b.traitors));
+    for (let node = 0; node < keys.length; node++) {
+      if (a.columns[node] === b.columns[node]) continue;
+      const keyOf = keys[node]!;
+      const order = compareLists(keyOf(a.columns[node]!), keyOf(b.columns[node]!), compareBytes);
+      if (order !== 0) return order;
+    }
+    return 0;
+  });
+};
+
+/** Returns a test that is true only the first time that it is given a state. */
+export const firstVisits = (): ((columns: readonly number[]) => boolean) => {
+  const seen = new ListInterner();
+  return (columns) => seen.size === seen.intern(columns);
+};
 
 /**
  * Returns all distinct initial states, in canonical order.
  * @throws Interrupted if it runs within a search that reaches its time or memory limit.
  */
 export const distinctStarts = (tables: Tables): readonly Start[] => {
-  const identityOf = ({ columns }: Start): string => {
+  const isNew = firstVisits();
+  const starts = startsOf(tables).filter(({ columns }) => {
     charge(RULE_COST * columns.length);
-    return columns.join();
-  };
-  return sortStarts(distinctBy(startsOf(tables), identityOf));
+    return isNew(columns);
+  });
+  return sortStarts(tables, starts.toArray());
 };

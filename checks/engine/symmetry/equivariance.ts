@@ -14,7 +14,7 @@
  */
 import { equal, type Observed } from "../../../models/language/protocol.ts";
 import { groupedBy } from "../../base/collections.ts";
-import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
+import { attempt, InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
 import type { JointStep } from "../../model/instance/joint-steps.ts";
 import { textOf } from "../../model/observed.ts";
@@ -107,6 +107,11 @@ export const verifyEquivariance = (sources: Sources, symmetry: Symmetry): void =
     verify(
       () => nameOf(node, event),
       (generator) => generator.preservesStep(node, local, event),
+    );
+  steps.onScan = (node, local) =>
+    verify(
+      () => `a timer or request of ${instance.nodes[node]!.role}`,
+      (generator) => generator.preservesScan(node, local),
     );
   sources.lists.votes.onInput = (node, local, cast, traitors) =>
     verify(
@@ -230,6 +235,25 @@ class CommutationCheck {
         steps.siblings(first).some((image) => this.#isImage(outcome, image));
       return candidates.some(hasImage) || this.#imagesByGroup(node, local, event).some(hasImage);
     });
+  }
+
+  /**
+   * Whether the payloads that a scan has found rejected stay so when the nodes are permuted. It is
+   * enough to run the candidates of both states, since each of those calls is verified in turn: a
+   * payload that only the permuted state accepts leads back, after a cycle of the permutation, to
+   * one that this state accepts. A call may fail, since a spent limit can make it unreachable.
+   */
+  preservesScan(node: number, local: number): boolean {
+    const { steps } = this.#sources;
+    const failuresIn = (at: number, state: number): number =>
+      steps
+        .candidateInputs(at, state)
+        .map((input) => attempt(() => steps.firstStep(at, state, inputEvent(input))))
+        .filter((step) => step instanceof InvalidModel).length;
+    return (
+      failuresIn(node, local) ===
+      failuresIn(this.images.permutation[node]!, this.images.localOf(node, local))
+    );
   }
 
   /**

@@ -18,8 +18,6 @@ import type { OfferWriter } from "./offers.ts";
 
 /** A timer or request of the node. */
 interface Input {
-  /** The index of the timer or request in `node.inputs`. */
-  readonly number: number;
   readonly action: number;
   /**
    * A scenario may limit how often this timer or request occurs. This is the id of the check (gate)
@@ -38,7 +36,8 @@ export class NodeOffers {
    * partition separates the sender from this node.
    */
   readonly #linkGates: readonly number[];
-  readonly #inputs: readonly Input[];
+  /** The timers and requests by their index in `node.inputs`; null for a restart. */
+  readonly #inputs: readonly (Input | null)[];
   readonly #restartInputs: readonly number[];
   readonly #comesUpGate: number;
   readonly #resumeGate: number;
@@ -57,10 +56,10 @@ export class NodeOffers {
       const link = index * instance.nodes.length + node.index;
       return hasPartitions(instance) ? environment.gate({ open: [link] }) : NO_GATE;
     });
-    this.#inputs = node.inputs.flatMap(({ kind, budget, detects }, number) => {
-      if (kind === "restart") return [];
+    this.#inputs = node.inputs.map(({ kind, budget, detects }, number) => {
+      if (kind === "restart") return null;
       const detector = detects === null ? null : new Detector(sources, node, detects);
-      return [{ number, action: actionOf(kind, number), limit: budgetGate(budget), detector }];
+      return { action: actionOf(kind, number), limit: budgetGate(budget), detector };
     });
     this.#restartInputs = node.inputs.flatMap(({ kind }, inputIndex) =>
       kind === "restart" && node.faults.restart >= 0 ? [inputIndex] : [],
@@ -121,9 +120,10 @@ export class NodeOffers {
    * Adds the enabled timers and requests, and the end of a pause, to the node's transition list.
    */
   writeInputs(): void {
-    const { environment } = this.#sources;
+    const { environment, steps } = this.#sources;
     const writer = this.#writer;
-    for (const { number, action, limit, detector } of this.#inputs) {
+    for (const number of steps.candidateInputs(writer.node.index, writer.local)) {
+      const { action, limit, detector } = this.#inputs[number]!;
       // For a traitor, these steps only compute what an honest node would send, so that lies can be
       // recognised. They do not count against the scenario's limits on timers and requests.
       const limitGate = writer.isLoyal ? limit : NO_GATE;

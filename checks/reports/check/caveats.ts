@@ -2,7 +2,7 @@
  * Formats the caveats of a verdict: assumptions, disabled state-space reductions, and checks that
  * ran on a sample only.
  */
-import { listed, sanitize } from "../../base/text.ts";
+import { grouped, listed, sanitize } from "../../base/text.ts";
 import { assumptionText, isDetail } from "../../results/assumptions.ts";
 import { isPassVerdict } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
@@ -12,7 +12,14 @@ import { unexercisedNotes } from "./unexercised-text.ts";
 
 export type Caveats = Pick<
   CheckReport,
-  "assumptions" | "assumed" | "holdingAssumptions" | "fastest" | "reduced" | "fallbacks" | "sampled"
+  | "assumptions"
+  | "assumed"
+  | "holdingAssumptions"
+  | "fastest"
+  | "reducedAfter"
+  | "reduced"
+  | "fallbacks"
+  | "sampled"
 >;
 
 /** Returns the suffix `, assuming that ...` for a verdict; empty if it has no assumptions. */
@@ -139,9 +146,15 @@ export const warningParts = (warnings: readonly string[] = []): Partial<Ending> 
 /** Says which state-space reductions were used, and which had to be turned off. */
 export const reductionNotes = ({
   fastest,
+  reducedAfter,
   reduced,
   fallbacks = [],
 }: Caveats): readonly string[] => [
+  ...(reducedAfter === undefined
+    ? []
+    : [
+        `after ${grouped(reducedAfter)} states, the search started again with the reductions of --fastest; --method search goes on without them`,
+      ]),
   ...(fastest ? [`--fastest uses ${fastest.length === 0 ? "no reduction" : listed(fastest)}`] : []),
   ...(reduced
     ? [

@@ -104,6 +104,12 @@ export const verifyVersionUse = (tables: Tables, unverified: Set<string>): void 
       for (const step of steps.siblings(steps.cachedStep(node, local, event)))
         verifyRecorder(0, step);
   });
+  const earlierScan = steps.onScan;
+  steps.onScan = (node, local) => {
+    earlierScan?.(node, local);
+    for (const event of steps.scannedRejections(node, local))
+      verify(ruleCallAt(tables, node, local, event));
+  };
   listen(history, (past, step) => {
     if (typeof step === "number") return verifyRecorder(past, step);
     const { nodes } = step.step;

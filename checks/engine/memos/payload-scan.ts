@@ -1,0 +1,109 @@
+/**
+ * Finds the payloads that a node's rules may accept, for timers and requests that have many. A rule
+ * such as `Release: { resources: Set }` rejects nearly all of its payloads in each state, and a memo
+ * entry for each rejection would cost more than the search. So all payloads are tried in one loop,
+ * and the result serves every local state that agrees in the fields which the rejecting calls read.
+ */
+import { InvalidModel } from "../../base/errors.ts";
+import { callRule, uncheckedOf } from "../../model/apply.ts";
+import {
+  FieldClasses,
+  FieldReads,
+  type Records,
+  watchFields,
+} from "../../model/functions/field-reads.ts";
+import type { Node } from "../../model/instance.ts";
+import type { Repeats } from "./sample.ts";
+import { charge, RULE_COST } from "./work-meter.ts";
+
+/** A timer or request with fewer payloads than this gains nothing from a scan. */
+const MIN_PAYLOADS = 16;
+
+/** Returns a scan for each of a node's timers and requests that has many payloads. */
+export const scansOf = (node: Node, records: Records, repeats: Repeats): readonly PayloadScan[] =>
+  [...Map.groupBy(node.inputs.keys(), (input) => node.inputs[input]!.name).values()]
+    .filter(({ length }) => length >= MIN_PAYLOADS)
+    .filter((inputs) => inputs.every((input) => node.inputs[input]!.kind !== "restart"))
+    .map((inputs) => new PayloadScan(node, inputs, records, repeats));
+
+export class PayloadScan {
+  /** The indices in `node.inputs` of all payloads, ascending. */
+  readonly inputs: readonly number[];
+  readonly name: string;
+  readonly #node: Node;
+  readonly #records: Records;
+  readonly #repeats: Repeats;
+  readonly #reads = new FieldReads();
+  readonly #classes: FieldClasses;
+  readonly #byClass = new Map<number, readonly number[]>();
+
+  constructor(node: Node, inputs: readonly number[], records: Records, repeats: Repeats) {
+    this.inputs = inputs;
+    this.name = node.inputs[inputs[0]!]!.name;
+    this.#node = node;
+    this.#records = records;
+    this.#repeats = repeats;
+    this.#classes = new FieldClasses(records, this.#reads);
+  }
+
+  /**
+   * Returns the `inputs` that the rule does not surely reject in a local state, ascending. A call
+   * that fails, or whose result changes, is among them, so that the ordinary call reports it.
+   */
+  candidatesIn(local: number): readonly number[] {
+    const known = this.#byClass.get(this.#classes.classOf(local));
+    if (known !== undefined) return known;
+
+    const state = this.#records.value(local);
+    const candidates = this.#scanWatched(state);
+    const isStable =
+      !this.#repeats.decideRepeat(true, this.inputs.length) ||
+      new Set(this.#scan(state)).isSubsetOf(new Set(candidates));
+    const result = isStable ? candidates : this.inputs;
+    // The scan may have read further fields, which changes the state's class.
+    this.#byClass.set(this.#classes.classOf(local), result);
+    return result;
+  }
+
+  /** Scans, and notes which fields the rejecting calls read. The others run again in each state. */
+  #scanWatched(state: object): readonly number[] {
+    const reads = this.#reads;
+    if (Object.keys(state).every((name) => reads.has(name))) reads.noteWhole();
+    if (reads.isWhole) return this.#scan(state);
+
+    const pending = { names: [] as string[], isWhole: false };
+    const watched = watchFields(state, {
+      note: (name) => void (reads.has(name) || pending.names.push(name)),
+      noteWhole: () => void (pending.isWhole = true),
+    });
+    // A state that is no plain object cannot be watched.
+    if (watched === state) reads.noteWhole();
+
+    return this.#scan(watched, (result) => {
+      // Some code fails only on a Proxy, as `structuredClone` does.
+      if (result === "failed" || (result === "rejected" && pending.isWhole)) reads.noteWhole();
+      if (result === "rejected") for (const name of pending.names) reads.note(name);
+      if (pending.names.length > 0) pending.names = [];
+      pending.isWhole = false;
+    });
+  }
+
+  #scan(state: object, onCall?: (result: CallResult) => void): readonly number[] {
+    const location = { rule: this.name };
+    return this.inputs.filter((input) => {
+      charge(RULE_COST);
+      const { rule, payload } = this.#node.inputs[input]!;
+      let result: CallResult = "failed";
+      try {
+        const outcome = callRule(uncheckedOf(rule), state, payload, this.#node.context, location);
+        result = outcome === null ? "rejected" : "accepted";
+      } catch (error) {
+        if (!(error instanceof InvalidModel)) throw error;
+      }
+      onCall?.(result);
+      return result !== "rejected";
+    });
+  }
+}
+
+type CallResult = "accepted" | "rejected" | "failed";

@@ -1,0 +1,65 @@
+import { Schema as S } from "@effect/schema";
+import { expect, it } from "vitest";
+import { check } from "../../../checks/analyses/check/check.ts";
+import type { InternalCheckOptions } from "../../../checks/analyses/check/options.ts";
+import { reductionNotes } from "../../../checks/reports/check/caveats.ts";
+import { always, become, int, vocabulary } from "../../../models/language/protocol.ts";
+
+const { model, observe, rules } = vocabulary({
+  parameters: S.Struct({ limit: int(1, 99), firstStep: int(1, 2) }),
+  roles: { node: { state: S.Struct({ count: int(0, 4) }), timers: { Tick: {} } } },
+});
+
+const ALL_STATES = 5 ** 5;
+
+const counters = (scenario: object) =>
+  model({
+    name: "counters",
+    population: () => ({ node: 5 }),
+    initial: { node: () => [become({ count: 0 })] },
+    rules: {
+      node: rules.node({
+        Tick: ({ count }, _, { self, nodes, parameters }) =>
+          become({ count: (count + (self === nodes.node[0] ? parameters.firstStep : 1)) % 5 }),
+      }),
+    },
+    properties: {
+      bounded: always(
+        observe({ node: ({ count }, { parameters: { limit } }) => ({ count, limit }) }),
+        ({ node }) => node.reduce((sum, { count }) => sum + count, 0) < node[0]!.limit,
+      ),
+    },
+    scenarios: { five: { ...scenario, parameters: { limit: 99, firstStep: 1 } } },
+  });
+
+const SCALED: InternalCheckOptions = { tuning: { largeStates: 100 } };
+
+const checked = (options: InternalCheckOptions = {}, scenario = {}) =>
+  check(counters(scenario), { ...SCALED, ...options });
+
+it("starts a large check again with reductions, and says so", async () => {
+  const report = await checked();
+  expect(report.verdict).toBe("holds-within-bounds");
+  expect(report.fastest).toContain("symmetric");
+  expect(report.states).toBeLessThan(ALL_STATES / 10);
+  expect(reductionNotes(report)[0]).toMatch(/^after 1\d\d states, the search started again/);
+});
+
+it("finds a deep violation after it has started again", async () => {
+  const { verdict, reducedAfter, counterexample } = await checked({ parameters: { limit: 19 } });
+  expect([verdict, counterexample?.length]).toEqual(["violated", 19]);
+  expect(reducedAfter).toBeGreaterThanOrEqual(100);
+});
+
+it.for<[string, InternalCheckOptions, object]>([
+  ["is small", { tuning: {} }, {}],
+  ["is past its widest level", { tuning: { largeStates: 2_200 } }, {}],
+  ["pins its counts", {}, { expect: { verdict: "holds-within-bounds", states: ALL_STATES } }],
+  ["names its method", { method: "search" }, {}],
+  ["turns the reduction off", { reduce: false }, {}],
+  ["has no reduction that applies", { parameters: { firstStep: 2 } }, {}],
+])("keeps the search of a check that %s", async ([, options, scenario]) => {
+  const { verdict, states, reducedAfter, fastest } = await checked(options, scenario);
+  expect([verdict, reducedAfter, fastest]).toEqual(["holds-within-bounds", undefined, undefined]);
+  expect(states).toBeGreaterThanOrEqual(ALL_STATES);
+});
