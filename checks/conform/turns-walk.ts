@@ -82,7 +82,7 @@ export class TurnsWalk {
       const events = turn.fires.map((step) => steps.event(step));
       past = withEvents(past, events, at);
     }
-    const { state } = found.starts[rows[0]!]!.outcomes[node.index]!;
+    const { state } = found.starts.at(rows[0]!)!.outcomes[node.index]!;
     return { initial: steps.internState(node.index, state), past, at: rows.length - 1 };
   }
 }

@@ -17,6 +17,8 @@ import { fieldSkipperOf, type Skip, skipperOf } from "./schema/skipper.ts";
 
 /** The maximum number of decoded values that are cached per field. A full cache is emptied. */
 const MAX_CACHED_VALUES = 1 << 12;
+/** The items of a list are cached up to this position. */
+const MAX_SHARED_ITEMS = 1 << 6;
 
 /**
  * Returns a faster codec for the same records, which caches the value of each field. Equal values
@@ -40,8 +42,10 @@ export const sharingFields = ({ shape, nodes }: Codec): Codec =>
  * full. Scalars get the plain codec.
  */
 const sharingCodecOf = (shape: Shape, nodes: readonly string[]): FieldCodec => {
-  const read = decoderOf(shape, nodes);
-  const write = encoderOf(shape, nodes);
+  const { read, write } = sharingItems(shape, nodes) ?? {
+    read: decoderOf(shape, nodes),
+    write: encoderOf(shape, nodes),
+  };
   if (classesOfValues(shape).every(isScalar)) return { read, write };
 
   const skip = skipperOf(shape, nodes);
@@ -72,6 +76,36 @@ const sharingCodecOf = (shape: Shape, nodes: readonly string[]): FieldCodec => {
       if (id === undefined) return write(value, out);
       out.reserve(table.lengthOf(id));
       out.at = table.copy(id, out.bytes, out.at);
+      return true;
+    },
+  };
+};
+
+/**
+ * Creates a codec for a list of records that caches the items too, since a growing log or a table
+ * seldom repeats as a whole. Each position has its own cache, so that equal items of one list stay
+ * distinct objects. Returns null for any other schema.
+ */
+const sharingItems = (shape: Shape, nodes: readonly string[]): FieldCodec | null => {
+  if (shape.kind !== "list" || classesOfValues(shape.item).every(isScalar)) return null;
+
+  const { item, min, max } = shape;
+  const plain = { read: decoderOf(item, nodes), write: encoderOf(item, nodes) };
+  const codecs: FieldCodec[] = [];
+  const codecAt = (at: number): FieldCodec =>
+    at < MAX_SHARED_ITEMS ? (codecs[at] ??= sharingCodecOf(item, nodes)) : plain;
+  return {
+    read(input) {
+      const items: unknown[] = [];
+      for (let at = 0, length = input.length(); at < length; at++)
+        items.push(codecAt(at).read(input));
+      return items;
+    },
+    write(value, out) {
+      if (!Array.isArray(value) || value.length < min || value.length > max) return false;
+      out.length(value.length);
+      for (let at = 0; at < value.length; at++)
+        if (!codecAt(at).write(value[at], out)) return false;
       return true;
     },
   };

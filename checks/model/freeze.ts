@@ -10,7 +10,8 @@ export const deepFreeze = <T>(value: T): T => {
   } else if (value instanceof Map) {
     for (const entry of value) entry.forEach(deepFreeze);
     overrideMutators(value, "set");
-  } else for (const field of Object.values(value)) deepFreeze(field);
+  } else if (Array.isArray(value)) for (const item of value) deepFreeze(item);
+  else for (const field of Object.values(value)) deepFreeze(field);
   return Object.freeze(value);
 };
 

@@ -32,14 +32,14 @@ export const initialOutcomes = (instance: Instance): readonly (readonly Outcome<
   });
 
 type StartScope = Pick<Instance, "model" | "nodes" | "scenario">;
-type StartFilter = (outcomes: readonly Outcome<object>[]) => boolean;
+export type StartFilter = (outcomes: readonly Outcome<object>[]) => boolean;
 
 /** Whether a combination of initial node states satisfies the model's `initially` predicate. */
 export const mayStart = (scope: StartScope, outcomes: readonly Outcome<object>[]): boolean =>
   startFilterOf(scope)(outcomes);
 
 /** Like `mayStart`, for many combinations: each initial state of a node is observed only once. */
-const startFilterOf = ({ model, nodes, scenario }: StartScope): StartFilter => {
+export const startFilterOf = ({ model, nodes, scenario }: StartScope): StartFilter => {
   if (model.initially === undefined) return () => true;
 
   const { observation, holds } = model.initially;

@@ -41,6 +41,13 @@ const nativeAdd: (this: Set<unknown>, member: unknown) => unknown = Reflect.get(
 const nativeSet: (this: Map<unknown, unknown>, key: unknown, value: unknown) => unknown =
   Reflect.get(Map.prototype, "set");
 
+/** Returns the set of values that are known to be distinct, without comparing them. */
+export const setOfDistinct = <T>(values: Iterable<T>): Set<T> => {
+  const set = new Set<T>();
+  for (const value of values) nativeAdd.call(set, value);
+  return set;
+};
+
 /**
  * Returns a set with an element added, and leaves the original unchanged. An element with the same
  * contents is not added twice.
@@ -63,8 +70,7 @@ export function add<T>(set: ReadonlySet<T>, element: T): ReadonlySet<T> {
   // An iterator, such as `set.values().filter(...)`, can be read only once.
   const members: ReadonlySet<T> = set instanceof Set ? set : new Set(set);
   for (const member of members) if (isEqual(member, element)) return members;
-  const copy = new Set<T>();
-  for (const member of members) nativeAdd.call(copy, member);
+  const copy = setOfDistinct(members);
   nativeAdd.call(copy, element);
   return copy;
 }

@@ -8,7 +8,7 @@
 import { Schema as S } from "@effect/schema";
 import { expectClient, expectSchema, refuse } from "./arguments.ts";
 import { type RecordedEvent, testedBy, withEvent } from "./client-events.ts";
-import { equal, put } from "./collections.ts";
+import { equal, put, setOfDistinct } from "./collections.ts";
 import type { SharedObject } from "./objects.ts";
 import type { Property } from "./protocol-rules.ts";
 import { NodeId, type Observed } from "./protocol-values.ts";
@@ -139,6 +139,18 @@ const isSame = <C extends Configuration<unknown, unknown, unknown>>(one: C, othe
   [...one.open].every(([client, open]) => equal(open, other.open.get(client))) &&
   equal(one.late, other.late);
 
+/** Hashes the numbers and texts in a value, whatever their order. Equal values have equal hashes. */
+const hashOf = (value: unknown): number => {
+  if (typeof value === "number") return value | 0;
+  if (typeof value === "string") return value.length + (value.codePointAt(value.length - 1) ?? 0);
+  if (typeof value !== "object" || value === null) return 0;
+
+  let sum = 0;
+  const isCollection = value instanceof Set || value instanceof Map;
+  for (const part of isCollection ? value : Object.values(value)) sum = (sum + hashOf(part)) | 0;
+  return Math.imul(sum ^ (sum >>> 15), 0x2c1b3c6d) + 1;
+};
+
 /** Adds one occurrence of a call to the multiset of abandoned calls, or removes one. */
 const count = <Call>(
   late: Configuration<unknown, Call, unknown>["late"],
@@ -176,13 +188,18 @@ const closure = <State, Call, Answer>(
   configurations: readonly Configuration<State, Call, Answer>[],
 ): ReadonlySet<Configuration<State, Call, Answer>> => {
   const found: Configuration<State, Call, Answer>[] = [];
+  const byHash = new Map<number, Configuration<State, Call, Answer>[]>();
   const visit = (one: Configuration<State, Call, Answer>): void => {
-    if (found.some((known) => isSame(known, one))) return;
+    const hash = hashOf(one);
+    const similar = byHash.get(hash) ?? [];
+    if (similar.some((known) => isSame(known, one))) return;
+
+    byHash.set(hash, [...similar, one]);
     found.push(one);
     successors(object, one).forEach(visit);
   };
   configurations.forEach(visit);
-  return new Set(found);
+  return setOfDistinct(found);
 };
 
 const without = <T>(map: ReadonlyMap<NodeId, T>, key: NodeId): ReadonlyMap<NodeId, T> =>
@@ -200,17 +217,18 @@ const responsesOf = <Answer>(
     }),
   );
 
-/** Ends a client's pending call, and keeps the configurations that agree with how it ended. */
+/**
+ * Ends a client's pending call, and keeps the configurations that agree with how it ended. They stay
+ * distinct if `agrees` accepts only one value.
+ */
 const ended = <State, Call, Answer>(
   { possible }: Calls<State, Call, Answer>,
   client: NodeId,
   agrees: (own: Pending<Call, Answer> | undefined) => boolean,
-): ReadonlySet<Configuration<State, Call, Answer>> =>
-  new Set(
-    [...possible]
-      .filter(({ open }) => agrees(open.get(client)))
-      .map((one) => ({ ...one, open: without(one.open, client) })),
-  );
+): readonly Configuration<State, Call, Answer>[] =>
+  [...possible]
+    .filter(({ open }) => agrees(open.get(client)))
+    .map((one) => ({ ...one, open: without(one.open, client) }));
 
 /** Records a response or a failure, and notes it if it is the first with which nothing agrees. */
 const judged = <H extends Calls<unknown, unknown, unknown>>(
@@ -219,7 +237,7 @@ const judged = <H extends Calls<unknown, unknown, unknown>>(
   agrees: (own: Pending<unknown, unknown> | undefined) => boolean,
 ): H => {
   const { client } = event;
-  const possible = ended(history, client, agrees);
+  const possible = setOfDistinct(ended(history, client, agrees));
   if (possible.size > 0 || history.unexplained !== null)
     return withEvent({ ...history, possible }, event);
   const expected = responsesOf(history, client);
@@ -327,7 +345,7 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
     gaveUp: (history, client) => {
       expectClient(history, "possible", client, "gaveUp(history, client)");
       // The closure adds nothing, but merges configurations that differed only in this call.
-      const possible = closure(object, [...ended(history, client, () => true)]);
+      const possible = closure(object, ended(history, client, () => true));
       return withEvent({ ...history, possible }, { client, event: "give-up" });
     },
     property: testedBy(

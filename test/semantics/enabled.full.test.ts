@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { attempt, InvalidModel } from "../../checks/base/errors.ts";
 import { successors } from "../../checks/engine/states/successors.ts";
-import { distinctStarts } from "../../checks/engine/states/starts.ts";
+import { distinctStarts } from "../../checks/engine/states/start-table.ts";
 import { tablesOf } from "../../checks/engine/states/tables.ts";
 import { instanceOf, type Instance } from "../../checks/model/instance.ts";
 import { driftOf, isFault, type Action } from "../../checks/semantics/actions.ts";
@@ -89,7 +89,7 @@ const walk = (instance: Instance, prng: Prng): readonly string[] => {
   // The `initially` of a random model may reject every state.
   if (starts instanceof InvalidModel && starts.rule === "initially") return [];
   if (starts instanceof Error) throw starts;
-  const start = prng.pick(starts);
+  const start = prng.pick([...starts]);
   let [world, columns] = [interpreter.start(start.outcomes, start.traitors), start.columns];
   const seen = new Set<string>();
   const actions: Action[] = [];

@@ -84,7 +84,7 @@ export const findCounterexamples = async (
   // is shrunk, by removing steps for as long as the violation remains.
   if (search instanceof ReducedSearch) {
     const path = search.pathSettling(property);
-    const start = states.starts[path.initial]!;
+    const start = states.starts.at(path.initial)!;
     const isLate = (): boolean => isAborted(question.signal) || search.budget.isSpent();
     return violationAlong(
       [withDeadline(isLate, () => shrinkPath(tables, path, start, property))],

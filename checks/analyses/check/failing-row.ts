@@ -70,7 +70,7 @@ export const firstSuspectRow = ({ found }: Search, { rule }: SoughtError): numbe
 /** Returns the last state of a path. Under symmetry, it is a permutation of the stored state. */
 export const lastStateOf = ({ tables, found }: Search, path: Path): Vector | null => {
   let columns: Vector | undefined = path.columns;
-  for (const action of path.actions.slice(found.starts[path.initial]!.past.length)) {
+  for (const action of path.actions.slice(found.starts.at(path.initial)!.past.length)) {
     columns = movesIn(tables, columns).find((move) => isSameAction(move.action, action))?.columns;
     if (columns === undefined) return null;
   }

@@ -5,7 +5,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel, OutsideSchema, unlessThrows } from "../../base/errors.ts";
 import { listed } from "../../base/text.ts";
-import { distinctStarts } from "../../engine/states/starts.ts";
+import { distinctStarts } from "../../engine/states/start-table.ts";
 import { type Tables, tablesOf } from "../../engine/states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
 import { KINDS, type PropertyKind } from "../../model/kinds.ts";
@@ -75,7 +75,7 @@ export const blameReduction = (
 export const hasSymmetricStart = (instance: Instance): boolean => {
   const tables = tablesOf(instance, false, true);
   const { symmetry } = tables;
-  const starts = distinctStarts(tables).map(({ columns }) => columns);
+  const starts = Array.from(distinctStarts(tables), ({ columns }) => columns);
   const keys = new Set(starts.map((columns) => columns.join()));
   const isClosed = (columns: readonly number[]): boolean =>
     symmetry!.generators.every(({ permutation }) =>

@@ -3,7 +3,7 @@
  * more nodes has few more of them.
  */
 import { getOrCreate } from "../../base/collections.ts";
-import type { Start } from "../../engine/states/starts.ts";
+import type { Starts } from "../../engine/states/start-table.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { CoverTarget } from "../../results/cover-report.ts";
 import { isFaultAction } from "../../results/faults.ts";
@@ -22,10 +22,10 @@ export class CoverTargets {
   /** Memoises the description of each effect, by the ids of its states and messages. */
   readonly #effects = new Map<string, string>();
 
-  constructor(tables: Tables, starts: readonly Start[]) {
+  constructor(tables: Tables, starts: Starts) {
     this.#tables = tables;
     this.#initial = tables.cells.map((cells, node) => {
-      const loyal = starts.filter(({ traitors }) => !traitors.includes(node));
+      const loyal = [...starts].filter(({ traitors }) => !traitors.includes(node));
       return [...new Set(loyal.map(({ columns }) => cells.local(columns[node]!)))];
     });
   }

@@ -2,7 +2,7 @@
 import type { InvalidModel } from "../../base/errors.ts";
 import { movesIn } from "../../engine/states/moves.ts";
 import { type Path, pathFrom } from "../../engine/states/path.ts";
-import type { Start } from "../../engine/states/starts.ts";
+import type { Starts } from "../../engine/states/start-table.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
@@ -41,11 +41,11 @@ export const traceScheduleFailure = (
 /** Builds a path from the index of its initial state, and of each action among those enabled. */
 export const pathOfNumbers = (
   tables: Tables,
-  starts: readonly Start[],
+  starts: Starts,
   initial: number,
   numbers: readonly number[],
 ): Path => {
-  const start = starts[initial]!;
+  const start = starts.at(initial)!;
   let { columns } = start;
   const moves = numbers.map((number) => {
     const move = movesIn(tables, columns)[number]!;

@@ -10,7 +10,7 @@ import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { pathFrom, type NumberedAction, type Path } from "../../engine/states/path.ts";
 import type { Successor } from "../../engine/states/successors.ts";
 import { mayEndIn } from "../../engine/states/quiescence.ts";
-import { distinctStarts, type Start } from "../../engine/states/starts.ts";
+import { distinctStarts, type Starts } from "../../engine/states/start-table.ts";
 import { countingTables, tablesOf, type Tables } from "../../engine/states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
 import {
@@ -61,7 +61,7 @@ export class PathWalker {
   readonly instance: Instance;
   readonly properties: readonly CheckedProperty[];
   readonly tables: Tables;
-  readonly starts: readonly Start[];
+  readonly starts: Starts;
   readonly checker: StateChecker;
   /**
    * The enabled actions of the walk's current state, for use inside a `stopWhen` callback. It is
@@ -100,7 +100,7 @@ export class PathWalker {
   ): WalkedPath & { readonly isStopped: boolean } {
     const moves: WalkedMove[] = [];
     this.#latest = { initial, moves };
-    let { columns } = this.starts[initial]!;
+    let { columns } = this.starts.at(initial)!;
     let possible = this.#movesIn(columns);
     const moments: RunState[] = [{ before: null, columns, moves: possible }];
     let isStopped = stopWhen(moments[0]!);
@@ -124,7 +124,7 @@ export class PathWalker {
   /** The path of the latest walk, as far as it has come; null before the first walk. */
   get latestPath(): Path | null {
     const latest = this.#latest;
-    return latest && pathFrom(this.starts[latest.initial]!, latest.initial, latest.moves);
+    return latest && pathFrom(this.starts.at(latest.initial)!, latest.initial, latest.moves);
   }
 
   /** Returns the enabled actions of a state, in canonical order. */
@@ -161,7 +161,7 @@ export class PathWalker {
   }
 
   #pathOf(initial: number, moves: readonly WalkedMove[], moments: readonly RunState[]): WalkedPath {
-    return { ...pathFrom(this.starts[initial]!, initial, moves), moves, moments };
+    return { ...pathFrom(this.starts.at(initial)!, initial, moves), moves, moments };
   }
 
   /** Returns the first `length` moves of a path. */

@@ -25,6 +25,8 @@ import {
 } from "../../model/observed.ts";
 import { guardedContext } from "../../model/misspelt-reads.ts";
 import { isNetworkTimely } from "../../model/standings.ts";
+import { UnfrozenLists } from "../../model/unfrozen-lists.ts";
+import { Repeats } from "../memos/sample.ts";
 import type { Tables } from "../states/tables.ts";
 
 /** The placeholder for a traitor's observed value, which is hidden from properties. */
@@ -46,6 +48,7 @@ export class Projection {
   /** The values that properties see of this state component, by intern id. */
   readonly values: Observed[] = [];
   readonly #idByText = new Map<string, number>();
+  readonly #repeats = new Repeats();
   #absent: number | null = null;
   readonly #compute: (input: number) => number;
   /**
@@ -82,7 +85,8 @@ export class Projection {
   }
 
   /**
-   * Interns an observed value. Calls `observeValue` twice, to detect nondeterminism.
+   * Interns an observed value. To detect nondeterminism, it calls `observeValue` twice; after many
+   * calls, only for a sample.
    * @param first the result of the first call, if the caller has already made it.
    * @throws InvalidModel if the calls differ, or the value has no unique serialisation.
    */
@@ -91,8 +95,10 @@ export class Projection {
     place: DefectLocation,
     first = runObservationWithKey(observeValue, place),
   ): number {
-    if (first.text === runObservationWithKey(observeValue, place).text) return this.#intern(first);
-    throw notDeterministic(place, "calls");
+    const isRepeated = this.#repeats.decideRepeat(true);
+    if (isRepeated && first.text !== runObservationWithKey(observeValue, place).text)
+      throw notDeterministic(place, "calls");
+    return this.#intern(first);
   }
 
   #intern({ text, value }: Seen): number {
@@ -130,7 +136,7 @@ export interface Predicate {
 /**
  * Builds an evaluator for predicates that share an `observation`: the functions that extract their
  * inputs from each node's state. It makes no use of symmetry. In the result, `evaluateOnce` is a
- * faster `evaluate` that does not check that the predicates are pure.
+ * faster `evaluate` that never checks that the predicates are pure.
  * @param isByStanding if true, a node's memo key is its local state with its flags, as encoded
  * by `standingOf`. If false, the key is the id of its local state and whole inbox.
  */
@@ -186,15 +192,19 @@ export const projectObservation = (
       // A stuttering step, which leaves the observation unchanged, is always allowed.
       if (after?.every((id, at) => id === before![at]) === true) return 2 ** predicates.length - 1;
 
-      const values = states.map(valueOf);
+      // Each predicate gets its own argument, since `evaluateOnce` does not freeze it.
       let bits = 0;
       for (let at = 0; at < predicates.length; at++)
-        if (evaluate(predicates[at]!.holds, values, predicates[at]!.name)) bits |= 1 << at;
+        if (evaluate(predicates[at]!.holds, states.map(valueOf), predicates[at]!.name))
+          bits |= 1 << at;
       return bits;
     };
+  const repeats = new Repeats();
   return {
     projections,
-    evaluate: evaluatorWith(evaluatePredicate),
+    evaluate: evaluatorWith((holds, values, name) =>
+      (repeats.decideRepeat(true) ? evaluatePredicate : evaluateOnce)(holds, values, name),
+    ),
     evaluateOnce: evaluatorWith(evaluateOnce),
   };
 };
@@ -270,6 +280,7 @@ export const nodeProjection = (
     isByStanding ? firstLike : undefined,
   );
 
+  const unfrozen = new UnfrozenLists();
   let readsInbox = false;
   const contexts = range(STANDINGS).map((bits): Context & Standing =>
     Object.freeze(
@@ -290,7 +301,9 @@ export const nodeProjection = (
     const bits = standing % STANDINGS;
     const observeTracked = (flags: number): Seen =>
       trackingReads([reads], (watch) =>
-        runObservationWithKey(() => observeValue(watch(state, reads), contexts[flags]!), place),
+        unfrozen.lend(state, (lent) =>
+          runObservationWithKey(() => observeValue(watch(lent, reads), contexts[flags]!), place),
+        ),
       );
     const id = projection.observe(
       () => observeValue(state, contexts[bits]!),

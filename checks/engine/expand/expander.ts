@@ -108,12 +108,17 @@ export class Expander {
     this.#batch.generated = generated;
   }
 
-  /** Stores an initial state, which has no parent. */
-  addInitial(columns: readonly number[]): void {
+  /** Stores the initial states, which have no parent. */
+  addInitial(starts: Iterable<{ readonly columns: readonly number[] }>): void {
+    const batch = this.#batch;
     this.widen();
-    packInto(this.#batch.items, columns, this.store.layout);
-    this.#batch.add(-1, 0);
-    this.#flush(0);
+    for (const { columns } of starts) {
+      packInto(batch.items, columns, this.store.layout, batch.nextOffset);
+      batch.add(-1, 0);
+      if (batch.pending === BATCH) this.#flush(0);
+      this.widen();
+    }
+    if (batch.pending > 0) this.#flush(0);
   }
 
   /**

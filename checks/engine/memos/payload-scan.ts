@@ -19,14 +19,60 @@ import { charge, RULE_COST } from "./work-meter.ts";
 /** A timer or request with fewer payloads than this gains nothing from a scan. */
 const MIN_PAYLOADS = 16;
 
-/** Returns a scan for each of a node's timers and requests that has many payloads. */
-export const scansOf = (node: Node, records: Records, repeats: Repeats): readonly PayloadScan[] =>
-  [...Map.groupBy(node.inputs.keys(), (input) => node.inputs[input]!.name).values()]
-    .filter(({ length }) => length >= MIN_PAYLOADS)
-    .filter((inputs) => inputs.every((input) => node.inputs[input]!.kind !== "restart"))
-    .map((inputs) => new PayloadScan(node, inputs, records, repeats));
+/** Is told that a rule rejects `count` payloads in a local state, of which `input` is the first. */
+type OnRejections = (rule: string, count: number, input: number) => void;
 
-export class PayloadScan {
+/** The scans of one node, and their results for each local state. */
+export class NodeScans {
+  readonly #scans: readonly PayloadScan[];
+  /** The indices of the node's timers and requests that no scan covers. */
+  readonly #others: readonly number[];
+  readonly #candidates = new Map<number, readonly number[]>();
+
+  constructor(node: Node, records: Records, repeats: Repeats) {
+    const inputs = [...node.inputs.keys()].filter((at) => node.inputs[at]!.kind !== "restart");
+    this.#scans = [...Map.groupBy(inputs, (input) => node.inputs[input]!.name).values()]
+      .filter(({ length }) => length >= MIN_PAYLOADS)
+      .map((payloads) => new PayloadScan(node, payloads, records, repeats));
+
+    const scanned = new Set(this.#scans.flatMap((scan) => scan.inputs));
+    this.#others = inputs.filter((input) => !scanned.has(input));
+  }
+
+  /** The inputs that may be accepted in a local state, ascending; undefined until it is scanned. */
+  candidatesIn(local: number): readonly number[] | undefined {
+    return this.#scans.length === 0 ? this.#others : this.#candidates.get(local);
+  }
+
+  /** Scans a local state, and returns its candidates. */
+  scan(local: number, onRejections: OnRejections): readonly number[] {
+    const found = [...this.#others];
+    for (const scan of this.#scans) {
+      const inputs = scan.candidatesIn(local);
+      for (const input of inputs) found.push(input);
+
+      const rejected = scan.inputs.find((input, at) => input !== inputs[at]);
+      if (rejected !== undefined)
+        onRejections(scan.name, scan.inputs.length - inputs.length, rejected);
+    }
+
+    found.sort((a, b) => a - b);
+    this.#candidates.set(local, found);
+    return found;
+  }
+
+  /** The inputs that the scan of a local state has found rejected. */
+  rejectedIn(local: number): readonly number[] {
+    const offered = new Set(this.#candidates.get(local));
+    return this.#scans.flatMap(({ inputs }) => inputs.filter((input) => !offered.has(input)));
+  }
+
+  scannedStates(): Iterable<number> {
+    return this.#candidates.keys();
+  }
+}
+
+class PayloadScan {
   /** The indices in `node.inputs` of all payloads, ascending. */
   readonly inputs: readonly number[];
   readonly name: string;

@@ -48,6 +48,7 @@ import type { Codec } from "../../model/schema/codec.ts";
 import { print } from "../../model/schema/print.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import { envelopesOf } from "../../model/sends.ts";
+import { UnfrozenLists } from "../../model/unfrozen-lists.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
 import { CoverageCounts } from "./coverage.ts";
@@ -59,7 +60,7 @@ import {
   isSameResult,
   NO_OUTCOMES,
 } from "./interned-outcomes.ts";
-import { type PayloadScan, scansOf } from "./payload-scan.ts";
+import { NodeScans } from "./payload-scan.ts";
 import { Repeats, EvenSample } from "./sample.ts";
 import { charge, RULE_COST } from "./work-meter.ts";
 
@@ -131,6 +132,7 @@ export class StepMemo implements Journalled {
   readonly #scans: readonly NodeScans[];
   /** The number of steps of each rule, by its id in the coverage statistics. */
   readonly #stepCounts: number[] = [];
+  readonly #unfrozen = new UnfrozenLists();
   readonly #decodedStates: readonly Map<number, object>[];
   readonly #fileUses = new Map<number, InternedFileUse>();
 
@@ -152,14 +154,9 @@ export class StepMemo implements Journalled {
       );
     });
     this.#rejections = instance.nodes.map((node) => this.rejectionsOf(node));
-    this.#scans = instance.nodes.map((node) => {
-      const scans = scansOf(node, this.records[node.index]!, this.repeats);
-      const scanned = new Set(scans.flatMap(({ inputs }) => inputs));
-      const others = [...node.inputs.keys()].filter(
-        (input) => !scanned.has(input) && node.inputs[input]!.kind !== "restart",
-      );
-      return { scans, others, candidates: new Map() };
-    });
+    this.#scans = instance.nodes.map(
+      (node) => new NodeScans(node, this.records[node.index]!, this.repeats),
+    );
   }
 
   /**
@@ -272,7 +269,8 @@ export class StepMemo implements Journalled {
     const rest = entry.slice(4);
     const single = after === NONE ? [] : [{ label: undefined, after, sends: rest }];
     const interned = after === CHOOSES ? decodeOutcomes(rest) : single;
-    this.#memoise(index, local, event, this.#add(node, local, event, interned));
+    const rule = this.coverage.rule(this.handler(node, event).name);
+    this.#memoise(index, local, event, this.#add(node, local, event, rule, interned));
   }
 
   /**
@@ -280,9 +278,7 @@ export class StepMemo implements Journalled {
    * ascending. All others are known to be rejected.
    */
   candidateInputs(node: number, local: number): readonly number[] {
-    const { scans, others, candidates } = this.#scans[node]!;
-    if (scans.length === 0) return others;
-    const known = candidates.get(local);
+    const known = this.#scans[node]!.candidatesIn(local);
     if (known !== undefined) return known;
 
     const found = this.#scan(this.#instance.nodes[node]!, local);
@@ -291,40 +287,25 @@ export class StepMemo implements Journalled {
   }
 
   #scan(node: Node, local: number): readonly number[] {
-    const { scans, others, candidates } = this.#scans[node.index]!;
-    const found = [...others];
-    for (const scan of scans) {
-      const inputs = scan.candidatesIn(local);
-      for (const input of inputs) found.push(input);
-
-      const rejections = scan.inputs.length - inputs.length;
-      this.coverage.countRejection(this.coverage.rule(scan.name), rejections);
-      if (rejections > 0 && this.#sample.advance()) {
-        const event = inputEvent(scan.inputs.find((input, at) => input !== inputs[at])!);
-        this.#sample.keep({ node, local, event, step: NONE });
-      }
-    }
-
-    found.sort((a, b) => a - b);
-    candidates.set(local, found);
+    const found = this.#scans[node.index]!.scan(local, (rule, count, input) => {
+      this.coverage.countRejection(this.coverage.rule(rule), count);
+      if (this.#sample.advance())
+        this.#sample.keep({ node, local, event: inputEvent(input), step: NONE });
+    });
     this.onEntry?.([node.index, local, 0, SCANNED]);
     return found;
   }
 
   /** The events that the scan of a local state has found rejected, and that have no memo entry. */
-  *scannedRejections(node: number, local: number): Generator<number> {
-    const { scans, candidates } = this.#scans[node]!;
-    const offered = new Set(candidates.get(local));
-    for (const { inputs } of scans)
-      for (const input of inputs)
-        if (!offered.has(input) && this.#memo[node]!.get(local, inputEvent(input)) < 0)
-          yield inputEvent(input);
+  scannedRejections(node: number, local: number): readonly number[] {
+    const events = this.#scans[node]!.rejectedIn(local).map(inputEvent);
+    return events.filter((event) => this.#memo[node]!.get(local, event) < 0);
   }
 
   /** All inputs of a node whose result is known, as pairs of a local state and an event. */
   *inputs(node: number): Generator<readonly [number, number]> {
     yield* this.#memo[node]!.keys();
-    for (const local of this.#scans[node]!.candidates.keys())
+    for (const local of this.#scans[node]!.scannedStates())
       for (const event of this.scannedRejections(node, local)) yield [local, event];
   }
 
@@ -495,18 +476,19 @@ export class StepMemo implements Journalled {
    * the rule has read.
    */
   #run(node: Node, local: number, event: number, generalises: boolean): number {
+    const { rule, name } = this.handler(node, event);
+    const ruleId = this.coverage.rule(name);
     if (generalises && this.#rejections[node.index]!.has(local, event)) {
       charge(1);
-      return this.#add(node, local, event, NO_OUTCOMES);
+      return this.#add(node, local, event, ruleId, NO_OUTCOMES);
     }
 
     charge(RULE_COST);
     const location = this.#locationOf(node, event);
-    const { rule, name } = this.handler(node, event);
-    const result = this.#call(rule, node, local, event, location);
+    const isNumerous = (this.#stepCounts[ruleId] ?? 0) > ALWAYS_REPEATED_STEPS;
+    const result = this.#call(rule, node, local, event, location, isNumerous);
     const interned = this.#internResult(node, event, result, location);
 
-    const isNumerous = (this.#stepCounts[this.coverage.rule(name)] ?? 0) > ALWAYS_REPEATED_STEPS;
     const isRepeated = this.repeats.decideRepeat(
       this.#instance.inRounds || (isNumerous && result !== null),
     );
@@ -523,7 +505,7 @@ export class StepMemo implements Journalled {
         this.#internResult(node, event, repeated, location),
         location,
       );
-    return this.#add(node, local, event, interned);
+    return this.#add(node, local, event, ruleId, interned);
   }
 
   /**
@@ -543,8 +525,7 @@ export class StepMemo implements Journalled {
   /**
    * Stores each outcome of a rule as a new step. Returns the first, or `NONE` if there is none.
    */
-  #add(node: Node, local: number, event: number, interned: InternedResult): number {
-    const rule = this.coverage.rule(this.handler(node, event).name);
+  #add(node: Node, local: number, event: number, rule: number, interned: InternedResult): number {
     const step = interned.length === 0 ? NONE : this.size;
     if (step === NONE) this.coverage.countRejection(rule);
     this.#stepCounts[rule] = (this.#stepCounts[rule] ?? 0) + interned.length;
@@ -572,16 +553,13 @@ export class StepMemo implements Journalled {
     local: number,
     event: number,
     location: DefectLocation,
+    isNumerous = false,
   ): RuleResult {
-    const state = this.state(node.index, local);
+    const frozen = this.state(node.index, local);
     const value = this.value(node, event);
-    return (this.#instance.inRounds ? applyRule : callRule)(
-      rule,
-      state,
-      value,
-      node.context,
-      location,
-    );
+    const apply = this.#instance.inRounds ? applyRule : callRule;
+    const call = (state: object) => apply(rule, state, value, node.context, location);
+    return isNumerous ? this.#unfrozen.lend(frozen, call) : call(frozen);
   }
 
   #internResult(
@@ -649,14 +627,6 @@ export class StepMemo implements Journalled {
     }));
     return { state: this.state(node.index, interned.after), sends };
   }
-}
-
-interface NodeScans {
-  readonly scans: readonly PayloadScan[];
-  /** The indices of the node's timers and requests that no scan covers. */
-  readonly others: readonly number[];
-  /** The result of `candidateInputs` for each scanned local state. */
-  readonly candidates: Map<number, readonly number[]>;
 }
 
 interface InternedFileUse extends Omit<FileUse, "crashes"> {

@@ -12,7 +12,8 @@ import type { CheckedProperty } from "../../model/properties/checked-property.ts
 import { StateChecker, type StateStatus } from "../evaluation/state-checker.ts";
 import { pathFrom, type NumberedAction, type Path } from "../states/path.ts";
 import { mayEndIn } from "../states/quiescence.ts";
-import { distinctStarts, type Start } from "../states/starts.ts";
+import { distinctStarts, type Starts } from "../states/start-table.ts";
+import type { Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
 import { movesIn, type CostedMove } from "../states/moves.ts";
 import { runMetered, type WorkMeter } from "../memos/work-meter.ts";
@@ -46,7 +47,7 @@ interface CostLimits {
   /** Enforces time and memory limits within the expansion of one state. */
   readonly meter?: WorkMeter | null;
   /** Where the search begins. Default: the initial states. */
-  readonly starts?: readonly Start[];
+  readonly starts?: Starts;
 }
 
 /**
@@ -146,7 +147,7 @@ export const firstByCost = async <T>(
   const queue = new Queue();
   const seen = new Set<string>();
   const atRoot = { lies: 0, events: 0, action: null, parent: null, depth: 0 };
-  for (const [number, start] of (starts ?? distinctStarts(tables)).entries())
+  for (const [number, start] of [...(starts ?? distinctStarts(tables))].entries())
     queue.add({ number, start, columns: start.columns, ...atRoot });
 
   const movesOf = (node: SearchNode) => runMetered(meter, () => movesIn(tables, node.columns));

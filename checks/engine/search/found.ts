@@ -12,7 +12,7 @@ import { EdgeReader, type Edges } from "../expand/edge-reader.ts";
 import type { Expander } from "../expand/expander.ts";
 import { firstStep, successors } from "../states/successors.ts";
 import { type NumberedAction, type Path, pathFrom } from "../states/path.ts";
-import type { Start } from "../states/starts.ts";
+import type { Starts } from "../states/start-table.ts";
 import type { Tables } from "../states/tables.ts";
 import { realSteps } from "../states/real-steps.ts";
 import { EdgeCache } from "./edge-cache.ts";
@@ -27,7 +27,7 @@ const edgesIn = ({ task, begins, items, marks }: Chunk, row: number): Edges => {
 
 export class FoundStates {
   /** The initial states, which are the first stored states, in this order. */
-  starts: readonly Start[] = [];
+  starts: Starts = [];
   /** The index of the first state of each BFS level; the initial states are level 1. */
   readonly levels: number[] = [];
   /** The end index (exclusive) of the BFS level that is being expanded. */
@@ -222,7 +222,7 @@ export class FoundStates {
     const tables = this.#tables;
     const { symmetry } = tables;
     const rows = this.rowsTo(row);
-    const start = this.starts[rows[0]!]!;
+    const start = this.starts.at(rows[0]!)!;
 
     const taken: NumberedAction[] = [];
     let current = withRanks(tables, start.columns);

@@ -2,7 +2,8 @@
  * Enumerates the initial states of a search. There can be millions, so the search's limits can stop
  * the enumeration too.
  */
-import { firstVisits, sortStarts, type Start, startsOf } from "../states/starts.ts";
+import { type Starts, StartTable } from "../states/start-table.ts";
+import { startsOf } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
 import type { SearchBudget } from "./budget.ts";
 import type { SearchRunOptions } from "./settings.ts";
@@ -18,14 +19,13 @@ export const findInitialStates = async (
   budget: SearchBudget,
   options: SearchRunOptions,
   maxStates: number | null,
-): Promise<readonly Start[]> => {
-  const starts: Start[] = [];
-  const isNew = firstVisits();
+): Promise<Starts> => {
+  const starts = new StartTable(tables);
 
   budget.pacer.begin();
   try {
     for (const start of startsOf(tables)) {
-      if (isNew(tables.symmetry?.canonical(start.columns) ?? start.columns)) starts.push(start);
+      starts.add(start, tables.symmetry?.canonical(start.columns));
       if (starts.length > (maxStates ?? Infinity)) break;
       if (!budget.pacer.shouldYield) continue;
 
@@ -36,5 +36,5 @@ export const findInitialStates = async (
     budget.recordAbort(error);
   }
 
-  return sortStarts(tables, starts);
+  return starts.sort();
 };

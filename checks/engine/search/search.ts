@@ -141,7 +141,7 @@ export class Search {
 
     found.levels.push(0);
     budget.withinLimits(() => {
-      for (const { columns } of found.starts) this.expander.addInitial(columns);
+      this.expander.addInitial(found.starts);
       if (!this.continuesTrace)
         for (const observer of this.#observers) observer.started?.(this.store);
     });
@@ -306,7 +306,7 @@ export class Search {
 
   /** Whether the search started from the last state of a trace instead of the initial states. */
   get continuesTrace(): boolean {
-    return this.found.starts.some(({ past }) => past.length > 0);
+    return (this.found.starts.at(0)?.past.length ?? 0) > 0;
   }
 
   get seconds(): number {

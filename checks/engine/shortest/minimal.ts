@@ -53,7 +53,7 @@ export async function* minimalPaths(
       if (yielded.has(key)) continue;
       yielded.add(key);
       const { initial, edges } = unwind(partial);
-      const start = graph.starts[initial]!;
+      const start = graph.starts.at(initial)!;
       // Unfolding has already followed the real runs.
       const steps = isSymmetric ? edges : realSteps(search.tables, start.columns, edges);
       yield pathFrom(start, initial, steps);

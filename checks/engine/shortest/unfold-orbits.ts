@@ -8,7 +8,7 @@ import type { PropertyChecker } from "../evaluation/property-checker.ts";
 import type { IsOver } from "../search/budget.ts";
 import type { Search } from "../search/search.ts";
 import { successors } from "../states/successors.ts";
-import { distinctStarts, type Start } from "../states/starts.ts";
+import { distinctStarts, type Starts } from "../states/start-table.ts";
 import {
   type Edge,
   ROWS_BETWEEN_PAUSES,
@@ -37,7 +37,7 @@ interface ConcreteState {
 interface UnfoldedGraph {
   readonly levels: ShortestGraph;
   /** The concrete initial states, by state index. */
-  readonly starts: readonly Start[];
+  readonly starts: Starts;
 }
 
 /**
@@ -54,9 +54,10 @@ export const unfoldOrbits = async (
 ): Promise<UnfoldedGraph | null> => {
   const starts = distinctStarts(tables);
   const levels: Map<number, readonly Edge[]>[] = [];
-  let frontier: readonly ConcreteState[] = starts
+  let frontier: readonly ConcreteState[] = Iterator.from(starts)
     .map(({ columns }, row) => ({ row, columns, representative: found.rowOf(columns) }))
-    .filter(({ representative }) => orbitLevels[0]!.has(representative));
+    .filter(({ representative }) => orbitLevels[0]!.has(representative))
+    .toArray();
   let nextRow = starts.length;
   let transitions = 0;
 

@@ -1,14 +1,11 @@
-/** Enumerates the initial states as state vectors, sorted by their canonical encoding. */
+/** Enumerates the initial states as state vectors. */
 import type { Outcome } from "../../../models/language/protocol.ts";
-import { cached, compareLists } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import { ListInterner } from "../../base/memory/list-interner.ts";
 import { withSchemaErrors } from "../../model/apply.ts";
 import { allowedStarts, initialOutcomes } from "../../model/initial.ts";
-import { compareBytes } from "../../model/schema/bytes.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { Action } from "../../semantics/actions.ts";
-import { charge, RULE_COST } from "../memos/work-meter.ts";
 import type { Tables } from "./tables.ts";
 
 /** A state from which a search starts. */
@@ -60,7 +57,7 @@ export const startFrom = (
   outcomes: readonly Outcome<object>[],
 ): Start => startBuilderOf(tables, coalition)(outcomes);
 
-const NO_ACTIONS: readonly Action[] = [];
+export const NO_PAST: readonly Action[] = [];
 
 /** Like `startFrom`, for many combinations: each initial state of a node is encoded only once. */
 const startBuilderOf = (tables: Tables, coalition: number) => {
@@ -101,56 +98,6 @@ const startBuilderOf = (tables: Tables, coalition: number) => {
     }
 
     const environmentId = environment.learn(0, instance.inRounds ? [] : learnt);
-    return { columns: columns.concat(environmentId, 0), outcomes, traitors, past: NO_ACTIONS };
+    return { columns: columns.concat(environmentId, 0), outcomes, traitors, past: NO_PAST };
   };
-};
-
-/** The canonical bytes of a node's state and inbox; none for a traitor whose state is not tracked. */
-const sortKeyOf = (tables: Tables, node: number, cell: number): readonly Uint8Array[] => {
-  const { envelopes, steps } = tables;
-  const cells = tables.cells[node]!;
-  if (cells.isStateless(cells.coalition(cell))) return [];
-  const inbox = [...cells.messagesOf(cell)];
-  const state = steps.stateBytes(node, cells.local(cell));
-  const parts = [state, Uint8Array.of(inbox.length), ...inbox.map((sent) => envelopes.key(sent))];
-  return parts.map((bytes) => bytes.slice());
-};
-
-/** Sorts initial states by their traitors, and then by each node's state and inbox. */
-export const sortStarts = (tables: Tables, starts: readonly Start[]): readonly Start[] => {
-  const keys = tables.cells.map((_, node) =>
-    cached((cell: number) => sortKeyOf(tables, node, cell)),
-  );
-  const traitorsKeyOf = cached((traitors: readonly number[]) => Uint8Array.from(traitors));
-
-  return starts.toSorted((a, b) => {
-    if (a.traitors !== b.traitors)
-      return compareBytes(traitorsKeyOf(a.traitors), traitorsKeyOf(b.traitors));
-    for (let node = 0; node < keys.length; node++) {
-      if (a.columns[node] === b.columns[node]) continue;
-      const keyOf = keys[node]!;
-      const order = compareLists(keyOf(a.columns[node]!), keyOf(b.columns[node]!), compareBytes);
-      if (order !== 0) return order;
-    }
-    return 0;
-  });
-};
-
-/** Returns a test that is true only the first time that it is given a state. */
-export const firstVisits = (): ((columns: readonly number[]) => boolean) => {
-  const seen = new ListInterner();
-  return (columns) => seen.size === seen.intern(columns);
-};
-
-/**
- * Returns all distinct initial states, in canonical order.
- * @throws Interrupted if it runs within a search that reaches its time or memory limit.
- */
-export const distinctStarts = (tables: Tables): readonly Start[] => {
-  const isNew = firstVisits();
-  const starts = startsOf(tables).filter(({ columns }) => {
-    charge(RULE_COST * columns.length);
-    return isNew(columns);
-  });
-  return sortStarts(tables, starts.toArray());
 };

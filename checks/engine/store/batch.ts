@@ -79,6 +79,11 @@ export class Batch implements Successors {
     this.items = new Int32Array(BATCH * this.#stride);
   }
 
+  /** The offset in `items` of the packed words of the next successor. */
+  get nextOffset(): number {
+    return this.pending * this.#stride;
+  }
+
   /** Marks the start of a state's successors in the batch. Call it before expanding the state. */
   begin(): void {
     this.#rowStart = this.pending;

@@ -11,7 +11,7 @@ import { MenuEffects } from "../../../checks/engine/rounds/menu-effects.ts";
 import { Turns } from "../../../checks/engine/rounds/turns.ts";
 import { Search } from "../../../checks/engine/search/search.ts";
 import { successors } from "../../../checks/engine/states/successors.ts";
-import { distinctStarts } from "../../../checks/engine/states/starts.ts";
+import { distinctStarts } from "../../../checks/engine/states/start-table.ts";
 import { tablesOf } from "../../../checks/engine/states/tables.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import type { AdversaryMenus } from "../../../checks/semantics/adversary/menus.ts";
@@ -40,7 +40,7 @@ const learning = () => {
     onEntry: null,
     restore: () => {},
   };
-  const { columns } = distinctStarts(tables)[0]!;
+  const { columns } = distinctStarts(tables).at(0)!;
   const reader = instance.nodes.find(
     (node) => tables.turns.of(node, columns[node.index]!).length > 0,
   )!;
@@ -80,7 +80,7 @@ describe("a traitor in an asynchronous model", () => {
 
   it("does not restart, since it has not crashed", () => {
     const tables = tablesOf(instance, false);
-    const kinds = distinctStarts(tables).flatMap(({ columns }) =>
+    const kinds = [...distinctStarts(tables)].flatMap(({ columns }) =>
       [...successors(tables, columns)].map(({ action }) => action.kind),
     );
     expect(kinds).toContain("crash");

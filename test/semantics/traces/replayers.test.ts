@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { replayerOf } from "../../../checks/engine/states/path-replayer.ts";
 import { counterexampleOf } from "../../../checks/semantics/traces/replayer.ts";
 import { pathFrom } from "../../../checks/engine/states/path.ts";
-import { distinctStarts } from "../../../checks/engine/states/starts.ts";
+import { distinctStarts } from "../../../checks/engine/states/start-table.ts";
 import { tablesOf } from "../../../checks/engine/states/tables.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
@@ -20,7 +20,7 @@ describe.each([
   const instance = instanceOf(model, {});
   const properties = propertiesOf(instance, undefined, false);
   const tables = tablesOf(instance, false);
-  const path = pathFrom(distinctStarts(tables)[0]!, 0, []);
+  const path = pathFrom(distinctStarts(tables).at(0)!, 0, []);
 
   it("can be reported even if it violates nothing", () => {
     const { steps, initial } = replayerOf(tables, properties).traceOf(path);

@@ -187,7 +187,7 @@ export class ListedLemmaCheck {
 
     const run = found.get(property)!;
     const isShown = property.decides && !isWitness(property) && findings.violation === null;
-    const path = isShown ? shrinkPath(tables, run, starts[run.initial]!, property) : run;
+    const path = isShown ? shrinkPath(tables, run, starts.at(run.initial)!, property) : run;
     confirmPath(tables, property, path);
     const covers = ({ name }: Obligation): boolean => name === property.name;
     findings.confirmations.push({ technique: "countsVotes", answer: "run", covers });

@@ -11,7 +11,7 @@ import { StateChecker } from "../../../engine/evaluation/state-checker.ts";
 import { charge, RULE_COST } from "../../../engine/memos/work-meter.ts";
 import { ListStepper } from "../../../engine/states/list-stepper.ts";
 import { type NumberedAction, type Path, pathFrom } from "../../../engine/states/path.ts";
-import { distinctStarts, type Start } from "../../../engine/states/starts.ts";
+import { distinctStarts, type Starts } from "../../../engine/states/start-table.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
@@ -46,7 +46,7 @@ const RUNS = { steps: 40, most: 4_000, stale: 200 };
 
 export class RealRunFinder {
   readonly tables: Tables;
-  readonly starts: readonly Start[];
+  readonly starts: Starts;
   /** For each property that was sought, a run that violates it or, for a witness, meets it. */
   readonly found = new Map<CheckedProperty, Path>();
   /** Whether some step has led from a state within the scenario's bounds to another. */
@@ -208,7 +208,7 @@ export class RealRunFinder {
    */
   #begin(properties: readonly CheckedProperty[], proposal: ProposedRun | null): RunEnd[] {
     this.#sought = properties.map((property) => new PropertyChecker(this.tables, property));
-    return this.starts.flatMap(({ columns, traitors }, number) => {
+    return [...this.starts].flatMap(({ columns, traitors }, number) => {
       const end = { columns, before: null, number };
       const isProposed = traitors.every((node) => proposal?.traitors.has(node) ?? true);
       return isProposed && this.#visit(end) ? [end] : [];
@@ -273,7 +273,7 @@ export class RealRunFinder {
       stepper.list(end.before.columns);
       taken.push({ action: stepper.action(end.number), number: end.number });
     }
-    return pathFrom(this.starts[end.number]!, end.number, taken.toReversed());
+    return pathFrom(this.starts.at(end.number)!, end.number, taken.toReversed());
   }
 
   /** States that differ only in messages that will never arrive get the same key. */

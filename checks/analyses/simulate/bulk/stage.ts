@@ -2,7 +2,7 @@
 import type { Outcome } from "../../../../models/language/protocol.ts";
 import { InvalidModel } from "../../../base/errors.ts";
 import { charge, RULE_COST } from "../../../engine/memos/work-meter.ts";
-import { initialOutcomes, mayStart } from "../../../model/initial.ts";
+import { initialOutcomes, type StartFilter, startFilterOf } from "../../../model/initial.ts";
 import { type Instance, instanceWithout, type Node } from "../../../model/instance.ts";
 import { combinations } from "../../../base/combinatorics.ts";
 import {
@@ -29,6 +29,7 @@ export class BulkStage {
   readonly instance: Instance;
   readonly #properties: readonly CheckedProperty[];
   readonly #initials: readonly (readonly Outcome<object>[])[];
+  readonly #mayStart: StartFilter;
   readonly #coalitions: readonly ReadonlySet<number>[];
   #allowedStarts: readonly (readonly Outcome<object>[])[] | null = null;
   #memos: Memos | null = null;
@@ -39,6 +40,7 @@ export class BulkStage {
       : instance;
     this.#properties = properties.filter((property) => property.decides || isWitness(property));
     this.#initials = initialOutcomes(this.instance);
+    this.#mayStart = startFilterOf(this.instance);
     this.#coalitions = coalitionsOf(this.instance);
   }
 
@@ -63,7 +65,7 @@ export class BulkStage {
     const traitors = [...dice.pick(this.#coalitions)!];
     for (let draws = 0; draws < START_DRAWS; draws++) {
       const outcomes = this.instance.nodes.map((node) => this.drawInitial(node, dice));
-      if (mayStart(this.instance, outcomes)) return { outcomes, traitors };
+      if (this.#mayStart(outcomes)) return { outcomes, traitors };
     }
 
     const outcomes = dice.pick((this.#allowedStarts ??= this.#listStarts()));
@@ -75,7 +77,7 @@ export class BulkStage {
     const starts: (readonly Outcome<object>[])[] = [];
     for (const outcomes of combinations(this.#initials)) {
       charge(RULE_COST);
-      if (mayStart(this.instance, outcomes)) starts.push(outcomes);
+      if (this.#mayStart(outcomes)) starts.push(outcomes);
     }
     return starts;
   }

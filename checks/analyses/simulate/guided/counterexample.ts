@@ -38,7 +38,7 @@ export const explainViolatingPath = (
 
   const [initial = 0] = found.numbers;
   const { property, moves, ...lasso } = new Shrinker(explorer, found).shrink();
-  const run = { ...lasso, path: pathFrom(explorer.starts[initial]!, initial, moves) };
+  const run = { ...lasso, path: pathFrom(explorer.starts.at(initial)!, initial, moves) };
   if (tables.instance.traitors > 0 && !isLivenessProperty(property))
     return explainActions(tables, properties, property, run.path, (shrunk) =>
       confirm?.(tables, property, shrunk),

@@ -2,7 +2,7 @@
  * Sets up the engine for guided searches. Most of a search's cost is in filling the engine's memo
  * tables, so the searches of one process share them.
  */
-import { distinctStarts, type Start } from "../../../engine/states/starts.ts";
+import { distinctStarts, type Starts } from "../../../engine/states/start-table.ts";
 import { countingTables, tablesOf, type Tables } from "../../../engine/states/tables.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { readsHistory, type CheckedProperty } from "../../../model/properties/checked-property.ts";
@@ -14,7 +14,7 @@ import { type RunPosition, GuidedRun } from "./run.ts";
 export class Explorer {
   readonly properties: readonly CheckedProperty[];
   readonly tables: Tables;
-  readonly starts: readonly Start[];
+  readonly starts: Starts;
   readonly run: GuidedRun;
   readonly novelty: Novelty;
   /** A search for the goal of each `alwaysPossible` property that affects the verdict. */
@@ -38,7 +38,7 @@ export class Explorer {
 
   /** Returns a snapshot of a run with no steps yet, in the initial state with the given index. */
   startAt(initial: number): RunPosition {
-    return { state: this.starts[initial]!.columns, length: 0, pending: null, monitors: null };
+    return { state: this.starts.at(initial)!.columns, length: 0, pending: null, monitors: null };
   }
 
   /** Forgets the visited states before a new search. The memos of pure functions are kept. */

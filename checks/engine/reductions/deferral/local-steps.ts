@@ -6,6 +6,7 @@
  * step is *shared*, such as a send to another node or a change of the history variable. A search
  * can defer a node's local steps until its next shared step; `deferred-steps.ts` says why.
  */
+import { getOrCreate } from "../../../base/collections.ts";
 import { PairMap } from "../../../base/memory/pair-map.ts";
 import { hasDetectors } from "../../../model/instance.ts";
 import { NotReducible } from "../../../model/reductions.ts";
@@ -368,29 +369,29 @@ export class LocalSteps {
     const closure = this.closureOf(position);
     if (closure.length === 1) return this.movesOf(position);
 
-    let remaining: PositionMove[] = [];
+    // Each group has the moves that look the same to other nodes.
+    const groups: PositionMove[][] = [];
+    const bySends = new Map<readonly number[], PositionMove[][]>();
     for (const member of closure)
-      for (const move of this.movesOf(member)) if (!move.isLocal) remaining.push(move);
+      for (const move of this.movesOf(member)) {
+        if (move.isLocal) continue;
+        const candidates = getOrCreate(bySends, move.sends, () => []);
+        const group = candidates.find(([first]) => haveSameEffect(first!, move));
+        if (group !== undefined) group.push(move);
+        else candidates.push(groups[groups.push([move]) - 1]!);
+      }
 
-    // Each iteration handles one group of moves that look the same to other nodes: they send the
-    // same messages, and leave the same value in the history variable. Within a group, move B is
-    // redundant if an earlier move A, followed by local steps, reaches the same state as B.
+    // Within a group, move B is redundant if an earlier move A, followed by local steps, reaches the
+    // same state as B.
     const kept: PositionMove[] = [];
-    while (remaining.length > 0) {
-      const first = remaining[0]!;
-      const others: PositionMove[] = [];
+    for (const group of groups) {
       const traversal = ++this.#traversals;
       let justKept: PositionMove | null = null;
-      for (const move of remaining) {
-        if (!haveSameEffect(first, move)) {
-          others.push(move);
-          continue;
-        }
+      for (const move of group) {
         if (justKept !== null) this.#markReachable(justKept.to, traversal);
         justKept = move.to.lastTraversal === traversal ? null : move;
         if (justKept !== null) kept.push(justKept);
       }
-      remaining = others;
     }
     return kept;
   }

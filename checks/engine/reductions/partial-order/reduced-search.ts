@@ -127,7 +127,7 @@ export class ReducedSearch extends CheckingSearch {
       monitor.check(this.deferred.local.rootsOf(here, Infinity), Infinity);
       return monitor.stepsToVerdict();
     });
-    return withLastSteps(this.tables, path, this.found.starts[path.initial]!, property);
+    return withLastSteps(this.tables, path, this.found.starts.at(path.initial)!, property);
   }
 
   /**
@@ -138,7 +138,7 @@ export class ReducedSearch extends CheckingSearch {
   #pathOf(row: number, ending: (here: readonly number[]) => readonly Action[]): Path {
     const { found, tables } = this;
     const [initial = row, ...rest] = found.rowsTo(row);
-    const start = found.starts[initial]!;
+    const start = found.starts.at(initial)!;
 
     const actions: Action[] = [];
     let here = start.columns;

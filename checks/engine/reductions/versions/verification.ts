@@ -64,15 +64,23 @@ export const findMisusingRule = (tables: Tables): string | null => {
 
 /** Adds a listener to a memo, after the one that symmetry may have set. */
 const listen = <Input extends readonly unknown[]>(
-  memo: { onInput: ((...input: Input) => void) | null },
-  listener: (...input: Input) => void,
+  memo: { onInput: Listener<Input> | null },
+  listener: Listener<Input>,
 ): void => {
-  const earlier = memo.onInput;
-  memo.onInput = (...input) => {
+  memo.onInput = chained(memo.onInput, listener);
+};
+
+type Listener<Input extends readonly unknown[]> = (...input: Input) => void;
+
+const chained =
+  <Input extends readonly unknown[]>(
+    earlier: Listener<Input> | null,
+    listener: Listener<Input>,
+  ): Listener<Input> =>
+  (...input) => {
     earlier?.(...input);
     listener(...input);
   };
-};
 
 /** Makes each memo verify its new inputs, and throw `NotReducible` at a misuse of a version. */
 export const verifyVersionUse = (tables: Tables, unverified: Set<string>): void => {
@@ -104,12 +112,10 @@ export const verifyVersionUse = (tables: Tables, unverified: Set<string>): void 
       for (const step of steps.siblings(steps.cachedStep(node, local, event)))
         verifyRecorder(0, step);
   });
-  const earlierScan = steps.onScan;
-  steps.onScan = (node, local) => {
-    earlierScan?.(node, local);
+  steps.onScan = chained(steps.onScan, (node, local) => {
     for (const event of steps.scannedRejections(node, local))
       verify(ruleCallAt(tables, node, local, event));
-  };
+  });
   listen(history, (past, step) => {
     if (typeof step === "number") return verifyRecorder(past, step);
     const { nodes } = step.step;

@@ -5,7 +5,7 @@
  */
 import { cached, getOrCreate } from "../../../base/collections.ts";
 import type { Tables } from "../../states/tables.ts";
-import type { Start } from "../../states/starts.ts";
+import type { Starts } from "../../states/start-table.ts";
 
 /** An edge of a node's local state graph: the next local state, and the messages sent. */
 interface Edge {
@@ -19,10 +19,10 @@ interface Edge {
  */
 export type Exclusion = (vote: number, other: number) => boolean;
 
-export const findExclusiveVotes = (tables: Tables, starts: readonly Start[]): Exclusion => {
+export const findExclusiveVotes = (tables: Tables, starts: Starts): Exclusion => {
   const { cells, envelopes, voteGroups } = tables;
   const graphs = localGraphsOf(tables);
-  const initialMessages = starts.flatMap(({ columns }) =>
+  const initialMessages = [...starts].flatMap(({ columns }) =>
     cells.flatMap((table, node) => [...table.messagesOf(columns[node]!)]),
   );
   /** The votes that are in flight in an initial state. */

@@ -8,7 +8,7 @@ import { binaryLengthOf, visitFields } from "./message-parts.ts";
 const MAX_AGE = 200;
 
 export class LiarKnowledge {
-  /** The messages that are not indexed yet. A run without a lie never reads them. */
+  /** The messages that are not indexed yet. Indexing waits for a lie, or for the end of the run. */
   readonly #unread: unknown[] = [];
   /** The values of the fields with each name, the latest last. */
   readonly #values = new Map<string, unknown[]>();
