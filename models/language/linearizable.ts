@@ -345,7 +345,10 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
     gaveUp: (history, client) => {
       expectClient(history, "possible", client, "gaveUp(history, client)");
       // The closure adds nothing, but merges configurations that differed only in this call.
-      const possible = closure(object, ended(history, client, () => true));
+      const possible = closure(
+        object,
+        ended(history, client, () => true),
+      );
       return withEvent({ ...history, possible }, { client, event: "give-up" });
     },
     property: testedBy(

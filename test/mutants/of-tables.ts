@@ -78,7 +78,7 @@ export const TABLES: readonly Mutant[] = [
     name: "obsolete-message-may-matter-after-a-step",
     class: "cross-check dropped",
     file: "checks/engine/memos/obsolete.ts",
-    find: "this.#expectStaysObsolete(declaration, messages);",
+    find: "revival ??= this.#findRevival(declaration, messages);",
     replace: "",
     tests: ["test/engine/reductions/obsolete.test.ts"],
   },

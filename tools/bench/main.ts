@@ -24,6 +24,7 @@
  *     clusters        writes a second of `strategos cluster`, beside etcd
  *     mutate          the time of `check --mutate`, against as many warm checks
  *     styles          only by name, since it takes minutes: six models in users' styles, against SPIN
+ *     held-back       only by name too: four more such models, against a naive search
  *     lemmas          only by name, since searches run for minutes: five nodes by local lemmas
  *     lemmas-survey   only by name: lemmas on each scenario of the catalogue above 100,000 states
  *     lemma-solvers   only by name: the SAT solver of lemmas, against Z3
@@ -45,6 +46,7 @@ import { abortOnSignals, compile, runPrintingScript } from "./command.ts";
 import { measureCommands } from "./commands.ts";
 import { compareWithSpin } from "./comparison.ts";
 import { measureConsensus, soakConsensus } from "./consensus.ts";
+import { measureHeldBack } from "./held-back.ts";
 import { measureHistories } from "./histories.ts";
 import { measureLemmas, surveyLemmas } from "./lemmas.ts";
 import { measureMutation } from "./mutate.ts";
@@ -86,6 +88,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   clusters: async ({ smoke }) => (process.platform === "linux" ? measureClusters(ROOT, smoke) : []),
   mutate: measureMutation,
   styles: measureStyles,
+  "held-back": measureHeldBack,
   lemmas: measureLemmas,
   "lemmas-survey": surveyLemmas,
   "lemma-solvers": script("lemma-solvers"),
@@ -101,6 +104,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
 const NAMES = ["protocols", ...Object.keys(BENCHMARKS), ...PROTOCOLS.map(({ name }) => name)];
 const ONLY_BY_NAME = new Set([
   "styles",
+  "held-back",
   "lemmas",
   "lemmas-survey",
   "lemma-solvers",

@@ -1,13 +1,13 @@
 /**
  * Times six models in the styles of users against SPIN, from the source to the verdict. They were
- * written from the manual, and nothing is tuned to them. Each has Promela with the same states.
+ * written from the manual, with no thought for speed. Each has Promela with the same states.
  */
 import { join } from "node:path";
 import { grouped } from "../../checks/base/text.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { aimText, type Benchmark, figureText } from "./benchmark.ts";
 import { showProgress } from "./output.ts";
-import { scriptOf, timeProgram, withFolder } from "./program.ts";
+import { type ProcessTiming, scriptOf, timeProgram, withFolder } from "./program.ts";
 import * as spin from "./spin.ts";
 import allocator from "./styles/allocator.ts";
 import jobLog from "./styles/job-log.ts";
@@ -56,6 +56,16 @@ export const timeSpin = async (
   return compileSeconds + found.seconds;
 };
 
+type SizedTiming = ProcessTiming & { readonly states: number };
+
+/** By what factor the time or the memory of one state grows from a small search to a large one. */
+export const growthOf = (small: SizedTiming, large: SizedTiming) => {
+  const factor = large.states / small.states;
+  const growth = Math.max(large.cpuSeconds / small.cpuSeconds, large.bytes / small.bytes) / factor;
+  const text = `at ${figureText(factor, 0)} times the states, a state costs ${figureText(growth)} times as much`;
+  return { growth, text };
+};
+
 export const measureStyles: Benchmark = async ({ build, smoke }) => {
   const timeCheck = async ({ model: { name }, states: expected }: Style, scenario: Scenario) => {
     const args = ["check", scriptOf(build, `styles/${name}`), "--scenario", scenario, "--json"];
@@ -70,17 +80,16 @@ export const measureStyles: Benchmark = async ({ build, smoke }) => {
   const rows = [];
   for (const style of smoke ? STYLES.slice(0, 1) : STYLES) {
     const small = await timeCheck(style, smoke ? "tiny" : "small");
-    const { seconds, cpuSeconds, bytes, states } = smoke ? small : await timeCheck(style, "full");
+    const large = smoke ? small : await timeCheck(style, "full");
+    const { seconds, states } = large;
     showProgress(`SPIN, ${style.model.name}`);
     const ofSpin = hasSpin ? await withFolder((folder) => timeSpin(folder, style, "full")) : NaN;
 
-    const factor = states / small.states;
     const speed = ofSpin / seconds;
-    const growth = Math.max(cpuSeconds / small.cpuSeconds, bytes / small.bytes) / factor;
+    const { growth, text: growthText } = growthOf(small, large);
     const text =
       `${style.model.name}: ${grouped(states)} states in ${figureText(seconds, 1)} s, against ` +
-      `${figureText(ofSpin, 1)} s of SPIN; speed ${figureText(speed)}; at ${figureText(factor, 0)} ` +
-      `times the states, a state costs ${figureText(growth)} times as much`;
+      `${figureText(ofSpin, 1)} s of SPIN; speed ${figureText(speed)}; ${growthText}`;
     rows.push({ text, speed, growth });
   }
 

@@ -17,7 +17,9 @@ export const checkpointDisagreement = (search: Search, samples: number): string 
   const { found, tables } = search;
   const { starts, size } = found;
   const isStart = (row: number): boolean => row < size && found.parentOf(row) < 0;
-  const areSame = Iterator.from(starts).every(({ columns }, row) => isStart(row) && found.rowOf(columns) === row);
+  const areSame = Iterator.from(starts).every(
+    ({ columns }, row) => isStart(row) && found.rowOf(columns) === row,
+  );
   if (!areSame || isStart(starts.length)) return "the initial states differ";
 
   const error = attempt(() => {

@@ -45,6 +45,8 @@ export interface Findings {
   readonly sawQuiescence: boolean;
   readonly dependsOnInbox: boolean;
   readonly hasDropped: boolean;
+  /** Whether the journal has every message that was dropped as obsolete. Early formats lack it. */
+  readonly knowsAllDrops?: boolean;
 }
 
 type Properties = readonly CheckedProperty[];
@@ -76,6 +78,7 @@ export const findingsOf = (search: CheckingSearch, properties: Properties): Find
     sawQuiescence: monitor.sawQuiescence,
     dependsOnInbox: tables.observed.dependsOnInbox,
     hasDropped: tables.obsolete.hasDropped,
+    knowsAllDrops: tables.obsolete.knowsAllDrops,
   };
 };
 
@@ -122,6 +125,7 @@ export const restoreFindings = (
   monitor.sawQuiescence = findings.sawQuiescence;
   tables.observed.dependsOnInbox = findings.dependsOnInbox;
   tables.obsolete.hasDropped = findings.hasDropped;
+  tables.obsolete.knowsAllDrops = findings.knowsAllDrops ?? !findings.hasDropped;
 };
 
 /**

@@ -2,8 +2,12 @@
  * State-space reduction that drops messages which the model declares obsolete, so that states
  * differing only in such messages are merged. The declarations are verified against the rules, for
  * all local states and messages that the search has seen.
+ *
+ * A dropped message must stay obsolete. That is first tried for all pairs of a state and a message,
+ * which is cheap. It fails for `call !== node.call`, since a reply to the next call would become
+ * relevant, although no such reply can exist yet. Then only the real drops are followed.
  */
-import { distinctBy, getOrCreate, range } from "../../base/collections.ts";
+import { cached, distinctBy, getOrCreate, range } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { FieldMemo } from "../../model/functions/field-memo.ts";
@@ -45,15 +49,20 @@ interface Change {
   readonly rule: string;
 }
 
+/** In a checkpoint's record, this value replaces the node to mark a dropped message. */
+const DROP = -1;
+
 export class ObsoleteMessages implements Journalled {
   /**
    * A callback through which checkpoints save each change of a node's state by a multi-node step or
    * by the passing of time. It receives `[node, state before, state after, ...code points of the
-   * rule's name]`.
+   * rule's name]`. For a dropped message, it receives `[DROP, local state, message]`.
    */
   onEntry: Journalled["onEntry"] = null;
   /** Whether any message was dropped as obsolete. */
   hasDropped = false;
+  /** False after resuming a checkpoint that does not record which messages were dropped. */
+  knowsAllDrops = true;
   /** For each node, the predicate that drops obsolete messages from its inbox; null if none. */
   readonly filters: readonly (ObsoleteFilter | null)[];
   readonly #sources: StepSources;
@@ -63,6 +72,8 @@ export class ObsoleteMessages implements Journalled {
    * All other steps can be read from the memo of rule results.
    */
   readonly #otherChanges: readonly Map<string, Change>[];
+  /** The pairs of a local state and a message that was dropped in it. */
+  readonly #drops = new PairMap();
 
   constructor(sources: StepSources) {
     this.#sources = sources;
@@ -82,7 +93,17 @@ export class ObsoleteMessages implements Journalled {
       declarations.map((declaration) => [declaration.tag, declaration.results]),
     );
     const { tag } = this.#sources.envelopes;
-    return (local, envelope) => results.get(tag(envelope))?.result(local, envelope) === "obsolete";
+    return (local, envelope) => {
+      if (results.get(tag(envelope))?.result(local, envelope) !== "obsolete") return false;
+      this.#recordDrop(local, envelope);
+      return true;
+    };
+  }
+
+  #recordDrop(local: number, envelope: number): void {
+    if (this.#drops.get(local, envelope) >= 0) return;
+    this.#drops.set(local, envelope, 0);
+    this.onEntry?.([DROP, local, envelope]);
   }
 
   /**
@@ -101,6 +122,7 @@ export class ObsoleteMessages implements Journalled {
   }
 
   restore([node, before, after, ...rule]: MemoEntry): void {
+    if (node === DROP) return this.#recordDrop(before!, after!);
     this.recordChange(node!, {
       before: before!,
       after: after!,
@@ -122,6 +144,7 @@ export class ObsoleteMessages implements Journalled {
     // message was dropped before it reached an inbox.
     symmetry?.closeValues();
     const allEnvelopes = range(envelopes.size);
+    let revival: InvalidModel | null = null;
     for (const declaration of this.#declarations) {
       const { node, tag, results } = declaration;
       const received = allEnvelopes.filter(
@@ -150,9 +173,13 @@ export class ObsoleteMessages implements Journalled {
           if (taken !== undefined)
             throw this.#refutationError(declaration, taken, local, "but its rule accepts it");
         }
-        this.#expectStaysObsolete(declaration, messages);
+        revival ??= this.#findRevival(declaration, messages);
       } while (results.version !== version);
     }
+
+    if (revival === null) return;
+    if (!this.knowsAllDrops) throw revival;
+    this.#expectDropsStayObsolete(symmetry?.generators ?? []);
   }
 
   /**
@@ -239,9 +266,11 @@ export class ObsoleteMessages implements Journalled {
     return true;
   }
 
-  #expectStaysObsolete(declaration: Declaration, messages: readonly number[]): void {
+  /** Finds a change of the receiver that makes one of the messages relevant again. */
+  #findRevival(declaration: Declaration, messages: readonly number[]): InvalidModel | null {
     const { node, results } = declaration;
     const seen = new PairMap();
+    let revival: InvalidModel | null = null;
     this.#forEachChange(node, (before, after, rule) => {
       const from = results.leftClass(before);
       const to = results.leftClass(after);
@@ -253,9 +282,45 @@ export class ObsoleteMessages implements Journalled {
           results.result(before, envelope) === "obsolete" &&
           results.result(after, envelope) !== "obsolete",
       );
-      if (revived !== undefined)
-        throw this.#refutationError(declaration, revived, before, `but no longer after ${rule}`);
+      if (revived !== undefined) revival ??= this.#revivalError(declaration, revived, before, rule);
     });
+    return revival;
+  }
+
+  /** Follows each dropped message through all later states of its receiver. @throws InvalidModel */
+  #expectDropsStayObsolete(generators: readonly Images[]): void {
+    const { envelopes } = this.#sources;
+    const changesOf = cached((node: Node) => {
+      const changes: Change[][] = [];
+      this.#forEachChange(node, (before, after, rule) => {
+        (changes[before] ??= []).push({ before, after, rule });
+      });
+      return changes;
+    });
+
+    const seen = new PairMap();
+    const pending = [...this.#drops.keys()];
+    for (let pair = pending.pop(); pair !== undefined; pair = pending.pop()) {
+      const [local, envelope] = pair;
+      if (seen.get(local, envelope) >= 0) continue;
+      seen.set(local, envelope, 0);
+
+      const declaration = this.#declarations.find(
+        ({ node, tag }) =>
+          node.index === envelopes.receiver(envelope) && tag === envelopes.tag(envelope),
+      )!;
+      for (const images of generators)
+        pending.push([images.localOf(declaration.node.index, local), images.envelopeOf(envelope)]);
+      for (const { after, rule } of changesOf(declaration.node)[local] ?? []) {
+        if (declaration.results.result(after, envelope) !== "obsolete")
+          throw this.#revivalError(declaration, envelope, local, rule);
+        pending.push([after, envelope]);
+      }
+    }
+  }
+
+  #revivalError(declaration: Declaration, envelope: number, local: number, rule: string) {
+    return this.#refutationError(declaration, envelope, local, `but no longer after ${rule}`);
   }
 
   /** Visits every change of a node's local state, including restarts and power losses. */

@@ -62,7 +62,10 @@ export class StartTable implements Starts {
 
     const compare = (a: number, b: number): number => {
       if (rows[a + width - 1] !== rows[b + width - 1])
-        return compareBytes(traitorsKeyOf(rows[a + width - 1]!), traitorsKeyOf(rows[b + width - 1]!));
+        return compareBytes(
+          traitorsKeyOf(rows[a + width - 1]!),
+          traitorsKeyOf(rows[b + width - 1]!),
+        );
       for (let node = 0; node < keys.length; node++) {
         if (rows[a + node] === rows[b + node]) continue;
         const keyOf = keys[node]!;

@@ -10,6 +10,7 @@ import {
   vocabulary,
   type Model,
 } from "../../../models/language/protocol.ts";
+import quorumRegister from "../../../models/replication/quorum-register.ts";
 import type { Any } from "../../laws/table-models.ts";
 
 const Term = int(0, 3);
@@ -93,6 +94,32 @@ describe("an obsolete message", () => {
     expect((await check(lean!, { goOn: true })).states).toBe(
       (await check(whole!, { goOn: true })).states,
     );
+  });
+});
+
+describe("a reply to a call that is over", () => {
+  type Node = { call: number; phase: string };
+  const during =
+    (phase: string) =>
+    (state: Node, { call }: Node) =>
+      call !== state.call || state.phase !== phase;
+  const coordinator = { Holds: during("asking"), Stored: during("storing") };
+  const natural = { ...quorumRegister, obsolete: { coordinator } } as Any;
+
+  it.each(["two-of-three", "repairs-first", "two-writers"])(
+    "is dropped in %s, although the predicate also holds for replies to later calls",
+    async (scenario) => {
+      const { verdict, states } = await check(natural, { scenario });
+      expect({ verdict, states }).toEqual(quorumRegister.scenarios[scenario]!.expect);
+    },
+  );
+
+  it("is refused if the next call reuses its number", async () => {
+    const rules = natural.rules.coordinator;
+    const Read = (state: Node, ...rest: unknown[]) => rules.Read({ ...state, call: 0 }, ...rest);
+    const reusing = { ...natural, rules: { ...natural.rules, coordinator: { ...rules, Read } } };
+    const { message } = await problemOf(reusing, { scenario: "repairs-first" });
+    expect(message).toMatch(/but no longer after coordinator\.(Read|Holds)$/);
   });
 });
 
