@@ -41,6 +41,8 @@ describe("a codec that shares fields", () => {
     const first = copy(0);
     expect(copy(0).a).toBe(first.a);
     expect(new Set([first.a, first.b, ...first.a, ...first.b]).size).toBe(6);
+    const longer = codec.decode(codec.encode({ a: [{ term: 0 }, { term: 1 }], b: [] }));
+    expect((longer as typeof first).a[0]).toBe(first.a[0]);
     // Enough other values evict it, and its id is then another's.
     for (let term = 1; term < 5000; term++) copy(term);
     expect(codec.decode(codec.encode(first))).toEqual(first);

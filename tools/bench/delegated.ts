@@ -29,6 +29,10 @@ const tuning: { lead: number } =
 tuning.lead = 0;
 
 const before = threadSeconds();
-const { states, generated } = await check(model, { workers: Number(threads), workersAfter: 0 });
+const { states, generated } = await check(model, {
+  method: "search",
+  workers: Number(threads),
+  workersAfter: 0,
+});
 const mainSeconds = before === null ? null : threadSeconds()! - before;
 console.log(JSON.stringify({ states, generated, mainSeconds } satisfies DelegatedRun));

@@ -114,7 +114,7 @@ export default model({
   population: ({ replicas }) => ({ replica: replicas }),
   initial: {
     replica: ({ nodes }) => [
-      become({ cart: { entries: new Set(), clock: each(nodes.replica, 0) }, round: 0 }),
+      become({ cart: { entries: new Set<Entry>(), clock: each(nodes.replica, 0) }, round: 0 }),
     ],
   },
   rules: { replica },

@@ -1,0 +1,59 @@
+/** Mistakes that a model makes only after the checker has stopped repeating every call. */
+import { Schema as S } from "@effect/schema";
+import { expect, it } from "vitest";
+import { check } from "../../../checks/index.ts";
+import { always, become, int, sometimes, vocabulary } from "../../../models/language/protocol.ts";
+
+const BITS = 16;
+const LAST = 2 ** BITS - 1;
+const LATE = LAST - 1;
+
+const { model, observe, rules } = vocabulary({
+  roles: {
+    node: {
+      state: S.Struct({ count: int(0, LAST), pair: S.Array(S.Int) }),
+      timers: { Set: { bit: int(0, BITS - 1) } },
+    },
+  },
+});
+
+type Slip = (count: number, list: readonly number[]) => void;
+const NO_SLIP: Slip = () => {};
+
+/** A number that gains bits. Its rule, observation and predicate each call a function with a list of their input. */
+const counter = ({ inRule = NO_SLIP, inObservation = NO_SLIP, inPredicate = NO_SLIP }) => {
+  const counts = observe({ node: ({ count, pair }) => (inObservation(count, pair), count) });
+  return model({
+    name: "counter",
+    population: () => ({ node: 1 }),
+    initial: { node: () => [become({ count: 0, pair: [1, 2] })] },
+    rules: {
+      node: rules.node({
+        Set: ({ count, pair }, { bit }) => {
+          inRule(count, pair);
+          return count < 2 ** bit ? become({ count: count + 2 ** bit, pair: [1, 2] }) : null;
+        },
+      }),
+    },
+    properties: {
+      first: always(counts, ({ node }) => (inPredicate(node[0]!, node), true)),
+      early: always(counts, ({ node }) => node.every((count) => count < LAST)),
+      moves: sometimes(counts, ({ node }) => node[0] === 1),
+    },
+    scenarios: { only: { parameters: {} } },
+  });
+};
+
+it.for(["inRule", "inObservation"])("refuses a late write to a list %s", async (place) => {
+  // oxlint-disable-next-line unicorn/no-array-reverse
+  const reverses: Slip = (count, list) => void (count === LATE && (list as number[]).reverse());
+  const { verdict, problem } = await check(counter({ [place]: reverses }));
+  expect(verdict).toBe("invalid-model");
+  expect(problem!.message).toMatch(/mutat|changes its input/);
+});
+
+it("does not let one predicate's write hide a violation from the next", async () => {
+  const empties: Slip = (count, list) => void (count === LAST && (list as number[]).pop());
+  const { verdict } = await check(counter({ inPredicate: empties }));
+  expect(["violated", "invalid-model"]).toContain(verdict);
+});
