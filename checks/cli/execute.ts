@@ -124,7 +124,7 @@ export const execute = async (
     const outcome = await runInSession(flags, work);
     const files = folder && filesOf(outcome, folder.path);
     if (!files) folder?.discard();
-    return { outcome, saved: files ? folder.save(files) : undefined };
+    return { outcome, saved: files ? folder.save(files, outcome.document ?? {}) : undefined };
   });
 
   const [body, ending = ""] = await outputOf(outcome, format, saved);

@@ -37,15 +37,21 @@ export const misuseText = async (
 const unknownOptionText = (option: string, command: Command, program: Command): string => {
   const known = visibleOptionsOf(command);
   const commandName = command === program ? undefined : command.name();
-  const suggestion =
-    optionAlias(option, known) ?? suggestOtherCommand(ownSpelling(option), program);
+  const alias = optionAlias(option, known);
+  if (alias === null && commandName !== undefined && ownSpelling(option) === "--force")
+    return `unknown option "${option}" of ${commandName}, which replaces no file; move or delete an existing file first`;
+
+  const suggestion = alias ?? suggestOtherCommand(ownSpelling(option), program);
   const list = (): string =>
     commandName === undefined ? commandLine("--help") : commandLine("help", commandName);
   if (suggestion === null)
     return unknownName("option", option, known, withoutUndefined({ of: commandName, list }));
 
   const where = commandName === undefined ? "" : ` of ${commandName}`;
-  return `unknown option "${option}"${where}; did you mean "${suggestion}"?`;
+  // Another command does another job, so it is no correction of this one.
+  const isOfOther = alias === null && commandName !== undefined && !isVersion(option);
+  const hint = isOfOther ? `it belongs to "${suggestion}"` : `did you mean "${suggestion}"?`;
+  return `unknown option "${option}"${where}; ${hint}`;
 };
 
 /** Suggests another command that accepts this option; null if there is none. */

@@ -82,7 +82,7 @@ const NOTES: Readonly<
     remedy: `find the guard that prevents a further ${name}; if it is intended, lower the limit to ${most}`,
   })),
   "waiting-message": bound(({ name, of, all }) => ({
-    text: `the code of ${all} buffers an early ${name}, since the rule declines it with null and accepts it later`,
+    text: `${all} returns null for an early ${name}, which stays in flight and is handled later, so your code must queue or resend it`,
     remedy: `if your code has no such buffer, let ${of}.${name} do what the code does; become(node) discards a message`,
   })),
   "blocked-detector": open(({ name, any }) => ({

@@ -396,7 +396,7 @@ export interface Why extends Decoded<typeof whyFields> {}
 const messageFields = { from: S.String, ...sentFields };
 /** A message in flight, with its sender and receiver. */
 export interface Message extends Decoded<typeof messageFields> {}
-const MessageSchema = struct<Message>(messageFields, "Message");
+export const MessageSchema = struct<Message>(messageFields, "Message");
 
 export const InitiallyDown = optional(
   Texts,

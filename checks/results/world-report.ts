@@ -25,7 +25,13 @@ import {
 } from "./fields.ts";
 import type { Operation } from "./linearize-report.ts";
 import { type PropertyReport, RefusedSchema, VerdictSchema } from "./report.ts";
-import { type Counterexample, counterexampleFields, type Step, stepFields } from "./trace.ts";
+import {
+  type Counterexample,
+  counterexampleFields,
+  MessageSchema,
+  type Step,
+  stepFields,
+} from "./trace.ts";
 
 /**
  * How often a fault may occur in a run: on all hosts together, or by the name or role of a host.
@@ -335,6 +341,11 @@ const worldTraceFields = {
    * For each message still in flight at the end (`pending`), the number of the step that sent it.
    */
   pendingSince: described(S.Array(count), "For each pending message, the step that has sent it."),
+  /** The messages that were lost, each with the step that sent it and the last step before its loss. */
+  lost: optional(
+    S.Array(S.Struct({ message: MessageSchema, since: count, until: count })),
+    "The lost messages, each with the step that has sent it and the last step before its loss.",
+  ),
   /**
    * The initial values of the variables that the violated property reads, by name; null if none
    * could be read.

@@ -296,7 +296,7 @@ describe("init", () => {
       made.write(name, "mine\n");
       const before = files(made.folder);
       const { status, out, err } = await strategosHere(["init"], { cwd: made.folder });
-      const message = `strategos: ${name} exists, and is not overwritten; nothing was written\n`;
+      const message = `strategos: ${name} exists, and is not overwritten; nothing was written. Move or delete it first\n`;
       expect({ status, out, err }).toEqual({ status: 2, out: "", err: message });
       expect(files(made.folder)).toEqual(before);
       expect(textOf(made.folder, name)).toBe("mine\n");
@@ -311,7 +311,7 @@ describe("init", () => {
     const { status, err } = await strategosHere(["init"], { cwd: made.folder });
     expect({ status, err }).toEqual({
       status: 2,
-      err: "strategos: models/lock.mjs exists, and is not overwritten; nothing was written\n",
+      err: "strategos: models/lock.mjs exists, and is not overwritten; nothing was written. Move or delete it first\n",
     });
     expect(textOf(made.folder, "package.json")).toBe(manifest);
   });

@@ -81,7 +81,9 @@ const applyAddition = (addition: ProjectAddition, project: Project): CommandOutc
   const files = addition.files.map(({ file }) => file);
   const existing = files.find((file) => existsSync(file));
   if (existing !== undefined)
-    throw new UsageError(`${existing} exists, and is not overwritten; nothing was written`);
+    throw new UsageError(
+      `${existing} exists, and is not overwritten; nothing was written. Move or delete it first`,
+    );
 
   const isNew = script !== null && !(script.name in project.scripts);
   const scripts = isNew ? { [script.name]: script.line } : {};

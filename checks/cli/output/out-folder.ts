@@ -13,6 +13,7 @@ import { textAt } from "../../io/files/text.ts";
 import { htmlOf } from "../../reports/html.ts";
 import type { PageDocument } from "../../reports/page-document.ts";
 import { jsonText } from "../../reports/render/json-text.ts";
+import { removeStalePages } from "./stale-traces.ts";
 
 /** The flags `--out` and `--force`, as parsed by `commander`. */
 export interface OutFlags {
@@ -90,7 +91,7 @@ export const prepareFolder = (baseStem: string, flags: OutFlags) => {
    * @returns the path of the JSON file that holds the result, and a message for the user, which has
    * one path per line for easy copying.
    */
-  const save = (files: Required<OutFiles> | FilesWithoutTrace | string) => {
+  const write = (files: Required<OutFiles> | FilesWithoutTrace | string) => {
     if (typeof files === "string") {
       discard();
       return { file: null, text: `\n${files}, so --out had nothing to write\n` };
@@ -102,25 +103,46 @@ export const prepareFolder = (baseStem: string, flags: OutFlags) => {
       ? findStem(path, baseStem, texts, "test.ts" in texts ? "test.ts" : "mmd")
       : { stem: baseStem, isKnown: false };
     const file = join(path, `${stem}.json`);
-    if (isDuplicate) return { file, text: duplicateText(join(path, stem), texts) };
+    const isMissing = (extension: string) => !existsSync(join(path, `${stem}.${extension}`));
+    const wanted = Object.entries(texts).filter(
+      ([extension, text]) => !isDuplicate || (text !== null && isMissing(extension)),
+    );
+    if (wanted.length === 0) return { file, text: duplicateText(join(path, stem), texts) };
 
-    return { file, text: `\n${wroteText(writeAll(path, stem, texts, force))}` };
+    return {
+      file,
+      text: `\n${wroteText(writeAll(path, stem, Object.fromEntries(wanted), force))}`,
+    };
+  };
+
+  /** Like `write`, after deleting the pages that the command's `document` shows to be outdated. */
+  const save = (files: Parameters<typeof write>[0], document: object) => {
+    const removed = baseStem === "trace" ? removeStalePages(path, document) : "";
+    const { file, text } = write(files);
+    return { file, text: text + removed };
   };
 
   return { path, discard, save };
 };
 
-/** Writes the files, numbered like traces, and returns a message for the user. */
+/**
+ * Writes the files, and returns a message for the user. They are numbered like traces, but replace
+ * earlier state diagrams of the same check.
+ */
 const saveWithoutTrace = (folder: string, files: FilesWithoutTrace, force: boolean): string => {
   const { note, texts } = files;
+  const isReplacement = files.stem === "states";
   const { stem, isKnown } = force
     ? { stem: files.stem, isKnown: false }
-    : findStem(folder, files.stem, texts, "html");
+    : findStem(folder, files.stem, texts, "html", isReplacement ? haveSameTitle : undefined);
   const outcome = isKnown
     ? `${join(folder, stem)}.html is up to date, so nothing was written\n`
-    : wroteText(writeAll(folder, stem, texts, force));
+    : wroteText(writeAll(folder, stem, texts, force || isReplacement));
   return `\n${note}\n${outcome}`;
 };
+
+const haveSameTitle = (...pages: readonly string[]): boolean =>
+  new Set(pages.map((html) => /<title>.*?<\/title>/.exec(html)?.[0])).size === 1;
 
 /** @param saved the path of the trace's files, without an extension. */
 const duplicateText = (saved: string, { "states.mmd": diagrams }: OutFiles["texts"]): string => {
@@ -139,11 +161,22 @@ const fileNamesOf = (stem: string, extensions: readonly string[]): readonly stri
  * Chooses the base name for a result's files: for example, the first of `trace`, `trace-2`, ... that
  * is unused or already holds this result.
  * @param identifying the extension of the file by which two results are compared.
+ * @param mayReplace whether a new text of that file may replace the saved one.
  */
-const findStem = (folder: string, base: string, texts: OutFiles["texts"], identifying: string) => {
+const findStem = (
+  folder: string,
+  base: string,
+  texts: OutFiles["texts"],
+  identifying: string,
+  mayReplace = (_saved: string, _text: string): boolean => false,
+) => {
   for (let number = 1; ; number++) {
     const stem = number === 1 ? base : `${base}-${number}`;
-    const isDuplicate = textAt(join(folder, `${stem}.${identifying}`)) === texts[identifying];
+    const saved = textAt(join(folder, `${stem}.${identifying}`));
+    const isDuplicate = saved === texts[identifying];
+    if (!isDuplicate && saved && mayReplace(saved, texts[identifying]!))
+      return { stem, isKnown: false };
+
     const isFree = !fileNamesOf(stem, Object.keys(texts)).some((file) =>
       existsSync(join(folder, file)),
     );

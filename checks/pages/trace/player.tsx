@@ -4,7 +4,7 @@
  * narrow frame behind a tab of their own. The reader plays the trace, or selects a step by slider,
  * keyboard or click.
  */
-import { useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Excerpts } from "../../reports/render/page.ts";
 import type { TraceView } from "../../reports/trace/page-data.ts";
 import { Controls, Keys } from "../parts/controls.tsx";
@@ -29,6 +29,8 @@ import "./trace.css";
 interface Props {
   readonly view: TraceView;
   readonly excerpts: Excerpts;
+  /** A step that the reader has chosen elsewhere on the page. Each new object shows it again. */
+  readonly request?: { readonly step: number } | undefined;
 }
 
 /** Sizes in pixels. From the width `wide` on, the panels lie beside the diagram. */
@@ -41,7 +43,7 @@ const STAGE = { margin: 116, scrollbar: 12, phone: 600, phoneHeight: 480 } as co
 
 type Tab = "Diagram" | "Stage" | "Step" | "Specification";
 
-export const Player = ({ view, excerpts }: Props) => {
+export const Player = ({ view, excerpts, request }: Props) => {
   const last = view.trace.steps.length;
   const { step, lap, isPlaying, toggle, go } = usePlayback(view);
   const { frame, room } = useRoom(FRAME.heightBelowFirstScreen);
@@ -49,6 +51,11 @@ export const Player = ({ view, excerpts }: Props) => {
   const { cast, momentAt } = useMemo(() => stagingOf(view, situations), [view, situations]);
   const moment = useMemo(() => momentAt(step), [momentAt, step]);
   useKeys(last, go);
+  useEffect(() => {
+    if (request === undefined) return;
+    go(request.step);
+    frame.current!.parentElement!.scrollIntoView();
+  }, [request]);
 
   const isWide = room === null || room.width >= FRAME.wide;
   const tabs: Tab[] = ["Diagram", "Stage"];

@@ -4,6 +4,7 @@
  */
 import { useState } from "preact/hooks";
 import type { Interleaving, InterleavingRow } from "../../reports/world/page-data.ts";
+import { StepLink } from "./step-link.tsx";
 
 /** More columns than this would be too narrow for a statement, so the rows are indented instead. */
 const MAX_COLUMNS = 6;
@@ -73,9 +74,7 @@ const Row = ({
   readonly owner: string | undefined;
 }) => (
   <li class="happening">
-    <small>
-      <b>{row.step}</b> {row.time}
-    </small>
+    <StepLink step={row.step} time={row.time} />
     <div
       class={owner ? "owned" : undefined}
       style={{ "--column": row.column ?? 0 }}

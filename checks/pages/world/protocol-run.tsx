@@ -1,14 +1,13 @@
 /** Draws a run in its protocol's terms: the timeline of marks and faults, and the nodes at its end. */
 import type { ClusterTable, TimelineRow } from "../../reports/world/page-data.ts";
+import { StepLink } from "./step-link.tsx";
 
 export const MarkTimeline = ({ rows }: { readonly rows: readonly TimelineRow[] }) => (
   <section class="interleaving marked" aria-label="the timeline">
     <ol>
       {rows.map(({ step, time, kind, text }) => (
         <li class="happening">
-          <small>
-            <b>{step}</b> {time}
-          </small>
+          <StepLink step={step} time={time} />
           <div data-fault={kind === "fault"} data-kind={kind}>
             <code>{text}</code>
           </div>

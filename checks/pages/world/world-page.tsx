@@ -8,16 +8,18 @@ import { TraceSummary } from "../trace/trace-summary.tsx";
 import { printTraceValue } from "../trace/values.ts";
 import { InterleavingTable } from "./interleaving-table.tsx";
 import { FinalNodes, MarkTimeline } from "./protocol-run.tsx";
+import { ShowStep } from "./step-link.tsx";
 import "./world.css";
 
 export const WorldPage = ({ page }: { readonly page: Page }) => {
   const { title, bounds, view, interleaving, timeline, cluster, failures, excerpts, output } = page;
   const [heading, ...differences] = page.difference;
   const [showsSteps, showSteps] = useState(false);
+  const [request, setRequest] = useState<{ readonly step: number }>();
   const replay = view.commands.at(-1);
   const seen = view.trace.why?.seen ?? [];
   return (
-    <>
+    <ShowStep.Provider value={(step) => setRequest({ step })}>
       <Head title={title} bounds={bounds} isFolded />
       <main class="world">
         <TraceSummary status={page.status} view={view} />
@@ -75,8 +77,8 @@ export const WorldPage = ({ page }: { readonly page: Page }) => {
           </>
         )}
         <h2>Every step, by host</h2>
-        <Player view={view} excerpts={excerpts} />
+        <Player view={view} excerpts={excerpts} request={request} />
       </main>
-    </>
+    </ShowStep.Provider>
   );
 };

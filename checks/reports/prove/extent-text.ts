@@ -1,10 +1,16 @@
 /** Words the rounds and values that a proof for all sizes covers. */
 import { groupedBy } from "../../base/collections.ts";
-import { listed, nonEmptyTexts } from "../../base/text.ts";
+import { listed, nonEmptyTexts, pluralOf } from "../../base/text.ts";
 import type { FamilyReport, ProveReport, ResilienceReport } from "../../results/prove-report.ts";
 import { nonBreaking } from "../render/terminal.ts";
 
-export const isPluralParameter = (parameter: string): boolean => /^[a-z]+s$/.test(parameter);
+const isPluralParameter = (parameter: string): boolean => /^[a-z]+s$/.test(parameter);
+
+const COUNTED_NOUNS = ["round", "view", "ballot", "term", "epoch", "phase", "slot", "value"];
+
+/** The noun that a parameter counts, if it is a known one. The singular of others is not guessed. */
+export const nounOfParameter = (parameter: string): string | undefined =>
+  COUNTED_NOUNS.find((noun) => pluralOf(noun) === parameter);
 
 /** Words what stays bounded at all sizes, as in ", for 4 views and 2 values". */
 export const proofExtentText = ({
@@ -14,10 +20,11 @@ export const proofExtentText = ({
 }: FamilyReport): string => {
   const parts = Object.entries({ ...rounds, ...(values && { values }) }).map(([name, count]) => {
     const unreached = unreachedRounds[name]?.length ?? 0;
-    if (!isPluralParameter(name))
+    const noun = nounOfParameter(name);
+    if (!isPluralParameter(name) || (count === 1 && noun === undefined))
       return `${name} = ${count}${unreached > 0 ? " (not all reached)" : ""}`;
     if (unreached > 0) return `only ${count - unreached} of ${count} ${name}`;
-    return `${count} ${count === 1 ? name.slice(0, -1) : name}`;
+    return `${count} ${count === 1 ? noun : name}`;
   });
   return parts.length === 0 ? "" : `, for ${listed(parts.map(nonBreaking))}`;
 };

@@ -22,7 +22,7 @@ import {
   allRoundsSentences,
   coversAllRounds,
   integerExtentText,
-  isPluralParameter,
+  nounOfParameter,
   proofExtentText,
 } from "./extent-text.ts";
 import { isAnyProved, proofBounds, resilienceRows } from "./prove-text.ts";
@@ -279,7 +279,7 @@ const tightnessText = (report: ResilienceReport): string => {
 const caveatParts = (report: FamilyReport): Partial<Ending> => {
   const { assumptions, leftOut, unreachedRounds = {}, unexercised = [], warnings = [] } = report;
   const unreached = Object.entries(unreachedRounds).map(([name, numbers]) => {
-    const noun = isPluralParameter(name) ? name.slice(0, -1) : "round";
+    const noun = nounOfParameter(name) ?? "round";
     const subject =
       numbers.length === 1
         ? `${noun} ${numbers[0]} is`

@@ -106,8 +106,16 @@ const stepsOf = (trace: WorldTrace): readonly TraceStepView[] => {
   });
 };
 
-const flightsOf = ({ steps, pending, pendingSince }: WorldTrace): readonly Flight[] => [
+const flightsOf = ({ steps, pending, pendingSince, lost = [] }: WorldTrace): readonly Flight[] => [
   ...steps.flatMap(flightsTo),
+  ...lost.map(({ message, since, until }): Flight => ({
+    ...message,
+    ...ORDINARY_FLIGHT,
+    sent: since,
+    since,
+    ended: until,
+    fate: "lost",
+  })),
   ...pending.map((message, index): Flight => {
     const sent = pendingSince[index]!;
     return { ...message, sent, since: sent, ended: null, fate: "pending", ...ORDINARY_FLIGHT };

@@ -289,7 +289,7 @@ export class Link implements DeliveryGate {
    * loss, and so cannot retransmit them.
    */
   clear(): void {
-    this.#queue.length = 0;
+    for (const { origin } of this.#queue.splice(0)) this.from.run.log?.lose(origin);
     this.#network.racing.delete(this);
     if (this.#event !== null) this.#event.isCancelled = true;
   }
@@ -317,7 +317,8 @@ export class Link implements DeliveryGate {
     if (cut !== null) {
       const chooseFate = () => this.from.run.chooseOutcome(BLOCKED_MESSAGES, ["lost", "held"]);
       if (this.#medium === "lossy" && getOrCreate(fates, cut, chooseFate) === "lost") {
-        this.#queue.shift();
+        const { origin } = this.#queue.shift()!;
+        this.from.run.log?.lose(origin);
         this.#scheduleNext();
       } else blocked.push(this);
       return false;

@@ -34,6 +34,8 @@ export interface Origin {
   digest?: number;
   /** For a request to a real server, its text without the abbreviations of its label. */
   fullText?: string;
+  /** For a message that was lost, the index of the latest log entry at that moment. */
+  lostAfter?: number;
   /** The incoming HTTP request in whose context the event was scheduled. */
   readonly handling: HandledRequest | undefined;
   /** How many of `RequestContext.promises` existed when the event was scheduled. */
@@ -146,6 +148,11 @@ export class RunLog {
     const origin = this.origin();
     this.sendings.push({ from, to, label, origin });
     return origin;
+  }
+
+  /** Records that a message will never arrive. */
+  lose(origin: Origin | null): void {
+    if (origin !== null) origin.lostAfter = this.entries.length - 1;
   }
 
   add(entry: Pick<RunLogEntry, "time" | "kind" | "host" | "label"> & Partial<RunLogEntry>): void {

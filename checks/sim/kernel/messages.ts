@@ -52,7 +52,7 @@ export const sendMessage = (from: Machine, to: Machine, packet: Packet, links: L
   if (fault === "drop") {
     faultsOf(run).budgets.spend("drop", from.name);
     run.noteDisturbance(LATENCY);
-    run.log?.send(from.name, to.name, packet.label);
+    run.log?.lose(run.log.send(from.name, to.name, packet.label));
     return;
   }
 

@@ -6,6 +6,7 @@ import { groupedBy } from "../../base/collections.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { downBy } from "../../semantics/explanation/step-effects.ts";
+import type { LoggedSend } from "../kernel/log.ts";
 import { requestServedBy } from "./attribution.ts";
 import { type Outline, outlineOf } from "./outline.ts";
 import { NO_VIOLATION, type Recording } from "./recording.ts";
@@ -15,7 +16,7 @@ import { explainRun } from "./why.ts";
 
 /**
  * Builds the trace of a recorded run. `pending` lists the messages that a shown step has sent, and
- * that no shown step receives. The simulator's helper machines, which have no `main`, appear only
+ * that are still in flight. The simulator's helper machines, which have no `main`, appear only
  * if they take part. Node states are null, since the state of real code cannot be copied.
  */
 export const worldTraceOf = (recording: Recording): WorldTrace => {
@@ -27,13 +28,15 @@ export const worldTraceOf = (recording: Recording): WorldTrace => {
   const steps = withSessions(stepsOf(recording, outline), sessions);
 
   const arrived = new Set(entries.map(({ origin }) => origin));
-  const pending = log.sendings.filter(
+  const unreceived = log.sendings.filter(
     ({ origin }) => !arrived.has(origin) && numbers.has(origin.cause),
   );
+  const pending = unreceived.filter(({ origin }) => origin.lostAfter === undefined);
+  const lost = unreceived.flatMap((sending) => lossOf(sending, numbers) ?? []);
 
   const active = new Set([
     ...steps.flatMap(({ node, from }) => [node, from]),
-    ...pending.map(({ to }) => to),
+    ...unreceived.map(({ to }) => to),
   ]);
   const machines = [...stage.observer.run.machines.values()];
   const nodes = machines.filter(({ name, main }) => main !== null || active.has(name));
@@ -55,6 +58,7 @@ export const worldTraceOf = (recording: Recording): WorldTrace => {
     steps,
     pending: pending.map(sentMessageOf),
     pendingSince: pending.map(({ origin }) => numbers.get(origin.cause)!),
+    ...(lost.length > 0 && { lost }),
     path: null,
     why: recording.property === NO_VIOLATION ? null : explainRun(recording, outline),
     observed: isObserved ? { initial: observed.get(-1) ?? {}, arrays: { ...arrays } } : null,
@@ -63,6 +67,17 @@ export const worldTraceOf = (recording: Recording): WorldTrace => {
     // The history of a consensus test is an encoding, which its reason explains better.
     conflict: stage.consensus?.reason ? null : conflictOf(recording),
   };
+};
+
+/** Describes a lost message by the shown steps; null if it was not lost. */
+const lossOf = (sending: LoggedSend, numbers: Outline["numbers"]) => {
+  const { cause, lostAfter } = sending.origin;
+  if (lostAfter === undefined) return null;
+
+  let entry = Math.max(cause, lostAfter);
+  while (!numbers.has(entry)) entry--;
+  const since = numbers.get(cause)!;
+  return { message: sentMessageOf(sending), since, until: Math.max(since, numbers.get(entry)!) };
 };
 
 const stepsOf = ({ log, observed }: Recording, outline: Outline): readonly WorldStep[] => {
