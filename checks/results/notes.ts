@@ -83,7 +83,7 @@ const NOTES: Readonly<
   })),
   "waiting-message": bound(({ name, of, all }) => ({
     text: `${all} returns null for an early ${name}, which stays in flight and is handled later, so your code must queue or resend it`,
-    remedy: `if your code has no such buffer, let ${of}.${name} do what the code does; become(node) discards a message`,
+    remedy: `if your code does neither, let ${of}.${name} do what the code does; become(node) discards a message`,
   })),
   "blocked-detector": open(({ name, any }) => ({
     text: `${name} cannot detect a crash while the peer's ${any} is declined, since that message stays in flight`,

@@ -74,21 +74,22 @@ const coordinator = rules.coordinator({
   Yes: cite("7.4, step 3", (node, { from }, { nodes, quorum }) => {
     if (node.phase !== "collecting") return null;
     const yes = add(node.yes, from);
+    // A participant that has not voted yes may have aborted, so a commit needs every vote.
     if (!quorum(yes, nodes.participant)) return become({ ...node, yes });
-    // accepted mutant a: no rule reads the votes after the decision
     return become({ ...node, yes, phase: "committed" }, to(nodes.participant, "Commit"));
   }),
   No: cite("7.4, step 3", (node, _, { nodes }) =>
-    node.phase === "collecting" // accepted mutant: a later No would only repeat the abort
+    node.phase === "collecting"
       ? become({ ...node, phase: "aborted" }, to(nodes.participant, "Abort"))
       : null,
   ),
+  // Nobody has committed before the coordinator decides, so it may abort without the missing votes.
   VoteTimeout: cite("7.4, timeout in step 3", (node, _, { nodes }) =>
     node.phase === "collecting"
       ? become({ ...node, phase: "aborted" }, to(nodes.participant, "Abort"))
       : null,
   ),
-  // accepted mutant: acknowledgements only let the coordinator free its log, which is left out
+  // Once all have acknowledged the decision, a real coordinator deletes it from its log.
   Ack: cite("7.4, garbage collection", (node, { from }) =>
     become({ ...node, acknowledged: add(node.acknowledged, from) }),
   ),
@@ -98,22 +99,21 @@ const participant = rules.participant({
   Prepare: cite("7.4, step 2", (node) =>
     node.phase === "working" ? become({ ...node, phase: "asked" }) : null,
   ),
+  // With its yes, a participant gives up the right to abort on its own.
   VoteYes: cite("7.4, step 2", (node, _, { nodes }) =>
     node.phase === "asked"
       ? become({ phase: "prepared", vote: "yes" }, to(nodes.coordinator, "Yes"))
       : null,
   ),
-  // accepted mutant b, c: a no vote only saves time, since a missing vote also ends in an abort
+  // One no decides the transaction, so this participant need not wait for the coordinator.
   VoteNo: cite("7.4, step 2", (node, _, { nodes }) =>
     node.phase === "asked"
       ? become({ phase: "aborted", vote: "no" }, to(nodes.coordinator, "No"))
       : null,
   ),
-  // accepted mutant c: an acknowledgement only lets the coordinator free its log
   Commit: cite("7.4, step 4", (node, { from }) =>
     node.phase === "prepared" ? become({ ...node, phase: "committed" }, to(from, "Ack")) : null,
   ),
-  // accepted mutant c: as for a commit
   Abort: cite("7.4, step 4", (node, { from }) =>
     node.phase === "committed" ? null : become({ ...node, phase: "aborted" }, to(from, "Ack")),
   ),

@@ -35,7 +35,7 @@ import {
 } from "../language/protocol.ts";
 import { areQuorum, elect, isElectable, together } from "./shared/atomic.ts";
 import { holds } from "./shared/expected.ts";
-import { isDistinct } from "./shared/promises.ts";
+import { isDistinct } from "./shared/raft-invariants.ts";
 
 /** An optime: the term and index that identify a log entry. */
 const OpTime = S.Struct({ term: int(0, 9), index: int(0, 9) });

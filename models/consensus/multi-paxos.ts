@@ -26,7 +26,7 @@ import {
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";
-import { isDistinct } from "./shared/promises.ts";
+import { isDistinct } from "./shared/raft-invariants.ts";
 import { holds } from "./shared/expected.ts";
 import {
   Ballot,

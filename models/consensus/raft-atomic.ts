@@ -26,7 +26,13 @@ import {
   vocabulary,
 } from "../language/protocol.ts";
 import { areQuorum, commit, copy, elect, isElectable } from "./shared/atomic.ts";
-import { applyAlike, areComplete, History, isDistinct, recorded } from "./shared/promises.ts";
+import {
+  isStateMachineSafe,
+  areComplete,
+  History,
+  isDistinct,
+  recorded,
+} from "./shared/raft-invariants.ts";
 import { holds } from "./shared/expected.ts";
 
 const Server = S.Struct({
@@ -120,7 +126,9 @@ export default model({
     /** A committed entry is in the logs of the leaders of all later terms. */
     "leader-completeness": always(leading, ({ server, history }) => areComplete(server, history)),
     /** No two servers ever apply different entries at the same index. */
-    "state-machine-safety": always(applied, ({ server, history }) => applyAlike(server, history)),
+    "state-machine-safety": always(applied, ({ server, history }) =>
+      isStateMachineSafe(server, history),
+    ),
     commits: sometimes(applied, ({ history }) => history.length > 0),
     elects: sometimes(elected, ({ history }) => history.length > 0),
     "elects-again": sometimes(elected, ({ history }) => history.length > 1),

@@ -36,7 +36,7 @@ import {
   Server,
 } from "./shared/configurations.ts";
 import { holds } from "./shared/expected.ts";
-import { areComplete, History, isDistinct } from "./shared/promises.ts";
+import { areComplete, History, isDistinct } from "./shared/raft-invariants.ts";
 
 const Parameters = S.Struct({
   servers: int(3, 6),

@@ -40,7 +40,7 @@ import {
   Members,
   Server,
 } from "./shared/configurations.ts";
-import { areComplete, History, isDistinct } from "./shared/promises.ts";
+import { areComplete, History, isDistinct } from "./shared/raft-invariants.ts";
 import { holds } from "./shared/expected.ts";
 import { among, setsOf } from "./shared/members.ts";
 

@@ -36,7 +36,7 @@ import { Command, Executed, NONE_EXECUTED, withExecution } from "./shared/execut
 import { holds } from "./shared/expected.ts";
 import { isObsoleteVote } from "./shared/leader-election.ts";
 import { setsOf } from "./shared/members.ts";
-import { isDistinct } from "./shared/promises.ts";
+import { isDistinct } from "./shared/raft-invariants.ts";
 import {
   between,
   commonIndex,

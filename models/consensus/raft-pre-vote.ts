@@ -35,7 +35,7 @@ import {
   vocabulary,
   within,
 } from "../language/protocol.ts";
-import { areComplete, History, isDistinct, recorded } from "./shared/promises.ts";
+import { areComplete, History, isDistinct, recorded } from "./shared/raft-invariants.ts";
 import {
   countVote,
   grantVote,

@@ -20,7 +20,7 @@ import {
   vocabulary,
 } from "../language/protocol.ts";
 import { areQuorum, commit, copy, elect, isElectable } from "./shared/atomic.ts";
-import { isDistinct } from "./shared/promises.ts";
+import { isDistinct } from "./shared/raft-invariants.ts";
 import { holds } from "./shared/expected.ts";
 
 /** The serial number that the client assigns to a command. */

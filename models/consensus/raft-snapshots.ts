@@ -32,7 +32,7 @@ import {
 } from "../language/protocol.ts";
 import { countVote, grantVote, isObsoleteVote, startElection } from "./shared/leader-election.ts";
 import { committable } from "./shared/progress.ts";
-import { applyAlike, areComplete, History, recorded } from "./shared/promises.ts";
+import { isStateMachineSafe, areComplete, History, recorded } from "./shared/raft-invariants.ts";
 import { holds } from "./shared/expected.ts";
 
 const Term = int(0, 9);
@@ -229,7 +229,9 @@ export default model({
     /** A committed entry is in the logs of the leaders of all later terms. */
     "leader-completeness": always(leading, ({ server, history }) => areComplete(server, history)),
     /** No two servers ever apply different entries at the same index. */
-    "state-machine-safety": always(applied, ({ server, history }) => applyAlike(server, history)),
+    "state-machine-safety": always(applied, ({ server, history }) =>
+      isStateMachineSafe(server, history),
+    ),
     /** A committed entry is on the disks of a majority. */
     "is-durable": always(disks, ({ server, history }) =>
       history.every(

@@ -15,6 +15,7 @@
  */
 import { Schema as S } from "@effect/schema";
 import {
+  add,
   always,
   alwaysStep,
   appendAfter,
@@ -27,6 +28,7 @@ import {
   isUpToDate,
   lastTerm,
   list,
+  logsAgree,
   logsMatch,
   NodeId,
   Peer,
@@ -35,8 +37,6 @@ import {
   termAt,
   vocabulary,
 } from "../language/protocol.ts";
-import { applyAlike, areComplete, drop, History, isDistinct, recorded } from "./shared/promises.ts";
-import { countVote, isObsoleteVote, startElection } from "./shared/leader-election.ts";
 import { holds } from "./shared/expected.ts";
 
 /** The schemas allow no higher term or log index. The scenarios stay far below both. */
@@ -65,6 +65,16 @@ type Server = typeof Server.Type;
 
 /** The index and term of the entry that precedes the new ones in `AppendEntries`. */
 const Previous = { prevIndex: Index, prevTerm: Term };
+
+/** A committed entry. `committedIn` is the term of the first leader to commit it. */
+const Committed = S.Struct({ index: Index, term: Term, committedIn: Term });
+type Committed = typeof Committed.Type;
+/** All elections and commits so far, which only the properties read. */
+const History = S.Struct({
+  elected: S.ReadonlySet(S.Struct({ term: Term, leader: NodeId })),
+  committed: S.ReadonlySet(Committed),
+});
+type History = typeof History.Type;
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
@@ -95,12 +105,86 @@ const { model, observe, rules, to } = vocabulary({
 /** A follower counts no votes, and tracks no logs of its peers. */
 const idle = { votes: empty, next: new Map<NodeId, number>(), match: new Map<NodeId, number>() };
 
-// accepted mutant: these first values only help to repair logs, which safety does not need
-const initLeader = (node: Server, { peers }: Context): Server => ({
-  ...node,
-  next: each(peers, node.log.length + 1),
-  match: each(peers, 0),
+const server = rules.server({
+  /** A message with a higher term makes any server a follower in that term, with no vote cast. */
+  BeforeMessage: cite("5.1", (node, { term }) =>
+    term > node.term ? become({ ...node, ...idle, term, votedFor: null, phase: "follower" }) : null,
+  ),
+  ElectionTimeout: cite("5.2", (node, _, context) => {
+    if (node.phase === "leader") return null;
+    const { self, peers } = context;
+    const term = node.term + 1;
+    const candidate = withVotes({ ...node, term, votedFor: self }, add(empty, self), context);
+    const request = { term, lastIndex: node.log.length, lastTerm: lastTerm(node.log) };
+    return become(candidate, to(peers, "RequestVote", request));
+  }),
+  RequestVote: cite("5.2 and 5.4.1", (node, { from, term, ...lastEntry }) => {
+    // To grant a request of an earlier term could elect a second leader in that term.
+    if (term !== node.term) return null;
+    // Any two quorums share a server, so one vote per term allows only one leader per term.
+    if (node.votedFor !== null && node.votedFor !== from) return null;
+    // A leader must have all committed entries. Each of them is on some server of every quorum,
+    // and a log that lacks the entry is less up to date than that server's, which refuses its vote.
+    if (!isUpToDate(lastEntry, node.log)) return null;
+    return become({ ...node, votedFor: from }, to(from, "Vote", { term }));
+  }),
+  Vote: cite("5.2", (node, { from, term }, context) => {
+    // A vote of an earlier election says nothing about this one, and could elect a second leader.
+    if (node.phase !== "candidate" || term !== node.term) return null;
+    return become(withVotes(node, add(node.votes, from), context));
+  }),
+  Command: cite("5.3", (node) =>
+    node.phase === "leader" ? become({ ...node, log: [...node.log, node.term] }) : null,
+  ),
+  Replicate: cite("5.3", (node, { peer }, { parameters }) => {
+    if (node.phase !== "leader") return null;
+    const entries = node.log.slice(prevIndexFor(node, peer));
+    return become(node, append(node, peer, entries, parameters.told));
+  }),
+  Heartbeat: cite("5.2", (node, { peer }, { parameters }) =>
+    node.phase === "leader" ? become(node, append(node, peer, [], parameters.told)) : null,
+  ),
+  AppendEntries: cite("5.3", (node, { from, term, prevIndex, prevTerm, entries, commit }) => {
+    // A deposed leader could otherwise commit an entry that its successor lacks.
+    if (term !== node.term) return null;
+    const follower: Server = { ...node, ...idle, phase: "follower" };
+
+    // If two logs agree on the previous entry, then by induction they agree on all before it.
+    if (prevIndex > node.log.length || termAt(node.log, prevIndex) !== prevTerm)
+      return become(follower, to(from, "Refused", { term, index: prevIndex }));
+
+    // Only a conflict truncates the log, or a delayed request could erase acknowledged entries.
+    const log = appendAfter(node.log, prevIndex, entries);
+    // Entries after this index may differ from the leader's, so the commit index stops here.
+    const index = prevIndex + entries.length;
+    return become(
+      { ...follower, log, commit: Math.max(node.commit, Math.min(commit, index)) },
+      to(from, "Appended", { term, index }),
+    );
+  }),
+  // The leader goes back one entry at a time, until it finds the last on which both logs agree.
+  Refused: cite("5.3", (node, { from, term, index }) =>
+    term === node.term && node.next.get(from) === index + 1 && !isMatched(node, from, index)
+      ? become({ ...node, next: put(node.next, from, index) })
+      : null,
+  ),
+  Appended: cite("5.3 and 5.4.2", (node, { from, term, index }, context) => {
+    // A reply of an earlier term may be about entries that are gone, so it must not count as a copy.
+    if (node.phase !== "leader" || term !== node.term) return null;
+    if (index <= (node.match.get(from) ?? 0)) return null;
+    const known = { match: put(node.match, from, index), next: put(node.next, from, index + 1) };
+    return become(advanceCommit({ ...node, ...known }, context));
+  }),
 });
+
+/** Stores a candidate's votes, or makes the candidate the leader if they are a quorum. */
+const withVotes = (node: Server, votes: Server["votes"], context: Context): Server => {
+  const { peers, everyone, quorum } = context;
+  // With fewer votes than a quorum, two candidates could win the same term.
+  if (!quorum(votes, everyone)) return { ...node, phase: "candidate", votes };
+  const next = each(peers, node.log.length + 1);
+  return { ...node, phase: "leader", votes: empty, next, match: each(peers, 0) };
+};
 
 /** The index of the entry before those that the leader sends to a peer next. */
 const prevIndexFor = (node: Server, peer: NodeId): number => (node.next.get(peer) ?? 1) - 1;
@@ -110,7 +194,6 @@ const prevIndexFor = (node: Server, peer: NodeId): number => (node.next.get(peer
  * for servers that do not lead, which have no use for a response to `AppendEntries`.
  */
 const isMatched = (node: Server, peer: NodeId, index: number): boolean =>
-  // accepted mutant: a leader that goes back only sends entries again
   index <= (node.match.get(peer) ?? MAX_INDEX);
 
 const advanceCommit = (node: Server, { self, everyone, quorum }: Context): Server => {
@@ -122,7 +205,6 @@ const advanceCommit = (node: Server, { self, everyone, quorum }: Context): Serve
 
   // Only an entry of the leader's own term counts. An older one may be on a quorum and still be
   // overwritten, since a server whose last entry has a later term can win without it (figure 8).
-  // accepted mutant a: the bug `figure-8` shows its harm, in a run that needs four terms
   const last = node.log.findLastIndex((term, at) => term === node.term && isOnQuorum(at + 1));
   return { ...node, commit: Math.max(node.commit, last + 1) };
 };
@@ -138,76 +220,37 @@ const append = (node: Server, peer: NodeId, entries: readonly number[], sendsCom
   });
 };
 
-const server = rules.server({
-  /** A message with a higher term makes any server a follower in that term, with no vote cast. */
-  BeforeMessage: cite("5.1", (node, { term }) =>
-    // accepted mutant d: a server that keeps its old vote only hinders elections
-    term > node.term ? become({ ...node, ...idle, term, votedFor: null, phase: "follower" }) : null,
-  ),
-  ElectionTimeout: cite("5.2", (node, _, context) =>
-    // accepted mutant a: a leader may safely run for election again
-    node.phase === "leader" ? null : startElection(node, context, initLeader),
-  ),
-  RequestVote: cite("5.2 and 5.4.1", (node, { from, term, ...lastEntry }) => {
-    // accepted mutant: a late vote can elect a second leader, given five servers and three elections
-    if (term !== node.term) return null;
-    // Any two quorums share a server, so one vote per term allows only one leader per term.
-    if (node.votedFor !== null && node.votedFor !== from) return null;
-    // A leader must have all committed entries. Each of them is on some server of every quorum,
-    // and a log that lacks the entry is less up to date than that server's, which refuses its vote.
-    if (!isUpToDate(lastEntry, node.log)) return null;
-    return become({ ...node, votedFor: from }, to(from, "Vote", { term }));
-  }),
-  Vote: cite("5.2", (node, vote, context) => countVote(node, vote, context, initLeader)),
-  Command: cite("5.3", (node) =>
-    node.phase === "leader" ? become({ ...node, log: [...node.log, node.term] }) : null,
-  ),
-  Replicate: cite("5.3", (node, { peer }, { parameters }) => {
-    if (node.phase !== "leader") return null;
-    const entries = node.log.slice(prevIndexFor(node, peer));
-    return become(node, append(node, peer, entries, parameters.told));
-  }),
-  Heartbeat: cite("5.2", (node, { peer }, { parameters }) =>
-    node.phase === "leader" ? become(node, append(node, peer, [], parameters.told)) : null,
-  ),
-  AppendEntries: cite("5.3", (node, { from, term, prevIndex, prevTerm, entries, commit }) => {
-    if (term !== node.term) return null;
-    // accepted mutant: a candidate that stays one cannot win, since this term has its leader
-    const follower: Server = { ...node, ...idle, phase: "follower" };
-
-    // If two logs agree on the previous entry, then by induction they agree on all before it.
-    // accepted mutant b: the bug `skips-the-check-before` shows its harm
-    if (prevIndex > node.log.length || termAt(node.log, prevIndex) !== prevTerm)
-      // accepted mutant: without a refusal, the follower only stays behind
-      return become(follower, to(from, "Refused", { term, index: prevIndex }));
-
-    // Only a conflict truncates the log, or a delayed request could erase acknowledged entries.
-    const log = appendAfter(node.log, prevIndex, entries);
-    // Entries after this index may differ from the leader's, so the commit index stops here.
-    const index = prevIndex + entries.length;
-    return become(
-      { ...follower, log, commit: Math.max(node.commit, Math.min(commit, index)) },
-      to(from, "Appended", { term, index }),
-    );
-  }),
-  // The leader goes back one entry at a time, until it finds the last on which both logs agree.
-  Refused: cite("5.3", (node, { from, term, index }) =>
-    // accepted mutant a, d: a leader that goes back only sends entries again
-    term === node.term && node.next.get(from) === index + 1 && !isMatched(node, from, index)
-      ? become({ ...node, next: put(node.next, from, index) })
-      : null,
-  ),
-  Appended: cite("5.3 and 5.4.2", (node, { from, term, index }, context) => {
-    // accepted mutant: a late reply can lose a committed entry, given five servers and four terms
-    if (node.phase !== "leader" || term !== node.term) return null;
-    // accepted mutant: a leader that goes back only sends entries again
-    if (index <= (node.match.get(from) ?? 0)) return null;
-    const known = { match: put(node.match, from, index), next: put(node.next, from, index + 1) };
-    return become(advanceCommit({ ...node, ...known }, context));
-  }),
-});
-
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
+
+interface Change {
+  readonly self: NodeId;
+  readonly before: Server;
+  readonly after: Server;
+}
+
+/** Adds to the history any leader that a step elects, and any entries that it commits. */
+const recorded = (history: History, { self, before, after }: Change): History => {
+  if (after.phase !== "leader") return history;
+  const isElected = before.phase !== "leader" || before.term < after.term;
+  const known = [...history.committed];
+  const fresh = after.log
+    .map((term, at) => ({ index: at + 1, term, committedIn: after.term }))
+    .slice(before.commit, after.commit)
+    .filter(({ index, term }) => !known.some((old) => old.index === index && old.term === term));
+  if (!isElected && fresh.length === 0) return history;
+
+  return {
+    elected: isElected ? add(history.elected, { term: after.term, leader: self }) : history.elected,
+    committed: new Set([...known, ...fresh]),
+  };
+};
+
+/** Whether a leader has an entry, or was elected too early to need it. */
+const keeps = (leader: Pick<Server, "term" | "log">, entry: Committed): boolean =>
+  leader.term <= entry.committedIn || termAt(leader.log, entry.index) === entry.term;
+
+const areDistinct = (numbers: readonly number[]): boolean =>
+  new Set(numbers).size === numbers.length;
 
 const elected = observe({ history: (history) => [...history.elected].map(({ term }) => term) });
 const logs = observe({ server: ({ log }) => log });
@@ -282,15 +325,36 @@ export default model({
   },
   properties: {
     /** At most one leader is ever elected in a term. */
-    "election-safety": always(elected, ({ history }) => isDistinct(history)),
+    "election-safety": always(elected, ({ history }) => areDistinct(history), {
+      message: ({ history }) =>
+        `term ${history.find((term, at) => history.indexOf(term) < at)} has two leaders`,
+    }),
     /** If two logs have an entry with the same index and term, they are identical up to it. */
     "log-matching": always(logs, ({ server }) =>
       server.every((one) => server.every((other) => logsMatch(one, other))),
     ),
     /** A committed entry is in the logs of the leaders of all later terms. */
-    "leader-completeness": always(leading, ({ server, history }) => areComplete(server, history)),
+    "leader-completeness": always(
+      leading,
+      ({ server, history }) =>
+        server.every((leader) => leader === null || history.every((entry) => keeps(leader, entry))),
+      {
+        message: ({ server, history }) => {
+          const { index, committedIn } = history.find((entry) =>
+            server.some((leader) => leader !== null && !keeps(leader, entry)),
+          )!;
+          return `a later leader lacks the entry that was committed at index ${index} in term ${committedIn}`;
+        },
+      },
+    ),
     /** No two servers ever apply different entries at the same index. */
-    "state-machine-safety": always(applied, ({ server, history }) => applyAlike(server, history)),
+    "state-machine-safety": always(
+      applied,
+      ({ server, history }) =>
+        areDistinct(history.map(({ index }) => index)) &&
+        server.every((one) => server.every((other) => logsAgree(one, other))),
+    ),
+    /** A server's term never decreases, and within a term it never changes its vote. */
     "votes-once": alwaysStep(votes, (before, after) =>
       before.server.every(({ term, votedFor }, at) => {
         const now = after.server[at]!;
@@ -307,7 +371,12 @@ export default model({
       history.some(({ term, committedIn }) => term < committedIn),
     ),
     /** A leader lacks an entry that an earlier leader appended. */
-    drops: sometimes(followed, ({ server }) => drop(server)),
+    drops: sometimes(followed, ({ server }) => {
+      const entries = server.flatMap(({ log }) =>
+        log.map((term, at) => ({ index: at + 1, term, committedIn: term })),
+      );
+      return server.some((leader) => entries.some((entry) => !keeps(leader, entry)));
+    }),
   },
   scenarios: {
     "three-terms": { ...three, nightly: true, limits: upTo(3, 2), expect: holds(2_806_081) },
@@ -383,6 +452,14 @@ export default model({
       limits: upTo(2, 2),
       method: "lemmas",
     },
+    /** Random runs of five servers. A late vote or a late reply can do harm only at this size. */
+    "five-sampled": {
+      ...three,
+      parameters: { servers: 5 },
+      nightly: true,
+      limits: upTo(4, 4),
+      method: "simulation",
+    },
   },
   bugs: {
     "elects-with-half": {
@@ -452,7 +529,8 @@ export default model({
       RequestVote: (node, { term }) => term < node.term,
       AppendEntries: (node, { term }) => term < node.term,
       Refused: (node, { term }) => term < node.term,
-      Vote: isObsoleteVote,
+      Vote: (node, { term }) =>
+        term < node.term || (term === node.term && node.phase !== "candidate"),
       Appended: (node, { from, term, index }) =>
         term < node.term ||
         (term === node.term && node.phase !== "candidate" && isMatched(node, from, index)),

@@ -30,7 +30,7 @@ import {
 import { commit, copy, elect, isElectable } from "./shared/atomic.ts";
 import { holds } from "./shared/expected.ts";
 import { among, setsOf } from "./shared/members.ts";
-import { areComplete, History, isDistinct, recorded } from "./shared/promises.ts";
+import { areComplete, History, isDistinct, recorded } from "./shared/raft-invariants.ts";
 
 /** A transaction: its epoch (`term`) and, for a reconfiguration, the new members. */
 const Entry = S.Struct({ term: int(0, 9), members: S.NullOr(S.ReadonlySet(NodeId)) });

@@ -23,7 +23,13 @@ import {
 } from "../language/protocol.ts";
 import { commit, copy, elect, isElectable } from "./shared/atomic.ts";
 import { holds } from "./shared/expected.ts";
-import { applyAlike, areComplete, History, isDistinct, recorded } from "./shared/promises.ts";
+import {
+  isStateMachineSafe,
+  areComplete,
+  History,
+  isDistinct,
+  recorded,
+} from "./shared/raft-invariants.ts";
 
 const Server = S.Struct({
   phase: S.Literal("follower", "leader"),
@@ -126,7 +132,7 @@ export default model({
     "committed-survives": always(leading, ({ server, history }) => areComplete(server, history)),
     /** Observers and voting servers deliver the same transactions in the same order. */
     "delivers-alike": always(delivered, ({ server, observer, history }) =>
-      applyAlike([...server, ...observer], history),
+      isStateMachineSafe([...server, ...observer], history),
     ),
     /** An observer delivers at least one transaction. */
     observes: sometimes(delivered, ({ observer }) => observer.some((log) => log.length > 0)),

@@ -24,7 +24,9 @@ import {
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";
-import { agree, allDecide, obey, Order } from "./shared/generals.ts";
+
+const Order = S.Literal("attack", "retreat");
+type Order = typeof Order.Type;
 
 /** A relay path: the distinct lieutenants that relayed an order; empty if it came directly. */
 const Path = list(NodeId, "m").pipe(
@@ -57,30 +59,52 @@ const { model, observe, rules, to } = vocabulary({
 /** Replaces a missing order, and breaks a tie. Any order would do, if all use the same. */
 const DEFAULT_ORDER: Order = "retreat";
 
-/** The order received along a relay path, if any. */
-const receivedOrder = (heard: Reports, path: Path): Order | undefined => {
-  for (const report of heard) if (isSame(report.path, path)) return report.order;
-  return undefined;
+const commander = rules.commander({
+  Round: cite("3, OM(m), step 1", (node, { round }, { nodes }) =>
+    round === 0
+      ? become(node, to(nodes.lieutenant, "Report", { path: [], order: node.order }))
+      : null,
+  ),
+});
+
+const lieutenant = rules.lieutenant({
+  Report: cite("3, OM(m), step 2", (node, { from, round, path, order }, { self, nodes }) => {
+    if (round !== path.length + 1) return null;
+    // A general speaks only in its own name, or one liar could cast the votes of all the others.
+    if (from !== senderOf(path, nodes.commander)) return null;
+    if (path.some((id) => id === self || nodes.commander.includes(id))) return null;
+    if (node.decision !== null || receivedOrder(node.heard, path) !== undefined) return null;
+    return become({ ...node, heard: add(node.heard, { path, order }) });
+  }),
+  Round: cite("3, OM(m), steps 2 and 3", (node, { round }, { self, peers, parameters: { m } }) => {
+    if (round > m + 1) return null;
+
+    // A missing report counts as the default order, so silence cannot prevent a decision.
+    const paths = round === 0 ? [] : pathsOf(peers, round - 1);
+    const heard = paths.reduce(withDefault, node.heard);
+
+    // An earlier decision could rest on too few reports. But now the longest paths have m relays
+    // after the commander. With at most m traitors, one of these generals is loyal, and has passed
+    // the same order to everyone. So the relays can end.
+    if (round > m) return become({ heard, decision: obtain(heard, [], peers, m) });
+
+    const sends = paths.map((path) => {
+      const rest = peers.filter((id) => !path.includes(id));
+      const order = receivedOrder(heard, path) ?? DEFAULT_ORDER;
+      return to(rest, "Report", { path: [...path, self], order });
+    });
+    return become({ ...node, heard }, ...sends);
+  }),
+});
+
+/** The order that a lieutenant ascribes to the sender of `path`, by OM(relays). */
+const obtain = (heard: Reports, path: Path, peers: Path, relays: number): Order => {
+  const others = relays === 0 ? [] : peers.filter((id) => !path.includes(id));
+  // The sender may have told the others something else, so their reports count too. They may lie
+  // in turn, so each report is itself obtained by a majority, with one relay less.
+  const relayed = others.map((id) => obtain(heard, [...path, id], peers, relays - 1));
+  return majority(receivedOrder(heard, path) ?? DEFAULT_ORDER, relayed);
 };
-
-const isSame = (a: Path, b: Path): boolean =>
-  a.length === b.length && a.every((id, at) => id === b[at]);
-
-/** All relay paths that consist of `relays` distinct lieutenants. */
-const pathsOf = (lieutenants: Path, relays: number): readonly Path[] =>
-  relays === 0 // accepted mutant a: needed only if m > 1, as in five-generals-two-relays
-    ? [[]]
-    : lieutenants.flatMap((first) => {
-        const rest = lieutenants.filter((id) => id !== first);
-        return pathsOf(rest, relays - 1).map((path) => [first, ...path]);
-      });
-
-// accepted mutant: readers take the first order of a path, and also default a missing one
-const withDefault = (heard: Reports, path: Path): Reports =>
-  receivedOrder(heard, path) === undefined ? add(heard, { path, order: DEFAULT_ORDER }) : heard;
-
-/** The general from whom a report with this path must come. */
-const senderOf = (path: Path, [commander]: readonly NodeId[]): NodeId => path.at(-1) ?? commander!;
 
 /** The order with more than half of the votes; null on a tie. */
 const winnerOf = (votes: readonly Order[]): Order | null => {
@@ -92,56 +116,29 @@ const winnerOf = (votes: readonly Order[]): Order | null => {
 const majority = (own: Order, relayed: readonly Order[]): Order =>
   winnerOf([own, ...relayed]) ?? DEFAULT_ORDER;
 
-/** The order that a lieutenant ascribes to the sender of `path`, by OM(relays). */
-const obtain = (heard: Reports, path: Path, peers: Path, relays: number): Order => {
-  const others = relays === 0 ? [] : peers.filter((id) => !path.includes(id));
-  // The sender may have told the others something else, so their reports count too. They may lie
-  // in turn, so each report is itself obtained by a majority, with one relay less.
-  const relayed = others.map((id) => obtain(heard, [...path, id], peers, relays - 1));
-  return majority(receivedOrder(heard, path) ?? DEFAULT_ORDER, relayed);
+/** The order received along a relay path, if any. */
+const receivedOrder = (heard: Reports, path: Path): Order | undefined => {
+  for (const report of heard) if (isSame(report.path, path)) return report.order;
+  return undefined;
 };
 
-const commander = rules.commander({
-  Round: cite("3, OM(m), step 1", (node, { round }, { nodes }) =>
-    round === 0 // accepted mutant: lieutenants would ignore a repeated order
-      ? become(node, to(nodes.lieutenant, "Report", { path: [], order: node.order }))
-      : null,
-  ),
-});
+const isSame = (a: Path, b: Path): boolean =>
+  a.length === b.length && a.every((id, at) => id === b[at]);
 
-const lieutenant = rules.lieutenant({
-  Report: cite("3, OM(m), step 2", (node, { from, round, path, order }, { self, nodes }) => {
-    // accepted mutant: a late report finds its path filled, and an early one could be sent on time
-    if (round !== path.length + 1) return null;
-    // A general speaks only in its own name, or one liar could cast the votes of all the others.
-    if (from !== senderOf(path, nodes.commander)) return null;
-    // accepted mutant: no majority reads such a path
-    if (path.some((id) => id === self || nodes.commander.includes(id))) return null;
-    // accepted mutant: of two orders on a path one is read, which a traitor could have sent alone
-    if (node.decision !== null || receivedOrder(node.heard, path) !== undefined) return null;
-    return become({ ...node, heard: add(node.heard, { path, order }) });
-  }),
-  Round: cite("3, OM(m), steps 2 and 3", (node, { round }, { self, peers, parameters: { m } }) => {
-    if (round > m + 1) return null;
+/** All relay paths that consist of `relays` distinct lieutenants. */
+const pathsOf = (lieutenants: Path, relays: number): readonly Path[] =>
+  relays === 0
+    ? [[]]
+    : lieutenants.flatMap((first) => {
+        const rest = lieutenants.filter((id) => id !== first);
+        return pathsOf(rest, relays - 1).map((path) => [first, ...path]);
+      });
 
-    // A missing report counts as the default order, so silence cannot prevent a decision.
-    const paths = round === 0 ? [] : pathsOf(peers, round - 1);
-    const heard = paths.reduce(withDefault, node.heard);
+const withDefault = (heard: Reports, path: Path): Reports =>
+  receivedOrder(heard, path) === undefined ? add(heard, { path, order: DEFAULT_ORDER }) : heard;
 
-    // The longest paths now have m relays after the commander. With at most m traitors, one of
-    // these generals is loyal, and has passed the same order to everyone. So the relays can end.
-    // accepted mutant d: no rule reads the reports after the decision
-    if (round > m) return become({ heard, decision: obtain(heard, [], peers, m) });
-
-    const sends = paths.map((path) => {
-      const rest = peers.filter((id) => !path.includes(id));
-      const order = receivedOrder(heard, path) ?? DEFAULT_ORDER;
-      return to(rest, "Report", { path: [...path, self], order });
-    });
-    // accepted mutant: readers also default a missing order
-    return become({ ...node, heard }, ...sends);
-  }),
-});
+/** The general from whom a report with this path must come. */
+const senderOf = (path: Path, [commander]: readonly NodeId[]): NodeId => path.at(-1) ?? commander!;
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
@@ -149,6 +146,9 @@ const orders = observe({
   commander: ({ order }) => order,
   lieutenant: ({ decision }) => decision,
 });
+
+const allDecide = (order: Order) =>
+  sometimes(orders, ({ lieutenant }) => lieutenant.every((decision) => decision === order));
 
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
 
@@ -196,11 +196,19 @@ export default model({
   rules: { commander, lieutenant },
   properties: {
     /** IC1: all loyal lieutenants obey the same order. */
-    ic1: always(orders, agree),
-    /** IC2: if the commander is loyal, every loyal lieutenant obeys the order it sends. */
-    ic2: always(orders, obey),
-    "all-attack": sometimes(orders, allDecide("attack")),
-    "all-retreat": sometimes(orders, allDecide("retreat")),
+    ic1: always(
+      orders,
+      ({ lieutenant }) => lieutenant.includes(null) || new Set(lieutenant).size <= 1,
+    ),
+    /** IC2: once all have decided, every loyal lieutenant obeys the order of a loyal commander. */
+    ic2: always(
+      orders,
+      ({ commander, lieutenant }) =>
+        lieutenant.includes(null) ||
+        commander.every((order) => lieutenant.every((decision) => decision === order)),
+    ),
+    "all-attack": allDecide("attack"),
+    "all-retreat": allDecide("retreat"),
   },
   scenarios: {
     "three-generals-one-traitor": {

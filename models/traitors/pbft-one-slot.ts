@@ -115,9 +115,10 @@ const propose = (node: Replica, proposal: Prepare, send: Send) => {
 
 /** A backup accepts a proposal, and broadcasts its prepare. */
 const accept = (node: Replica, proposal: Prepare, context: Context) => {
-  // accepted mutant a, b: it takes three views for a traitor to prevent progress this way
+  // A traitor can replay a signed vote as a proposal of another view. To accept that would use
+  // up the vote in this view, and prevent progress.
   if (proposal.view !== node.view || proposal.request === node.accepted) return null;
-  // Only the primary proposes, or a faulty backup could split the votes and prevent progress.
+  // Only the primary proposes, or a faulty backup could use up a replica's vote, and prevent progress.
   if (proposal.by !== primaryOf(node.view, context)) return null;
   // A faulty primary may propose two requests. If replicas voted for both, both could be executed.
   if (node.accepted !== null) return null;
@@ -156,7 +157,6 @@ const latestOf = (changes: typeof Changes.Type) =>
 const replica = rules.replica({
   // A client asks the first primary for the request a.
   Request: cite("4.2", (node, _, context) => {
-    // accepted mutant d: a primary that proposes again only collects the same votes again
     if (node.view > 0 || node.accepted !== null || context.self !== primaryOf(0, context))
       return null;
     const proposal: Prepare = { view: 0, request: "a", by: context.self };
@@ -169,15 +169,12 @@ const replica = rules.replica({
   }),
   Prepare: cite("4.2", (node, { vote }, context) => {
     if (node.phase !== "preparing" || hasVoted(node.prepares, vote.by)) return null;
-    // accepted mutant c: `atLeast` does not count votes for different requests together
     if (vote.view !== node.view || vote.request !== node.accepted) return null;
     return countPrepare(node, vote, context);
   }),
   Commit: cite("4.2", (node, { from, view, request }, { parameters }) => {
-    // accepted mutant b: a quorum of commits is safe in any phase, even without the replica's own
     if (node.phase !== "committing" || node.executed !== null || node.commits.has(from))
       return null;
-    // accepted mutant b: it takes four views for a commit of another view to break agreement
     // A commit counts only for its own view and request, or it could get another request executed.
     if (view !== node.view || request !== node.accepted) return null;
     const commits = add(node.commits, from);
@@ -198,7 +195,6 @@ const replica = rules.replica({
   // With a quorum of votes, the new primary proposes their latest request, or else the request b.
   ViewChange: cite("4.4", (node, { vote }, context) => {
     const { self, peers, parameters } = context;
-    // accepted mutant c: no loyal replica votes for view 0, so such votes reach no quorum
     if (vote.view !== node.view || node.view === 0 || hasVoted(node.changes, vote.by)) return null;
     // Only the primary opens a view, or backups vote for their own proposals and prevent progress.
     if (self !== primaryOf(node.view, context)) return null;
@@ -214,6 +210,7 @@ const replica = rules.replica({
     return become({ ...node, changes: votes });
   }),
   NewView: cite("4.4", (node, { proposal, changes }, context) => {
+    // Votes for an earlier view lack the later certificates, and so could hide an executed request.
     if (atLeast(1, changes, ({ view }) => view !== proposal.view)) return null;
     const latest = latestOf(changes);
     // The latest prepared request may be executed, so a faulty primary must not replace it.

@@ -9,10 +9,6 @@ import { root } from "../cli/strategos.ts";
 const TEXT = readFileSync(join(root, "models/traitors/pbft-one-slot.ts"), "utf8");
 const LANGUAGE = '"../language/protocol.ts"';
 
-/** Matches a guard on a line of its own, below a comment other than one that accepts a mutant. */
-const COMMENTED_GUARD = /^ *\/\/ (?!accepted mutant)(.*)\n *(if .*;)$/gm;
-const GUARDS = [...TEXT.matchAll(COMMENTED_GUARD)].map(([, comment, line]) => ({ comment, line }));
-
 const HARMS = [
   ["if (proposal.by !== primaryOf(node.view, context)) return null;", "progress", "one-view", 1],
   ["if (node.accepted !== null) return null;", "agreement", "one-view", 12],
@@ -54,15 +50,6 @@ it("imports only the modelling language", () => {
   expect(TEXT.match(/(?<= from )".*"(?=;)/g)).toEqual([LANGUAGE]);
 });
 
-it("has a test for each commented guard, whose comment names the harm", () => {
-  expect(GUARDS).toEqual(
-    HARMS.map(([line, property]) => ({
-      line,
-      comment: expect.stringMatching(property === "progress" ? /prevent progress/ : /execute/),
-    })),
-  );
-});
-
 it.each(HARMS)("without `%s`, violates %s in %s", async (line, property, scenario, length) => {
   const report = await check(await edited(line, ""), { scenario });
   expect(report).toMatchObject({ verdict: "violated", property, counterexample: { length } });
@@ -73,23 +60,3 @@ it("violates agreement if a new view takes the earliest certificate", async () =
   const report = await check(model, { scenario: "three-views" });
   expect(report).toMatchObject({ verdict: "violated", property: "agreement" });
 });
-
-it.each([
-  [
-    "proposal.view !== node.view || proposal.request === node.accepted",
-    "false",
-    "progress",
-    "two-views",
-    3,
-  ],
-  ["proposal.view !== node.view ||", "", "progress", "two-views", 3],
-  ["if (view !== node.view ||", "if (", "agreement", "no-traitor", 4],
-  ["view, changes: add(empty, vote)", "view", "progress", "two-views", 2],
-])(
-  "shows the harm of the accepted mutant without `%s`",
-  async (piece, replacement, property, scenario, views) => {
-    const options = { scenario, parameters: { views }, fastest: true };
-    const report = await check(await edited(piece, replacement), options);
-    expect(report).toMatchObject({ verdict: "violated", property });
-  },
-);

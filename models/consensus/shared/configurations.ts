@@ -15,7 +15,7 @@ import {
   vocabulary,
 } from "../../language/protocol.ts";
 import { commit, copy, elect, isElectable } from "./atomic.ts";
-import { History, recorded } from "./promises.ts";
+import { History, recorded } from "./raft-invariants.ts";
 
 export const Members = S.ReadonlySet(NodeId);
 const Entry = S.Struct({

@@ -93,7 +93,6 @@ export const countVote = <S extends Server>(
   context: Context,
   initLeader: InitLeader<S>,
 ): Outcome<S> | null =>
-  // accepted mutant c: an old vote elects a second leader in Raft's scenario `untold-commits`
   node.phase === "candidate" && term === node.term
     ? { state: withVotes(node, add(node.votes, from), context, initLeader), sends: [] }
     : null;

@@ -30,7 +30,6 @@ import {
 const after = <T>(slot: number, all: ReadonlyMap<number, T>): ReadonlyMap<number, T> =>
   new Map([...all].filter(([one]) => one > slot));
 
-// accepted mutant: votes that are not discarded only take up memory
 /** Garbage collection: discards a replica's votes and certificates for slots up to `slot`. */
 export const forgetting = (node: Replica, slot: number): Replica => ({
   ...node,
@@ -47,12 +46,10 @@ export const forgetting = (node: Replica, slot: number): Replica => ({
  * replica is behind, and broadcasts the checkpoint's proof.
  */
 export const adoptCheckpoint = (node: Replica, stable: Stable, { peers }: Place) => {
-  // accepted mutant c: going back to an older checkpoint breaks agreement, given three views
   if (stable === null || isStable(node, stable.slot)) return become(node);
   const isBehind = node.executed.length < stable.slot;
   const executed = isBehind ? stable.state : node.executed;
   const settled = { ...forgetting(node, stable.slot), stable, executed };
-  // accepted mutant: without the proof, a traitor can leave a replica behind in `two-slots`
   return become(settled, to(peers, "Stable", { stable }));
 };
 
@@ -126,14 +123,12 @@ export const viewChangeRules: ViewChangeRules = {
     const vote = { view, stable: node.stable, prepared: node.prepared, by: context.self };
     const next = inView(node, view, "changing");
     const primary = primaryOf(view, context);
-    // accepted mutant b: the primary may as well send its vote to itself
     return primary === context.self
       ? lead({ ...next, changes: add(empty, vote) }, context)
       : become(next, to(primary, "ViewChange", { vote }));
   }),
   ViewChange: cite("4.4", (node, { vote }, context) => {
     const { view, by } = vote;
-    // accepted mutant c: a repeated vote restarts the view forever in `duplicates` with two views
     if (view !== node.view || node.phase !== "changing" || !isValid(vote, context)) return null;
     if (primaryOf(view, context) !== context.self) return null;
     if (hasVoted(node.changes, by)) return null;

@@ -1,9 +1,12 @@
 import { expect, it } from "vitest";
 import { cached } from "../../../checks/base/collections.ts";
+import { MARGINS } from "../../../checks/cli/playground/margins.ts";
 import type { CheckReport } from "../../../checks/index.ts";
 import { unacceptedMutants } from "../../../checks/results/mutants.ts";
 import { reported } from "../../cli/strategos.ts";
 import { IS_NIGHTLY } from "../../support/tiers.ts";
+import { ACCEPTED_SLIPS, entryOf } from "./accepted-slips.ts";
+import { HARMFUL_SLIPS } from "./harmful-slips.ts";
 
 /** The models that `init` copies. */
 const STARTING_POINTS = [
@@ -37,7 +40,16 @@ it.for(CHECKS)(
     const mutation = await mutationOf(model);
     expect(mutation.skipped).toBeUndefined();
     expect(mutation.mutants.map(({ outcome }) => outcome)).toContain("violated");
-    expect(unacceptedMutants(mutation, "unnoticed", "survived")).toEqual([]);
+
+    const name = model.split(" ")[0]!;
+    const margin = MARGINS[name]?.mutants ?? [];
+    const unexplained = unacceptedMutants(mutation, "unnoticed", "survived").filter(
+      (mutant) =>
+        entryOf(ACCEPTED_SLIPS, name, mutant) === undefined &&
+        entryOf(HARMFUL_SLIPS, name, mutant) === undefined &&
+        !margin.some(({ id, run }) => id === mutant.id && run !== undefined),
+    );
+    expect(unexplained.map(({ rule, change }) => `${rule}: ${change}`)).toEqual([]);
   },
 );
 

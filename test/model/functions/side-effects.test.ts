@@ -2,7 +2,7 @@ import { match } from "ts-pattern";
 import { expect, it } from "vitest";
 import { seemsToHaveSideEffects } from "../../../checks/model/functions/syntax/effects-guess.ts";
 import { findSideEffects } from "../../../checks/model/functions/syntax/side-effects.ts";
-import { applyAlike } from "../../../models/consensus/shared/promises.ts";
+import { isStateMachineSafe } from "../../../models/consensus/shared/raft-invariants.ts";
 import { functionOf } from "./compiled.ts";
 
 const OUTER = `
@@ -77,7 +77,7 @@ it("follows imports into the modelling language, and knows match", () => {
   const predicate = (logs: number[][]) =>
     match(logs)
       .with([], () => true)
-      .otherwise(() => applyAlike(logs, []));
+      .otherwise(() => isStateMachineSafe(logs, []));
   expect(findSideEffects(predicate)).toBe("none");
 });
 

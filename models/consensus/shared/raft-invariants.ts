@@ -62,22 +62,8 @@ export const areComplete = (
     ),
   );
 
-/**
- * Whether some leader lacks an entry of an earlier term that another server still stores. `term` is
- * 0 for a server that is not a leader.
- */
-export const drop = (servers: readonly Pick<Server, "term" | "log">[]): boolean => {
-  const entries = servers.flatMap(({ log }) =>
-    log.map((_, at) => ({ index: at + 1, term: termAt(log, at + 1) })),
-  );
-  return !areComplete(
-    servers,
-    entries.map((entry) => ({ ...entry, committedIn: entry.term })),
-  );
-};
-
 /** State Machine Safety: whether each index has one committed entry, and all applied logs agree. */
-export const applyAlike = (
+export const isStateMachineSafe = (
   applied: readonly Server["log"][],
   committed: readonly (typeof Committed.Type)[],
 ): boolean =>
