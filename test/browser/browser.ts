@@ -125,6 +125,8 @@ const unload = async (page: Page | undefined): Promise<void> => {
   if (page === undefined || page.isClosed() || page.url() === "about:blank") return;
   for (const event of ["console", "weberror", "request", "dialog"])
     page.context().removeAllListeners(event);
+  // The playground keeps its branches there. A page without an origin has no such storage.
+  await page.evaluate(() => sessionStorage.clear()).catch(() => {});
   await page.goto("about:blank");
   // The pointer would otherwise hover over a part of the next page.
   await page.mouse.move(0, 0);

@@ -14,6 +14,7 @@ import { DESKTOP, PHONE, useBrowser, usePages, type Conditions } from "./browser
 import { flawsIn } from "./first-screen.ts";
 import { widthOf } from "./fitting.ts";
 import { expectNoInjection, SHORT } from "./injection.ts";
+import { movesOf, settled } from "./playing.ts";
 import { focus } from "./tab-stops.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "strategos-explore-"));
@@ -23,18 +24,6 @@ const pageOf = async (...words: readonly string[]): Promise<string> => {
   const { out, err } = await strategos(["explore", ...words, "--output-file", "-"], { cwd });
   expect(err).toBe("");
   return out;
-};
-
-/** Waits until the worker has answered for the page's address. */
-const settled = async (page: Page): Promise<void> => {
-  await page.waitForFunction(
-    () =>
-      document.querySelector<HTMLElement>(".player")?.dataset["hash"] === location.hash &&
-      document.querySelector('[aria-busy="true"], .is-searching') === null,
-    null,
-    // The default polls in every frame, which keeps the renderer busy during a search.
-    { polling: 50 },
-  );
 };
 
 const outlookOf = async (page: Page): Promise<string> => {
@@ -52,9 +41,6 @@ const press = async (page: Page, name: string): Promise<string> => {
   await page.getByRole("button", { name, exact: true }).click();
   return outlookOf(page);
 };
-
-const movesOf = (page: Page): readonly string[] =>
-  new URLSearchParams(new URL(page.url()).hash.slice(1)).getAll("do");
 
 /** All that a player sees or hears: texts, tooltips and labels. Closed details have none. */
 const wordsOn = (page: Page): Promise<string> =>

@@ -41,6 +41,7 @@ describe("an option of several commands", () => {
     "conform --path",
     "conform --scenario",
     "conform --trace",
+    "explore --model",
     "explore --property",
     "linearize --max-memory",
     "transactions --max-memory",

@@ -41,6 +41,10 @@ describe("explore --output-file", () => {
     [["paxos", "--bug", "none"], 'unknown bug "none"'],
     [["lock.ts", "--param", "clients=9"], "--param clients: expected"],
     [["--scenario", "s"], "--scenario needs a model"],
+    [["#edit=paxos", "--bug", "none"], "--bug cannot be combined with an address"],
+    [["http://127.0.0.1:1/#v=1&model=lock"], "--model"],
+    [["<http://127.0.0.1:1/#v=1&model=other>", "--model", "lock.ts"], "other; --model names lock"],
+    [["http://127.0.0.1:1/"], "this address names no run"],
     [["--port", "1"], "--port and --out exclude each other"],
     [["reads.ts"], "reads.ts: a page cannot import node:fs"],
     [["waits.ts"], "waits.ts: a page cannot run a module with top-level await"],
@@ -104,4 +108,11 @@ describe("replay of a link", () => {
     expect((await strategosHere(["replay", blocked, "--out", "blocked"], { cwd })).status).toBe(0);
     expect((await strategosHere(["replay", "blocked/trace.json"], { cwd })).status).toBe(0);
   });
+});
+
+it("opens a copied address on a port of its own", async (test) => {
+  const fragment = "#v=1&model=lock&do=request+Lock+at+client1";
+  const words = [`http://127.0.0.1:1/${fragment}`, "--model", "lock.ts"];
+  const { hash, port } = new URL((await exploring(test, words, cwd)).url);
+  expect([hash, port]).toEqual([fragment, expect.stringMatching(/^\d{4,}$/)]);
 });

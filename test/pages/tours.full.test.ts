@@ -1,7 +1,6 @@
 /** Plays every stop of every tour as the page does, and checks what its text claims. */
 import { describe, expect, it } from "vitest";
 import { Session } from "../../checks/reports/explore/session.ts";
-import { finalStates } from "../../checks/semantics/explanation/step-effects.ts";
 import { catalogue } from "../../models/index.ts";
 import { moveInTour, positionInTour } from "../../checks/pages/explore/tour-words.ts";
 import { TOURS } from "../../checks/pages/explore/tours/index.ts";
@@ -24,11 +23,10 @@ describe.each(TOURS)("the tour $name", (tour) => {
 
   it.each(stops.map((stop, at) => [at + 1, stop] as const))(
     "makes true claims at stop %i",
-    async (_, { setting, moves = [], script = [], claim, shows = {}, explains }) => {
+    async (_, { setting, moves = [], script = [], claim, explains }) => {
       const link = { ...setting, moves: [...moves, ...script] };
       const { refusal, isOver, view, hasScenes } = await session.position(link);
       expect([refusal, view.ownView?.problem]).toEqual([null, undefined]);
-      expect(finalStates(view.trace)).toMatchObject(shows);
       expect(hasScenes || !explains).toBe(true);
       const ends = isOver ? view.trace.why!.property : null;
       const outlook = isOver ? null : await session.outlook(link, "short", signal);
@@ -43,12 +41,13 @@ describe.each(TOURS)("the tour $name", (tour) => {
   );
 
   it("has its own words for each goal, and a distinct label for each move on the way", async () => {
-    for (const { setting, moves = [], script = [], claim, text, won, lost } of stops) {
+    for (const stop of stops) {
+      const { setting, moves = [], script = [], claim, text, won, lost } = stop;
       const line = [...moves, ...script];
       const said = [text, won, lost, ...line.map((move) => moveInTour(tour, move))];
       for (let length = 0; length <= line.length; length++) {
         const position = await session.position({ ...setting, moves: line.slice(0, length) });
-        const { goals, view, moves: offered } = positionInTour(tour, position);
+        const { goals, view, moves: offered } = positionInTour(tour, position, stop);
         const labels = offered.map(({ label }) => label);
         expect(new Set(labels).size).toBe(labels.length);
         said.push(...labels, view.steps.at(-1)?.sentence ?? "");

@@ -16,26 +16,38 @@ import { htmlOf } from "../../reports/html.ts";
 import { sanitize } from "../../base/text.ts";
 import type { Flags } from "../commands/all.ts";
 import { assertForceHasOut, type OutFlags } from "../output/out-folder.ts";
-import { explorePage } from "../playground/page.ts";
+import { explorePage, openingAt } from "../playground/page.ts";
 import { type PageServer, servePage } from "../playground/server.ts";
 
 export const runExplore = async (
-  name: string | undefined,
+  operand: string | undefined,
   flags: Flags<"explore">,
 ): Promise<void> => {
+  // Mail and Markdown enclose an address in angle brackets.
+  const fragment = /#(?:.*&)?(?:model|edit|tour)=[^>]*/s.exec(operand ?? "")?.[0];
+  if (fragment === undefined && /^<?https?:\/\//.test(operand ?? ""))
+    throw new UsageError("this address names no run; copy it with the part from # on");
+  if (fragment === undefined && flags.model !== undefined)
+    throw new UsageError("--model is for an address only; name the model in place of the address");
+  const name = fragment === undefined ? operand : flags.model;
   const file = pageFile(flags);
   if (file === undefined) assertForceHasOut(flags);
 
   const { property, ...choices } = flags;
   const words = choiceWords({ ...choices, property: property === undefined ? [] : [property] });
+  if (fragment !== undefined && words.length > 0)
+    throw new UsageError(`${words[0]} cannot be combined with an address, which has its own`);
   if (name === undefined && words.length > 0) throw new UsageError(`${words[0]} needs a model`);
 
-  const build = async (): Promise<string> => htmlOf(await explorePage(name, flags));
+  const build = async (): Promise<string> => {
+    const page = await explorePage(name, flags);
+    return htmlOf(fragment === undefined ? page : openingAt(page, fragment));
+  };
   const isFile = name !== undefined && isPath(name);
   // Record the versions of the model's files before the build, so that a save during it is noticed.
   const watched = isFile ? { file: name, options: words, sources: stampSources(name) } : null;
 
-  if (file === undefined) await serve(await build(), watched, flags);
+  if (file === undefined) await serve(await build(), watched, flags, fragment);
   else if (flags.port !== undefined)
     throw new UsageError(`--port and ${flags.out ? "--out" : "--output-file"} exclude each other`);
   else if (file === "-") process.stdout.write(await build());
@@ -68,14 +80,16 @@ const serve = async (
   html: string,
   watched: WatchedModel | null,
   flags: Flags<"explore">,
+  fragment = "",
 ): Promise<void> => {
   const { signal } = onInterrupt();
   const server = await servePage(html, { port: flags.port ?? 0, mayChange: watched !== null });
 
   const watching = watched === null ? "" : `watching ${sanitize(watched.file)}; `;
-  process.stdout.write(`${server.url}\n`);
+  const address = server.url + sanitize(fragment);
+  process.stdout.write(`${address}\n`);
   process.stderr.write(`${watching}press Ctrl-C to stop\n`);
-  if (flags.open && process.stdout.isTTY) openInBrowser(server.url);
+  if (flags.open && process.stdout.isTTY) openInBrowser(address);
 
   if (watched !== null) await rebuildOnSave(watched, server, signal);
   else if (!signal.aborted) await once(signal, "abort");

@@ -15,9 +15,10 @@ const open: DeclaredOption<boolean> = flag("--no-open", "print the address, and 
 
 const explore = {
   description: "play a model in the browser, step by step, against the checker",
-  operands: { "[MODEL]": shared.MODEL },
+  operands: { "[MODEL]": `${shared.MODEL}; or an address copied from the playground` },
   options: {
     ...shared.configuration,
+    model: textOption("--model <MODEL>", "with an address: the file of your own model"),
     property: textOption(
       shared.property.usage,
       'make it the goal to violate this property, or to meet this "sometimes" property',

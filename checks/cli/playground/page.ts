@@ -1,7 +1,8 @@
 /** Builds the data of the playground page (`explore`), for the catalogue or for a user's model. */
 import { Game } from "../../analyses/play/game.ts";
-import { fragmentOf } from "../../analyses/play/link.ts";
+import { fragmentOf, linkFieldsOf } from "../../analyses/play/link.ts";
 import { editorScenario, quickScenario } from "../../analyses/play/quick-scenario.ts";
+import { UsageError } from "../../base/errors.ts";
 import { sanitize } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
 import { allEntries, describe, modelSourceText } from "../../io/loaders/catalogue.ts";
@@ -44,6 +45,18 @@ export const explorePage = async (
     ),
     module,
   };
+};
+
+/** Makes a page open at the fragment of a copied address. @throws UsageError if it lacks the model. */
+export const openingAt = (page: ExplorePage, fragment: string): ExplorePage => {
+  const fields = linkFieldsOf(fragment);
+  const name = fields.get("model") ?? (fields.has("code") ? null : fields.get("edit"));
+  if (name === null || page.models.some((model) => model.name === name))
+    return { ...page, start: fragment };
+
+  const remedy =
+    page.module === null ? "name its file with --model" : `--model names ${page.models[0]!.name}`;
+  throw new UsageError(sanitize(`the address is of the model ${name}; ${remedy}`));
 };
 
 /**

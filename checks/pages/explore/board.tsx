@@ -6,13 +6,15 @@ import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { sameJson } from "../../model/schema/to-json.ts";
 import type { MoveView, PositionView } from "../../reports/explore/document.ts";
 import { useRoom } from "../parts/room.ts";
-import type { Moment } from "../stage/moment.ts";
+import type { Moment, StageMessage } from "../stage/moment.ts";
 import { Stage } from "../stage/stage.tsx";
 import { Caption } from "../trace/caption.tsx";
 import { stagingOf } from "../trace/moments.ts";
 import { situationsOf } from "../trace/situations.ts";
 import { MoveList } from "./move-list.tsx";
 import { Toolbar, toolOf, type Tool } from "./toolbar.tsx";
+import { withFacts } from "./tour-stage.ts";
+import type { Stop } from "./tours/tour.ts";
 
 interface Props {
   readonly position: PositionView;
@@ -23,6 +25,8 @@ interface Props {
   readonly isStale: boolean;
   /** False in a guided tour, where a round's number could be mistaken for the tour's progress. */
   readonly showsRound: boolean;
+  /** What a tour's text says about the nodes, which their cards must show in full. */
+  readonly facts?: Stop["shows"];
   readonly play: (move: string) => void;
 }
 
@@ -32,21 +36,28 @@ interface Selection {
   readonly tool: Tool | null;
   /** The moves that involve the clicked node or message; null if no click filters the list. */
   readonly narrowed: readonly MoveView[] | null;
+  /** The clicked message, if any. */
+  readonly message?: StageMessage | undefined;
 }
 
 const CLICKABLE = "[data-node], [data-message]";
 
-export const Board = ({ position, isStale, showsRound, play }: Props) => {
+export const Board = ({ position, isStale, showsRound, facts, play }: Props) => {
   const { view, moves } = position;
   const { length: step } = view.trace.steps;
   const { frame, room } = useRoom();
   const panel = useRef<HTMLElement>(null);
   const { cast, moment } = useMemo(() => {
     const staging = stagingOf(view, situationsOf(view));
-    return { cast: staging.cast, moment: staging.momentAt(step) };
+    const moment = staging.momentAt(step);
+    return { cast: withFacts(staging.cast, moment, facts), moment };
   }, [view, step]);
   const [selection, select] = useState<Selection | null>(null);
-  const { tool = null, narrowed = null } = selection?.position === position ? selection : {};
+  const {
+    tool = null,
+    narrowed = null,
+    message,
+  } = selection?.position === position ? selection : {};
   const offered = moves.filter((move) => toolOf(move) === tool);
   const listed = narrowed ?? offered;
 
@@ -55,18 +66,21 @@ export const Board = ({ position, isStale, showsRound, play }: Props) => {
       target.toggleAttribute("data-enabled", movesOn(target, offered, moment).length > 0);
   });
 
-  const onClick = ({ target }: MouseEvent): void => {
+  const onClick = ({ target, detail }: MouseEvent): void => {
+    // By the second click of a double-click, another message may be under the pointer.
+    if (detail > 1) return;
     const clicked = (target as Element).closest<HTMLElement>(CLICKABLE);
     const clickedMoves = clicked === null ? [] : movesOn(clicked, offered, moment);
     const isTraitor = moment.nodes.get(clicked?.dataset["node"] ?? "")?.isTraitor;
     if (clickedMoves.length === 1 && clickedMoves[0]!.choices.length === 0)
       return play(clickedMoves[0]!.head);
     const mayLie = isTraitor === true && moves.some((move) => toolOf(move) === "lie");
-    const isMessage = clicked?.dataset["message"] !== undefined;
+    const letter = moment.messages.find(({ key }) => key === clicked?.dataset["message"]);
     select({
       position,
       tool: mayLie ? "lie" : tool,
-      narrowed: clickedMoves.length > 0 || isMessage ? clickedMoves : null,
+      narrowed: clickedMoves.length > 0 || letter ? clickedMoves : null,
+      message: letter,
     });
     if (clickedMoves.length > 0 || isTraitor) panel.current!.focus();
   };
@@ -106,7 +120,9 @@ export const Board = ({ position, isStale, showsRound, play }: Props) => {
           moves={listed}
           play={playAndKeepFocus}
           none={
-            narrowed === null || offered.length === 0 ? noMovesText(position) : MESSAGE_HAS_NO_MOVE
+            message && !position.isOver && tool === null
+              ? whyUndeliverable(message, moment)
+              : noMovesText(position)
           }
         />
         {narrowed !== null && narrowed.length < offered.length && (
@@ -124,8 +140,14 @@ const withoutRounds = (view: PositionView["view"]): PositionView["view"] => ({
   trace: { ...view.trace, steps: view.trace.steps.map((step) => ({ ...step, round: null })) },
 });
 
-const MESSAGE_HAS_NO_MOVE =
-  "That message has no such step now. It has arrived, or waits: its receiver is down, cut off, or not ready for it.";
+const whyUndeliverable = ({ to, tag, status }: StageMessage, moment: Moment): string => {
+  if (status !== "waiting" && status !== "sent") return `That ${tag} is no longer in flight.`;
+  const { standing, isTraitor } = moment.nodes.get(to)!;
+  if (isTraitor) return `${to} is a traitor, and knows that ${tag} already.`;
+  if (standing !== "up") return `${to} is ${standing}.`;
+  const cutOff = moment.partitions.length > 0 ? "is cut off, or " : "";
+  return `${to} ${cutOff}has no use for that ${tag} in its present state, and refuses it.`;
+};
 
 const noMovesText = ({ isOver, moves }: PositionView): string => {
   if (moves.length > 0) return "Only faults are possible.";

@@ -23,7 +23,7 @@ interface Props {
 }
 
 export const ExplorePage = ({ page }: Props) => {
-  const hash = useHash();
+  const hash = useHash() || (page.start ?? "");
   const failure = useLiveReload();
   const notice = failure !== null && (
     <p class="problem" role="alert">
@@ -65,7 +65,10 @@ const GamePage = ({
   // Expand a short URL such as `#tour=paxos&stop=2` to one with the model and all moves. Users pass
   // the address to `strategos replay`, which knows nothing of tours.
   useEffect(() => {
-    if (typeof place !== "string" && hash === location.hash && isShortHash(hash))
+    if (
+      typeof place !== "string" &&
+      (location.hash === "" || (hash === location.hash && isShortHash(hash)))
+    )
       location.replace(hashOf(place));
   }, [hash]);
 

@@ -93,7 +93,10 @@ export const ReplayCommand = ({ link, module }: { link: PlayLink; module: string
   return (
     <>
       <h2>This moment</h2>
-      <p class="faint">The address of this page links to it. To replay it in a terminal:</p>
+      <p class="faint">
+        The address of this page links to it, and <code>strategos explore ADDRESS</code> opens it
+        again. To replay it in a terminal:
+      </p>
       <pre class="replay">{sanitize(commandLine("replay", fragmentOf(link), ...model))}</pre>
     </>
   );

@@ -27,7 +27,9 @@ export const MoveList = ({ moves, play, none }: Props) => {
               <button
                 type="button"
                 title={move.label}
-                onClick={({ currentTarget }) => {
+                onClick={({ currentTarget, detail }) => {
+                  // By the second click of a double-click, another step is under the pointer.
+                  if (detail > 1) return undefined;
                   if (move.choices.length === 0) return play(move.head);
                   currentTarget.closest<HTMLElement>(".your-moves")!.focus();
                   open(move);

@@ -40,8 +40,8 @@ export const isShortHash = (hash: string): boolean =>
   !isLink(hash) || linkFieldsOf(hash).size === 1;
 
 /**
- * Parses a URL fragment. If it names neither a game nor a tour, the result is the page's `start`,
- * or else the first tour.
+ * Parses a URL fragment. If it names neither a game nor a tour, the result is the game of the page's
+ * `start`, or else the first tour.
  *
  * @throws UsageError if the link has an unsupported format version.
  */
@@ -53,7 +53,7 @@ export const placeOf = (hash: string, page: ExplorePage): Place => {
 
   const namedTour =
     module === null ? TOURS.find(({ name }) => name === fields.get("tour")) : undefined;
-  if (namedTour === undefined && (isLink(hash) || start !== null))
+  if (namedTour === undefined && (isLink(hash) || isLink(start ?? "")))
     return { link: parsePlayLink(isLink(hash) ? hash : start!), visit: null };
   const tour = namedTour ?? TOURS[0]!;
   const requestedStop = Number(fields.get("stop"));

@@ -34,13 +34,15 @@ export const Play = ({ page, checker, place, hash }: Props) => {
   const { link, visit } = place;
   const setting = fragmentOf({ ...link, moves: [] });
   const scripted = [...(visit?.stop.moves ?? []), ...(visit?.stop.script ?? [])];
-  const { lines, line, forget } = useBranches(setting, link.moves, scripted);
+  const { property: _, ...withoutGoal } = link;
+  const game = hashOf({ visit, link: { ...withoutGoal, moves: [] } });
+  const { lines, line, forget, selectScript } = useBranches(game, link.moves, scripted);
   const { answer, problem, last } = useAnswer(checker, { ask: "position", link });
   const tour = visit?.tour;
   const latest = answer ?? last;
   const position = useMemo(
-    () => (tour && latest ? positionInTour(tour, latest) : latest),
-    [tour, latest],
+    () => (visit && latest ? positionInTour(visit.tour, latest, visit.stop) : latest),
+    [visit?.stop, latest],
   );
   const labelOf = (move: string): string => (tour ? moveInTour(tour, move) : sanitize(move));
   const hashAt = (moves: readonly string[]): string => hashOf({ visit, link: { ...link, moves } });
@@ -59,6 +61,11 @@ export const Play = ({ page, checker, place, hash }: Props) => {
     return () => clearTimeout(timer);
   }, [isPlaying, moveCount]);
 
+  // On a phone, the stage lies below the screen.
+  useEffect(() => {
+    if (isPlaying) document.querySelector(".board .stage")?.scrollIntoView({ block: "nearest" });
+  }, [isPlaying]);
+
   useKeys(
     line.length,
     (next) => go(typeof next === "number" ? next : next(moveCount)),
@@ -66,6 +73,11 @@ export const Play = ({ page, checker, place, hash }: Props) => {
       /^Arrow(?:Left|Right)$/.test(key) && !(document.activeElement instanceof HTMLInputElement),
   );
 
+  const startAgain = (): void => {
+    setRunning(false);
+    selectScript();
+    show(visit?.stop.moves ?? []);
+  };
   const play = (move: string): void => void (answer && show([...answer.played, move]));
   const model = page.models.find(({ name }) => page.module !== null || name === link.model);
 
@@ -82,7 +94,7 @@ export const Play = ({ page, checker, place, hash }: Props) => {
   if (visit?.stop.explains && link.moves.length === 0)
     return (
       <div class="player" data-hash={hash}>
-        <TourText visit={visit} position={null} />
+        <TourText visit={visit} position={null} moves={[]} startAgain={startAgain} />
         <Explanation {...explanationProps} />
       </div>
     );
@@ -92,7 +104,7 @@ export const Play = ({ page, checker, place, hash }: Props) => {
       {visit === null ? (
         <SettingForm {...{ page, link, model }} position={answer} />
       ) : (
-        <TourText visit={visit} position={answer} />
+        <TourText visit={visit} position={answer} moves={link.moves} startAgain={startAgain} />
       )}
       <Outlook
         {...{ checker, link, model, tour, problem, play }}
@@ -126,6 +138,7 @@ export const Play = ({ page, checker, place, hash }: Props) => {
           aria-disabled={moveCount === 0}
           onClick={() => {
             if (moveCount === 0) return;
+            setRunning(false);
             forget(moveCount - 1);
             go(moveCount - 1);
           }}
@@ -134,7 +147,13 @@ export const Play = ({ page, checker, place, hash }: Props) => {
         </button>
       </div>
       {position && (
-        <Board position={position} play={play} isStale={problem !== null} showsRound={!tour} />
+        <Board
+          position={position}
+          play={play}
+          isStale={problem !== null}
+          showsRound={!tour}
+          facts={visit?.stop.shows}
+        />
       )}
       <History {...{ link, lines, line, hashAt, show, labelOf }} position={answer}>
         {tour === undefined && replayCommand}

@@ -1,6 +1,7 @@
 /** Shows the instructions for the current part of a guided tour, with links back and forward. */
 import { useEffect, useRef } from "preact/hooks";
 import type { PositionView } from "../../reports/explore/document.ts";
+import { startsWith } from "./branches.ts";
 import { stopHash, type Visit } from "./place.ts";
 import { TOURS } from "./tours/index.ts";
 
@@ -8,15 +9,21 @@ interface Props {
   readonly visit: Visit;
   /** The position after the URL's moves; null until the worker has computed it. */
   readonly position: PositionView | null;
+  readonly moves: readonly string[];
+  readonly startAgain: () => void;
 }
 
 const LOST = "This run has ended short of the goal. Press Undo, and try another step.";
+const LEFT = "You have left the position that this part is about. Play on, or press Start again.";
 
-export const TourText = ({ visit: { tour, number, stop }, position }: Props) => {
-  const isWon = position?.isOver === true;
-  const isLost = !isWon && position?.moves.length === 0;
+export const TourText = ({ visit: { tour, number, stop }, position, moves, startAgain }: Props) => {
+  const opening = stop.moves ?? [];
+  // The texts name nodes and values, which other moves may have changed.
+  const hasLeft = !startsWith(moves, opening) && !startsWith(opening, moves);
+  const isWon = position?.isOver === true && !hasLeft;
+  const isLost = !isWon && position?.moves.length === 0 && !hasLeft;
   const lost = stop.lost ?? (stop.won && LOST);
-  const outcome = isWon ? stop.won : isLost ? lost : undefined;
+  const outcome = hasLeft ? LEFT : isWon ? stop.won : isLost ? lost : undefined;
   const awaitsMove = lost !== undefined && outcome === undefined;
   const { length } = tour.stops;
   const nextTour = TOURS[TOURS.indexOf(tour) + 1];
@@ -41,6 +48,11 @@ export const TourText = ({ visit: { tour, number, stop }, position }: Props) => 
             onClick={() => document.querySelector<HTMLElement>(".your-moves")?.focus()}
           >
             Your next step ↓
+          </button>
+        )}
+        {(hasLeft || moves.length !== opening.length) && (
+          <button type="button" onClick={startAgain}>
+            Start again
           </button>
         )}
         {number > 1 && <a href={stopHash(tour, number - 1)}>Back</a>}

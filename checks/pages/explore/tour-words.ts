@@ -7,8 +7,8 @@ import { counted, sanitize } from "../../base/text.ts";
 import type { MoveView, OutlookView, PositionView } from "../../reports/explore/document.ts";
 import type { Step } from "../../results/report.ts";
 import { replaceRecords } from "../trace/values.ts";
-import { stagedInTour } from "./tour-stage.ts";
-import type { Phrase, Tour } from "./tours/tour.ts";
+import { stagedInTour, withMessagesOf } from "./tour-stage.ts";
+import type { Phrase, Stop, Tour } from "./tours/tour.ts";
 
 /** Text replacements that all tours share. They are applied after those of the tour itself. */
 const COMMON: readonly Phrase[] = [
@@ -51,8 +51,8 @@ export const moveInTour = (tour: Tour, name: string): string =>
     .join("; ");
 
 /** Applies a tour's wording to the enabled moves, and to the caption of the move just played. */
-export const positionInTour = (tour: Tour, position: PositionView): PositionView => {
-  const { view, moves } = stagedInTour(tour, position);
+export const positionInTour = (tour: Tour, position: PositionView, stop: Stop): PositionView => {
+  const { view, moves } = stagedInTour(tour, withMessagesOf(stop, position));
   const last = view.steps.at(-1);
 
   const steps = last?.sentence

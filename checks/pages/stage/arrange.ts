@@ -30,7 +30,11 @@ const ENOUGH = { width: 96, height: 44 };
 const TIGHT = { width: 14, height: 6 };
 
 export const arrange = ({ nodes }: Cast, room: Size): Arrangement => {
-  const maxRows = Math.min(MAX_ROWS, Math.max(0, ...nodes.map(({ labels }) => labels.length)));
+  const rowsOf = (labels: Iterable<string>, { pinned }: Cast["nodes"][number]): number =>
+    [...labels].reduce((sum, label) => sum + (pinned?.get(label) ?? 1), 0);
+  const pinnedRows = Math.max(0, ...nodes.map((node) => rowsOf(node.pinned?.keys() ?? [], node)));
+  const allRows = Math.max(0, ...nodes.map((node) => rowsOf(node.labels, node)));
+  const maxRows = Math.max(pinnedRows, Math.min(MAX_ROWS, allRows));
   const heightWith = (rows: number): number => TAB_HEIGHT + HEADER_HEIGHT + ROW_HEIGHT * rows;
 
   const placeCards = (scale: number, size: Size, rows: number, width: number, placing: Placing) => {
@@ -40,11 +44,11 @@ export const arrange = ({ nodes }: Cast, room: Size): Arrangement => {
       height: size.height - card.height - 2 * MARGIN,
     };
     const cards = placing(nodes.length, inner).map(({ x, y }, index): [string, Box] => {
-      const { id, labels } = nodes[index]!;
-      const height = heightWith(Math.min(rows, labels.length));
+      const node = nodes[index]!;
+      const height = heightWith(Math.min(rows, rowsOf(node.labels, node)));
       // Shift cards with fewer rows outwards, so that the top and bottom cards touch the margin.
       const outwards = (y * (card.height - height)) / Math.max(1, inner.height);
-      return [id, { x: size.width / 2 + x, y: size.height / 2 + y + outwards, width, height }];
+      return [node.id, { x: size.width / 2 + x, y: size.height / 2 + y + outwards, width, height }];
     });
     return { ...size, scale, rows, cards: new Map(cards) };
   };
@@ -52,11 +56,12 @@ export const arrange = ({ nodes }: Cast, room: Size): Arrangement => {
   /** Lays out `levels` rows of cards, and exceeds the available height if they need more. */
   const stackCards = (
     levels: number,
-    rows: number,
+    wantedRows: number,
     gap: number,
     width: number,
     placing: Placing,
   ) => {
+    const rows = Math.max(wantedRows, pinnedRows);
     const height = Math.max(room.height, levels * (heightWith(rows) + gap) - gap + 2 * MARGIN);
     return placeCards(1, { ...room, height }, rows, width, placing);
   };
@@ -64,7 +69,8 @@ export const arrange = ({ nodes }: Cast, room: Size): Arrangement => {
   const tryRing = (scale: number, rows: number, width: number, gap: Size) => {
     const size = { width: room.width / scale, height: room.height / scale };
     const arranged = placeCards(scale, size, rows, width, ring);
-    return heightWith(rows) < size.height && isSpaced(arranged, gap) ? [arranged] : [];
+    const fits = heightWith(rows) < size.height && isSpaced(arranged, gap);
+    return fits && rows >= pinnedRows ? [arranged] : [];
   };
 
   const rowCountsDownTo = (minRows: number) =>
@@ -83,17 +89,20 @@ export const arrange = ({ nodes }: Cast, room: Size): Arrangement => {
     return stackCards(levels, rows, levels > 2 ? 56 : 92, width, twoColumns);
   }
 
+  const narrowest = pinnedRows > 0 ? 150 : 132;
   const [fitting] = [
     ...[2, 1.7, 1.45, 1.3, 1.15].flatMap((scale) => tryRing(scale, maxRows, 184, ROOMY)),
     ...rowCountsDownTo(5).flatMap((rows) => tryRing(1.15, rows, 184, ENOUGH)),
     ...rowCountsDownTo(1).flatMap((rows) => tryRing(1, rows, 184, ENOUGH)),
-    ...rowCountsDownTo(0).flatMap((rows) => (rows > 2 ? [] : tryRing(1, rows, 132, TIGHT))),
+    ...rowCountsDownTo(0).flatMap((rows) =>
+      rows > Math.max(2, pinnedRows) ? [] : tryRing(1, rows, narrowest, TIGHT),
+    ),
   ];
 
   if (fitting !== undefined) return fitting;
   const columns = Math.max(2, Math.floor(room.width / 170));
   const levels = Math.ceil(nodes.length / columns);
-  const width = Math.min(132, room.width / columns - 24);
+  const width = Math.min(narrowest, room.width / columns - 24);
   return stackCards(levels, Math.min(maxRows, 1), 12, width, grid(columns));
 };
 

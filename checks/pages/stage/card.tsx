@@ -2,6 +2,7 @@
  * Draws a node as a card: its name, a tab for the timer, request or fault that has just occurred,
  * and a row for each "mark", which is a field of its state prepared for display.
  */
+import { listed, nonEmptyTexts } from "../../base/text.ts";
 import { NOTHING, type Mark } from "../../reports/trace/stage/marks.ts";
 import { styleOf, widthOf, type Box } from "./boxes.ts";
 import type { StageNode } from "./moment.ts";
@@ -11,21 +12,25 @@ interface Props {
   readonly id: string;
   readonly node: StageNode;
   readonly labels: readonly string[];
+  readonly pinned: ReadonlyMap<string, number> | undefined;
   readonly rows: number;
   readonly box: Box;
   readonly names: Names;
 }
 
-export const Card = ({ id, node, labels, rows, box, names }: Props) => {
+export const Card = ({ id, node, labels, pinned = new Map(), rows, box, names }: Props) => {
   const { marks, changed, standing, event, isTraitor, isActive, isCulprit } = node;
-  // If not all fields fit, prefer the first field, and then the fields that have just changed.
+  // If not all fields fit, prefer the pinned ones, the first, and those that have just changed.
   const byPriority = new Set([
-    labels[0],
+    ...pinned.keys(),
+    ...labels.slice(0, 1),
     ...labels.filter((label) => changed.has(label)),
     ...labels,
   ]);
 
-  const fitting = new Set([...byPriority].slice(0, rows));
+  const extraRows = [...pinned.values()].reduce((sum, count) => sum + count - 1, 0);
+  const fitting = new Set([...byPriority].slice(0, rows - extraRows));
+  const hidden = isTraitor ? [] : labels.filter((label) => !fitting.has(label));
   const shown = labels.filter((label) => fitting.has(label));
   const tab = event ?? (standing === "up" ? null : { kind: "fault", text: standing });
   const flags = Object.entries({ isTraitor, isActive, isCulprit }).filter(([, isSet]) => isSet);
@@ -42,6 +47,9 @@ export const Card = ({ id, node, labels, rows, box, names }: Props) => {
         <p class="actor-name" title={id}>
           <i aria-hidden="true">{names.badge(id)}</i>
           <b>{id}</b>
+          {hidden.length > 0 && (
+            <small title={`no room for ${listed(hidden)}`}>{`+${hidden.length}`}</small>
+          )}
         </p>
         {isTraitor && rows > 0 ? <p class="mark is-role">traitor</p> : null}
         {(isTraitor ? [] : shown).map((label) => (
@@ -51,6 +59,7 @@ export const Card = ({ id, node, labels, rows, box, names }: Props) => {
               marks.find((mark) => mark.label === label) ?? { label, kind: "word", text: NOTHING }
             }
             isChanged={changed.has(label)}
+            isTall={pinned.get(label) === 2}
             width={box.width}
             names={names}
           />
@@ -75,15 +84,18 @@ export const hueOf = ({ marks, isTraitor }: StageNode, names: Names): string => 
 interface RowProps {
   readonly mark: Mark;
   readonly isChanged: boolean;
+  /** Whether the value has a row of its own, below the label. */
+  readonly isTall?: boolean;
   readonly width: number;
   readonly names: Names;
 }
 
-export const MarkRow = ({ mark, isChanged, width, names }: RowProps) => {
+export const MarkRow = ({ mark, isChanged, isTall = false, width, names }: RowProps) => {
   const label = names.short(mark.label);
-  const room = width - 24 - Math.min(widthOf(label), width * 0.4);
+  const room = isTall ? width : width - 24 - Math.min(widthOf(label), width * 0.4);
+  const classes = nonEmptyTexts(["mark", isChanged && "is-changed", isTall && "is-tall"]);
   return (
-    <p class={isChanged ? "mark is-changed" : "mark"} title={`${mark.label}: ${textOf(mark)}`}>
+    <p class={classes.join(" ")} title={`${mark.label}: ${textOf(mark)}`}>
       <span class="mark-label">{label}</span>{" "}
       <span class="mark-value">
         <Value mark={mark} room={room} names={names} />

@@ -48,7 +48,7 @@ export const Logs = ({ logs: { label, nodes, length }, moment, room, names }: Pr
     >
       {rows.every(({ committed }) => committed === null) ? null : (
         <caption>
-          <i class="entry is-committed" /> committed <i class="entry is-open" /> not committed
+          <i class="entry is-committed" /> known committed <i class="entry is-open" /> not known
         </caption>
       )}
       <thead>

@@ -10,9 +10,14 @@ import type { Message } from "../../results/trace.ts";
 export interface Cast extends Pick<StageHints, "enumerations"> {
   /**
    * The nodes in drawing order, anticlockwise from the top. `labels` names the state fields to show
-   * for a node, the most important first.
+   * for a node, the most important first. `pinned` has those that are never left out, each with the
+   * number of rows that it takes.
    */
-  readonly nodes: readonly { readonly id: string; readonly labels: readonly string[] }[];
+  readonly nodes: readonly {
+    readonly id: string;
+    readonly labels: readonly string[];
+    readonly pinned?: ReadonlyMap<string, number>;
+  }[];
   /**
    * The list-valued field, usually a replicated log, that is drawn as a table with a row for each
    * of `nodes`; null if there is none. `length` is the greatest length that the list reaches.

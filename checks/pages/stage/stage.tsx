@@ -53,10 +53,10 @@ export const Stage = ({ cast, moment, width, height }: Props) => {
           <div class="floor" style={{ scale: String(scale) }}>
             <Wires stage={stage} drawing={drawing} />
             <ul aria-label="nodes on the stage">
-              {cast.nodes.map(({ id, labels }) => (
+              {cast.nodes.map(({ id, labels, pinned }) => (
                 <Card
                   key={id}
-                  {...{ id, labels, rows, names }}
+                  {...{ id, labels, pinned, rows, names }}
                   node={moment.nodes.get(id)!}
                   box={cards.get(id)!}
                 />

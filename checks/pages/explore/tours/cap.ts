@@ -2,6 +2,7 @@
  * The playground's tour of the CAP theorem and of quorums. A partition forces a register to give up
  * consistency or availability, and overlapping quorums (R + W > N) alone are not linearizable.
  */
+import { isRecord } from "../../../base/values.ts";
 import type { Tour } from "./tour.ts";
 
 const register = (scenario: string) => ({ model: "cap-register", scenario });
@@ -52,6 +53,15 @@ export const cap: Tour = {
     [/^step Compare at (\w+) with (\w+)/, "$1 compares copies with $2"],
     [/^timer Timeout \{peer: (\w+)\} at (\w+)/, "$2 stops waiting for $1"],
   ],
+  // The texts call a version of the quorum register by its number.
+  stage: {
+    node: (state) => {
+      const version = isRecord(state) ? state["version"] : null;
+      return isRecord(state) && isRecord(version)
+        ? { ...state, version: version["number"]! }
+        : null;
+    },
+  },
   stops: [
     {
       text:
@@ -66,7 +76,7 @@ export const cap: Tour = {
         "step Answer at node2 with node1",
       ],
       claim: "unreachable",
-      shows: { node2: { copy: { number: 1, by: "node1" }, call: "none" } },
+      shows: { node2: { version: "1", "written by": "node1", call: "none" } },
     },
     {
       text:
@@ -95,19 +105,19 @@ export const cap: Tour = {
         "timer Timeout {peer: node1} at node2",
       ],
       claim: { ends: "consistent" },
-      shows: { node1: { copy: { number: 1 } }, node2: { copy: { number: 0 } } },
+      shows: { node1: { version: "1" }, node2: { version: "0" } },
     },
     {
       text:
-        "With N replicas, a coordinator waits for a quorum of replies: W for a write (Store), R " +
-        "for a read (Ask). Here N = 3 and R = W = 1, and a write has completed at replica1 " +
+        "With N replicas, a coordinator waits for a quorum of replies: R to a read (Ask), and W to a " +
+        "write, which asks too and then stores (Store). Here N = 3 and R = W = 1, and a write has completed at replica1 " +
         "alone. Press Play: coordinator2 hears only from replica3, and reads the old version " +
         "0.",
       setting: quorums("1"),
       moves: [WRITE, ...ask(1, 1, OLD), store(1), stored(1)],
       script: [READ, ...ask(2, 3, OLD)],
       claim: { ends: "linearizable" },
-      shows: { replica1: { version: { number: 1 } }, coordinator2: { version: { number: 0 } } },
+      shows: { replica1: { version: "1" }, coordinator2: { version: "0" } },
     },
     {
       text:
@@ -118,7 +128,7 @@ export const cap: Tour = {
       moves: [...writeReachesOne, store(2), stored(1), stored(2)],
       script: [READ, ...ask(2, 3, OLD), ...ask(2, 2, NEW)],
       claim: "unreachable",
-      shows: { coordinator2: { phase: "idle", version: { number: 1 } } },
+      shows: { coordinator2: { phase: "idle", version: "1" } },
     },
     {
       text:
@@ -126,9 +136,9 @@ export const cap: Tour = {
         "just read the new version. Let it read again, and choose which Ask and Holds of " +
         "call 2 arrive, so that it gets the old one.",
       setting: quorums("2"),
-      moves: [...writeReachesOne, READ, ...ask(2, 1, NEW), ...ask(2, 2, OLD)],
+      moves: [...writeReachesOne, READ, ...ask(2, 2, OLD), ...ask(2, 1, NEW)],
       claim: { reaches: "linearizable", steps: 5 },
-      shows: { coordinator2: { phase: "idle", version: { number: 1 } } },
+      shows: { coordinator2: { phase: "idle", version: "1" } },
       won:
         "New, then old: despite R + W > N, the reads are not linearizable, as those of a single " +
         "copy would be. The remedy of Attiya, Bar-Noy and Dolev: a read writes its result back " +

@@ -30,6 +30,8 @@ const onePreCommit = [
   "deliver PreCommit from coordinator to participant1",
 ];
 
+const bothCommit = { participant1: { phase: "committed" }, participant2: { phase: "committed" } };
+
 export const commit: Tour = {
   name: "commit",
   title: "Committing together",
@@ -72,6 +74,7 @@ export const commit: Tour = {
         "deliver Commit from coordinator to participant2",
       ],
       claim: { ends: "commits" },
+      shows: bothCommit,
     },
     {
       text:
@@ -104,8 +107,9 @@ export const commit: Tour = {
     },
     {
       text:
-        "Three-phase commit (3PC) puts PreCommit between the votes and Commit; it means that all " +
-        "voted Yes. Only participant1 has it so far. Press Play: the coordinator crashes, " +
+        "Three-phase commit (3PC) asks with CanCommit, and puts PreCommit between the votes and " +
+        "Commit; it means that all voted Yes. “Prepared” now means to have it, as only " +
+        "participant1 does so far. Press Play: the coordinator crashes, " +
         "participant1 takes over, moves participant2 to its own phase, and both commit.",
       setting: { ...threePhases, property: "survivors-commit" },
       moves: onePreCommit,
@@ -119,6 +123,7 @@ export const commit: Tour = {
         "deliver Commit from participant1 to participant2",
       ],
       claim: { ends: "survivors-commit" },
+      shows: bothCommit,
     },
     {
       text:

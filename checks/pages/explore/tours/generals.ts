@@ -28,9 +28,11 @@ export const generals: Tour = {
       setting: three,
       moves: loyalOrder("lieutenant2"),
       claim: { reaches: "ic2", steps: 1 },
+      shows: { commander: { order: "attack" } },
       won:
-        "You win. lieutenant1 has no majority for attack, so it retreats against the order of a " +
-        "loyal commander. “Why?” draws the reason. Does it work against four generals? Press Next.",
+        "You win. Your lie, or your silence, counts as retreat. So lieutenant1 has no majority " +
+        "for attack, and retreats against the order of a loyal commander. “Why?” draws the " +
+        "reason. Does it work against four generals? Press Next.",
     },
     {
       text:
@@ -40,15 +42,17 @@ export const generals: Tour = {
       setting: four,
       moves: [...loyalOrder("lieutenant3"), "turn lieutenant2"],
       claim: "unreachable",
+      shows: { commander: { order: "attack" } },
       lost:
         "The loyal lieutenants agree. Each counts three votes, so a lying lieutenant is outvoted. Undo to " +
         "try other lies, or press Next to see them all.",
     },
     {
       text:
-        "The table lists what one traitor can do among four generals. A row has the three votes " +
-        "that one loyal lieutenant counts. If a lieutenant lies, two true votes outweigh it. If the commander " +
-        "lies, all count the same votes. Either way they agree. Press Next.",
+        "The table lists what one traitor can do among four generals, without the mirror " +
+        "images of these cases, which swap attack and retreat, or two lieutenants. A row has the three votes that one " +
+        "loyal lieutenant counts. If a lieutenant lies, two true votes outweigh it. If the " +
+        "commander lies, all count the same votes. Either way they agree. Press Next.",
       setting: four,
       claim: "unreachable",
       explains: true,
@@ -78,12 +82,17 @@ export const generals: Tour = {
         "turn lieutenant3",
       ],
       claim: { ends: "all-attack" },
+      shows: {
+        lieutenant1: { decision: "attack" },
+        lieutenant2: { decision: "attack" },
+        lieutenant3: { decision: "attack" },
+      },
     },
     {
       text:
         "In this faulty variant, the lieutenants skip the round of reports. You are the " +
-        "commander, and a traitor. Make the loyal lieutenants disagree. If you are stuck, Hint " +
-        "plays a step for you.",
+        "commander, and a traitor. Make the loyal lieutenants disagree. (Here “the truth” is just " +
+        "the order that you started with.) If you are stuck, Hint plays a step for you.",
       setting: { model, bug: "one-round-too-few" },
       moves: ["start; betray with commander"],
       claim: { reaches: "ic1", steps: 3 },

@@ -1,4 +1,5 @@
 /** The playground's tour of Paxos: three flawed attempts at consensus, and how Paxos fixes them. */
+import { paxosStage } from "./paxos-stage.ts";
 import type { Tour } from "./tour.ts";
 
 const majority = (scenario: string) => ({ model: "majority-write", scenario });
@@ -36,6 +37,16 @@ const secondOvertakes = [
   accept(2, 2, 3),
 ];
 
+const promisedAndAccepted = { promised: "2", accepted: "ballot 2, value 2" };
+const overtaken = {
+  shows: {
+    proposer1: { proposes: "1" },
+    acceptor2: promisedAndAccepted,
+    acceptor3: promisedAndAccepted,
+  },
+  inFlight: [1, 2, 3].map((acceptor) => `Accept from proposer1 to acceptor${acceptor}`),
+};
+
 export const paxos: Tour = {
   name: "paxos",
   title: "Majorities to Paxos",
@@ -51,17 +62,18 @@ export const paxos: Tour = {
     [/^request Propose at (client\d)/, "$1 proposes its value"],
     [/^request Propose at (proposer\d)/, "$1 starts a ballot"],
   ],
+  stage: paxosStage,
   stops: [
     {
       text:
         "Consensus means choosing one value for good. A first attempt: a client writes its value " +
         "to three nodes, and counts it as stored once a majority has replied. Press Play: " +
-        "client2 overwrites node2, and both clients believe that their value won.",
+        "client1 writes 1, client2 overwrites node2 with 2, and both clients believe that their value won.",
       setting: majority("nodes-overwrite"),
       moves: [propose(1), propose(2)],
       script: overwrite,
       claim: { ends: "agreement" },
-      shows: { client1: { phase: "stored" }, client2: { phase: "stored" }, node2: { value: 2 } },
+      shows: { client1: { phase: "stored" }, client2: { phase: "stored" }, node2: { value: "2" } },
     },
     {
       text:
@@ -95,6 +107,11 @@ export const paxos: Tour = {
       setting: { ...twoBallots, property: "chooses-the-first" },
       script: firstIsChosen,
       claim: { ends: "chooses-the-first" },
+      shows: {
+        proposer1: { proposes: "1" },
+        acceptor1: { accepted: "ballot 1, value 1" },
+        acceptor2: { accepted: "ballot 1, value 1" },
+      },
     },
     {
       text:
@@ -111,28 +128,35 @@ export const paxos: Tour = {
         accept(2, 1, 3),
       ],
       claim: "unreachable",
-      shows: { acceptor3: { accepted: { ballot: 2, value: 1 } } },
+      shows: {
+        proposer2: { wants: "2", proposes: "1" },
+        acceptor2: { accepted: "ballot 2, value 1" },
+        acceptor3: { accepted: "ballot 2, value 1" },
+      },
     },
     {
       text:
         "Another run: proposer2 overtook proposer1, and value 2 is chosen. Try to get value 1 " +
-        "chosen too; you may crash and restart one node. From here you cannot: acceptor2 and " +
-        "acceptor3 have promised ballot 2, and keep that promise on disk.",
+        "chosen too; you may crash and restart one node. You cannot: acceptor2 and acceptor3 " +
+        "refuse proposer1's Accepts, since they have promised ballot 2, and keep that promise on " +
+        "disk.",
       setting: { ...twoBallots, scenario: "restarts" },
       moves: secondOvertakes,
       claim: "unreachable",
-      shows: { acceptor2: { promised: 2 }, acceptor3: { promised: 2 } },
+      ...overtaken,
     },
     {
       text:
         "The same position in a faulty variant, whose acceptors keep their promise only in " +
-        "memory. Value 2 is chosen, and proposer1's Accept is still in flight. Get a majority to " +
+        "memory. Value 2 is chosen, and proposer1's Accepts are still in flight. Get a majority to " +
         "accept value 1 as well. Crash is under Faults.",
       setting: { model: "paxos", bug: "forgets-its-promise" },
       moves: secondOvertakes,
       claim: { reaches: "agreement", steps: 4 },
+      ...overtaken,
       won:
-        "Two values are chosen, because one acceptor forgot its promise. A promise must be on " +
+        "Value 2 was chosen in ballot 2, and now value 1 is chosen in ballot 1, because one " +
+        "acceptor forgot its promise, and overwrote what it had accepted. A promise must be on " +
         "disk before it is sent.",
     },
   ],

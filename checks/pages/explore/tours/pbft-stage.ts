@@ -21,7 +21,7 @@ export const pbftStage: NonNullable<Tour["stage"]> = {
       executed: requestIn(executed),
       certificate: requestIn(prepared),
       accepted: requestIn(accepted),
-      view: phase === "changing" ? `changing to ${Number(view)}` : Number(view),
+      view: phase === "changing" ? `→ ${Number(view)}` : Number(view),
     };
   },
   payload: ({ tag, payload }) =>

@@ -1,4 +1,5 @@
 /** The playground's tour of PBFT: why it needs its quorums, four replicas, and certificates. */
+import { NOTHING } from "../../../reports/trace/stage/marks.ts";
 import { pbftStage } from "./pbft-stage.ts";
 import type { Tour } from "./tour.ts";
 
@@ -70,7 +71,7 @@ const onlyOneHasExecuted = [
   ...[1, 3, 4].map(timeOut),
 ];
 
-const certificateForA = [[1, { view: 0, slot: 1, request: "a" }]];
+const viewChanges = [1, 3, 4].map((replica) => `ViewChange from replica${replica} to replica2`);
 
 export const pbft: Tour = {
   name: "pbft",
@@ -115,15 +116,16 @@ export const pbft: Tour = {
         "Four replicas must execute the same request, “a” or “b”, although one is a traitor. The " +
         "primary, replica1, proposes one (PrePrepare). All then vote twice (Prepare, Commit), and " +
         "each time wait for a quorum: three votes, their own included. Three Prepares make a " +
-        "certificate. You are replica4, and stay silent. Press Play: they do not need you.",
+        "certificate. (In the paper, the primary's PrePrepare stands for its Prepare.) You are " +
+        "replica4, and stay silent. Press Play: they do not need you.",
       setting: { ...oneView, property: "all-execute" },
       moves: [betray(4)],
       script: normalCase(0),
       claim: { ends: "all-execute" },
       shows: {
-        replica1: { executed: ["a"] },
-        replica2: { executed: ["a"] },
-        replica3: { executed: ["a"] },
+        replica1: { executed: "a" },
+        replica2: { executed: "a" },
+        replica3: { executed: "a" },
       },
     },
     {
@@ -148,9 +150,9 @@ export const pbft: Tour = {
       moves: equivocation,
       claim: "unreachable",
       shows: {
-        replica2: { accepted: [[1, "a"]] },
-        replica3: { accepted: [[1, "b"]] },
-        replica4: { accepted: [] },
+        replica2: { accepted: "a" },
+        replica3: { accepted: "b" },
+        replica4: { accepted: NOTHING },
       },
       lost:
         "Only one request got a quorum. Any two quorums share t + 1 replicas, here two. At least " +
@@ -176,8 +178,8 @@ export const pbft: Tour = {
       script: [propose(1), deliver(prePrepare("a"), 1, 2)],
       claim: { ends: "progress" },
       shows: {
-        replica1: { accepted: [[1, "a"]], prepared: [] },
-        replica2: { accepted: [[1, "a"]], prepared: [] },
+        replica1: { accepted: "a", certificate: NOTHING },
+        replica2: { accepted: "a", certificate: NOTHING },
       },
     },
     {
@@ -197,7 +199,7 @@ export const pbft: Tour = {
         ...normalCase(1),
       ],
       claim: { ends: "all-execute" },
-      shows: { replica3: { view: 1, executed: ["a"] } },
+      shows: { replica3: { view: "1", executed: "a" } },
     },
     {
       text:
@@ -209,10 +211,11 @@ export const pbft: Tour = {
       moves: onlyOneHasExecuted,
       claim: "unreachable",
       shows: {
-        replica1: { executed: ["a"], prepared: certificateForA },
-        replica3: { executed: [], prepared: certificateForA },
-        replica4: { executed: [], prepared: [] },
+        replica1: { executed: "a", certificate: "a" },
+        replica3: { executed: NOTHING, certificate: "a" },
+        replica4: { executed: NOTHING, certificate: NOTHING },
       },
+      inFlight: viewChanges,
       lost:
         "A replica that finds a certificate in a NewView accepts that request, and no other. " +
         "You could neither leave the certificate out, nor forge one for “b”. Press Next.",
@@ -225,7 +228,8 @@ export const pbft: Tour = {
       setting: { model, bug: "shows-no-certificates" },
       moves: onlyOneHasExecuted,
       claim: { reaches: "agreement", steps: 7 },
-      shows: { replica1: { executed: ["a"] } },
+      shows: { replica1: { executed: "a" } },
+      inFlight: viewChanges,
       won:
         "You win, although every quorum had three votes. Quorums keep the replicas in agreement " +
         "within one view. It takes prepared certificates to carry a decision into the next.",

@@ -36,12 +36,13 @@ export const raft: Tour = {
     {
       text:
         "Raft replicates a log. A majority elects a leader for a numbered term. The leader " +
-        "writes entries marked with its term, and copies its log to followers. " +
-        "Press Play: once a majority stores these entries, they are committed, or final.",
+        "writes entries, each drawn as the number of its term, and copies its log to followers. " +
+        "Press Play: once a majority stores these entries, they are committed, or final. Only " +
+        "the leader knows that so far; a follower learns it from the next copy.",
       setting: { ...correct, property: "commits-both" },
       script: [...firstEntry, write(1), copy(1, "server2")],
       claim: { ends: "commits-both" },
-      shows: { server1: { log: [1, 1], committed: 2 }, server2: { log: [1, 1] } },
+      shows: { server1: { log: "1 1", committed: "2" }, server2: { log: "1 1", committed: "0" } },
     },
     {
       text:
@@ -51,22 +52,22 @@ export const raft: Tour = {
       setting: correct,
       moves: [...firstEntry, copy(1, "server2")],
       claim: "unreachable",
-      shows: { server1: { committed: 1 }, server3: { log: [] } },
+      shows: { server1: { committed: "1" }, server3: { log: "" } },
     },
     {
       text:
         "Figure 8 of the Raft paper, on three servers. server1 has written an entry in term 1. " +
         "Press Play: server2 wins term 2 and writes a rival entry; server1 wins term 3 and " +
         "copies its old entry to server3. A majority now stores that entry, yet Raft does not " +
-        "commit it.",
+        "commit it. (server2 has not heard of term 3, so it still takes itself for a leader.)",
       setting: correct,
       moves: firstEntry,
       script: [...rivalEntry, ...oldEntrySpreads],
       claim: "unreachable",
       shows: {
-        server1: { term: 3, log: [1], committed: 0 },
-        server2: { term: 2, log: [2] },
-        server3: { log: [1] },
+        server1: { term: "3", log: "1", committed: "0" },
+        server2: { phase: "leader", term: "2", log: "2" },
+        server3: { log: "1" },
       },
     },
     {
@@ -78,7 +79,11 @@ export const raft: Tour = {
       moves: [...firstEntry, ...rivalEntry, ...oldEntrySpreads],
       script: [elect(2, 3, 2), copy(2, "server1, server3")],
       claim: "unreachable",
-      shows: { server1: { log: [2] }, server2: { term: 4, committed: 0 }, server3: { log: [2] } },
+      shows: {
+        server1: { log: "2" },
+        server2: { term: "4", committed: "0" },
+        server3: { log: "2" },
+      },
     },
     {
       text:
@@ -88,7 +93,7 @@ export const raft: Tour = {
       setting: { ...correct, property: "commits-both" },
       moves: [...firstEntry, elect(1, 2, 1), copy(1, "server2")],
       claim: { reaches: "commits-both", steps: 2 },
-      shows: { server1: { term: 2, log: [1], committed: 0 }, server2: { log: [1] } },
+      shows: { server1: { term: "2", log: "1", committed: "0" }, server2: { log: "1" } },
       won:
         "Both entries are committed: the new one by a majority, and the old one because it comes " +
         "before it.",
@@ -96,12 +101,12 @@ export const raft: Tour = {
     {
       text:
         "This faulty variant commits any entry that a majority stores, whatever its term. " +
-        "server1 and server2 have rival entries, and two elections remain. Get an entry " +
-        "committed, then elect a leader that lacks it.",
+        "server1 and server2 wrote rival entries as the leaders of terms 1 and 2, and two " +
+        "elections remain. Get an entry committed, then elect a leader that lacks it.",
       setting: { model, bug: "commits-old-entries" },
       moves: [...firstEntry, ...rivalEntry],
       claim: { reaches: "keeps-what-is-committed", steps: 3 },
-      shows: { server1: { log: [1] }, server2: { log: [2] } },
+      shows: { server1: { log: "1" }, server2: { log: "2" } },
       won:
         "The new leader lacks a committed entry. That is the loss in Figure 8, which Raft's " +
         "commit rule prevents.",

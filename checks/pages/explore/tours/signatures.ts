@@ -33,6 +33,7 @@ export const signatures: Tour = {
         "turn lieutenant1",
       ],
       claim: "unreachable",
+      shows: { commander: { order: "attack" } },
     },
     {
       text:
@@ -49,8 +50,8 @@ export const signatures: Tour = {
       ],
       claim: { ends: "all-retreat" },
       shows: {
-        lieutenant1: { orders: ["attack", "retreat"] },
-        lieutenant2: { orders: ["attack", "retreat"] },
+        lieutenant1: { orders: "attack retreat", decision: "retreat" },
+        lieutenant2: { orders: "attack retreat", decision: "retreat" },
       },
     },
     {

@@ -19,6 +19,7 @@ export const splitBrain: Tour = {
     [/^request CableBreaks \{link: (\d+)\} at (\w+)/, "$2's cable to link $1 breaks"],
     [/^step TakeOver at (\w+) with .*/, "$1 takes over as leader"],
   ],
+  stage: { hidesPartners: true },
   stops: [
     {
       text:
@@ -27,7 +28,7 @@ export const splitBrain: Tour = {
         "then let server2 take over.",
       setting: { model, scenario: "two-servers" },
       claim: { reaches: "one-writes", steps: 2 },
-      shows: { server1: { leads: true }, server2: { leads: false } },
+      shows: { server1: { role: "leader" }, server2: { role: "standby" } },
       won:
         "That is split brain: both servers lead and write, so their data can diverge. Next come " +
         "the remedies.",
@@ -53,12 +54,12 @@ export const splitBrain: Tour = {
     {
       text:
         "With three servers, two are a majority. Press Play: server1 is cut off, and server2 " +
-        "takes over (the arrows are not messages). Both now lead, since server1 is not told. But " +
+        "takes over. Both now lead, since server1 is not told. But " +
         "without a majority it cannot write, so there is only one writer.",
       setting: { model, scenario: "quorum-of-three" },
       script: [cutLeaderOff, "step TakeOver at server2 with server1, server3"],
       claim: "unreachable",
-      shows: { server1: { leads: true, links: [] }, server2: { leads: true } },
+      shows: { server1: { role: "leader", "cable 1": "broken" }, server2: { role: "leader" } },
     },
     {
       text:
@@ -68,7 +69,7 @@ export const splitBrain: Tour = {
       setting: { model, scenario: "fencing" },
       script: [cutLeaderOff, "step TakeOver at server2 with server1"],
       claim: "unreachable",
-      shows: { server1: { leads: true, token: 1 }, server2: { leads: true, token: 2 } },
+      shows: { server1: { role: "leader", token: "1" }, server2: { role: "leader", token: "2" } },
     },
     {
       text:

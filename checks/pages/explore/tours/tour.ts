@@ -1,9 +1,10 @@
 /**
  * The types of the playground's guided tours. A tour teaches a protocol in several "stops", each a
- * prepared position with a text. `test/pages/tours.full.test.ts` checks what the texts assert.
+ * prepared position with a text. Tests check what the texts assert: `test/pages/tours.full.test.ts`
+ * the outcomes, and `test/browser/tours.browser.ts` what is drawn.
  */
 import type { PlaySetting } from "../../../analyses/play/link.ts";
-import type { Json, Message } from "../../../results/trace.ts";
+import type { Json, Message, Sent } from "../../../results/trace.ts";
 
 export interface Tour {
   /** Identifies the tour in URLs, as in `#tour=paxos`. */
@@ -15,8 +16,11 @@ export interface Tour {
   readonly phrases: readonly Phrase[];
   /** What to draw in place of a node's state and a message's payload, if these are too detailed. */
   readonly stage?: {
-    readonly node: (state: Json) => Json;
-    readonly payload: (message: Pick<Message, "tag" | "payload">) => Json;
+    /** Gets the node's state and all that it has sent so far. Null draws the node as usual. */
+    readonly node?: (state: Json, sent: readonly Sent[]) => Json;
+    readonly payload?: (message: Pick<Message, "tag" | "payload">) => Json;
+    /** Whether a step of several nodes gets no arrows, since it only looks at the other nodes. */
+    readonly hidesPartners?: true;
   };
   /** The pages of the tour, in order. The last page is presented as a challenge to the reader. */
   readonly stops: readonly Stop[];
@@ -52,10 +56,12 @@ export interface Stop {
   /** What `text` asserts about the position after `moves` and `script`. A test verifies it. */
   readonly claim: ExpectedOutcome;
   /**
-   * For each node, the values of the state fields that `text` mentions. A test checks that the
-   * nodes have these values after `moves` and `script`.
+   * What `text` says about the nodes after `moves` and `script`: for each node, the labels of rows on
+   * its card, with their texts. These rows are always drawn whole, and a browser test reads them.
    */
-  readonly shows?: Readonly<Record<string, Readonly<Record<string, Json>>>>;
+  readonly shows?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** The messages that `text` says are in flight then, such as `Accept from proposer1 to acceptor2`. */
+  readonly inFlight?: readonly string[];
   /**
    * If set, this page of the tour has no moves to play. It shows why Byzantine agreement works (a
    * table of all traitor behaviours), or why it is impossible (a proof).

@@ -25,8 +25,8 @@ export const zookeeper: Tour = {
   title: "ZooKeeper's election",
   stakes: {
     elects: {
-      can: "the election can end without a leader",
-      done: "The election has ended without a leader",
+      can: "the election can get stuck without a leader",
+      done: "The election is stuck without a leader",
     },
     "one-leader-has-a-quorum": {
       can: "two leaders can each be followed by a quorum",
@@ -49,6 +49,8 @@ export const zookeeper: Tour = {
       "$4 hears that $3 ($1) votes for $2",
     ],
   ],
+  // The label of a message has room only for the server that it votes for.
+  stage: { payload: ({ payload }) => ({ for: Object(payload).vote.leader }) },
   stops: [
     {
       text:
@@ -76,12 +78,12 @@ export const zookeeper: Tour = {
         notify(2, 3, FOR_SECOND, "leading"),
       ],
       claim: "unreachable",
-      shows: { server3: { phase: "following", vote: { leader: "server2" } } },
+      shows: { server3: { phase: "following", "votes for": "server2" } },
     },
     {
       text:
-        "Data counts before ids: a vote is ranked by epoch (the leadership that wrote the last " +
-        "transaction), then by zxid (that transaction's number). server1 has epoch 2 and zxid 1, " +
+        "Data counts before ids: a vote is ranked by epoch (the latest leadership that its " +
+        "server has joined), then by zxid (here just a count of transactions). server1 has epoch 2 and zxid 1, " +
         "server2 has 2 and 0, server3 has 1 and 2. Press Play: server1 wins.",
       setting: { ...scenario("logs-differ"), property: "is-up-to-date" },
       moves: [start(1), start(2), start(3)],
@@ -106,13 +108,13 @@ export const zookeeper: Tour = {
       text:
         "Four servers, of which two never start. Press Play: the other two agree on server2, but " +
         "half is not a quorum, so they keep looking. Four servers tolerate no more failures than " +
-        "three, which is why clusters usually have an odd size.",
+        "three servers do, which is why clusters usually have an odd size.",
       setting: scenario("half-of-four"),
       script: twoAgree,
       claim: { ends: "elects" },
       shows: {
-        server1: { phase: "looking", vote: { leader: "server2" } },
-        server2: { phase: "looking", vote: { leader: "server2" } },
+        server1: { phase: "looking", "votes for": "server2" },
+        server2: { phase: "looking", "votes for": "server2" },
       },
     },
     {
@@ -123,7 +125,7 @@ export const zookeeper: Tour = {
       setting: oneQuorum,
       moves: secondLeads,
       claim: "unreachable",
-      shows: { server1: { phase: "looking", isDeciding: true }, server2: { phase: "leading" } },
+      shows: { server1: { phase: "final wait" }, server2: { phase: "leading" } },
     },
     {
       text:
@@ -133,6 +135,7 @@ export const zookeeper: Tour = {
       setting: { ...three, property: "two-believe-they-lead" },
       moves: secondLeads,
       claim: { reaches: "two-believe-they-lead", steps: 4 },
+      shows: { server1: { phase: "final wait" }, server2: { phase: "leading" } },
       won:
         "server2 and server3 both believe that they lead, since server1 changed its vote. At " +
         "most one of them can be followed by a quorum, so winning the election is not yet the " +
