@@ -1,10 +1,18 @@
 /** Tests the files that `check --out` writes. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { join, relative } from "node:path";
 import { describe, expect, it } from "vitest";
 import { UsageError } from "../../checks/index.ts";
 import { prepareDestination } from "../../checks/io/files/destination.ts";
-import { root, strategosHere, temporaryFolder, write } from "./strategos.ts";
+import { CLOCK } from "../pages/clock-draft.ts";
+import { root, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const twoPhase = "test/reference/two-phase.ts";
 const bug = ["--bug", "commits-when-one-is-prepared"];
@@ -33,6 +41,42 @@ describe("--out", () => {
     expect(readFileSync(file, "utf8")).toBe("mine");
     expect((await strategosHere([...args, "--force", "--json"])).status).toBe(0);
     expect(JSON.parse(readFileSync(file, "utf8"))).toMatchObject({ property: "consistent" });
+  });
+
+  it("deletes the page of a trace once the model is fixed, and keeps its test", async () => {
+    const cwd = temporaryFolder();
+    const check = async (file: string, text: string) => {
+      write(cwd, file, text);
+      await strategosHere(["check", file, "--out", "out"], { cwd });
+      return readdirSync(join(cwd, "out")).filter((name) => name.startsWith("trace"));
+    };
+    expect(await check("broken.ts", CLOCK)).toContain("trace.html");
+    const another = CLOCK.replace('name: "clock"', 'name: "watch"').replace("< 3", "< 1");
+    expect(await check("another.ts", another)).toContain("trace.html");
+
+    const later = new Date(Date.now() + 60_000);
+    utimesSync(join(cwd, "out/trace.mmd"), later, later);
+    const left = await check("fixed.ts", CLOCK.replace("< 3", "< 1"));
+    expect(left.toSorted()).toEqual(["trace.json", "trace.mmd", "trace.test.ts"]);
+  });
+
+  it("deletes the page of a world's trace once the world passes", async () => {
+    const cwd = temporaryFolder();
+    const hasPageWith = async (limit: number) => {
+      write(
+        cwd,
+        "counter.world.js",
+        `import { world } from "strategos/sim";
+        export default world((w) => {
+          let count = 0;
+          w.host("a", async (host) => { await host.sleep(1); count++; });
+          w.always("is small", () => count < ${limit});
+        });`,
+      );
+      await strategos(["simulate", "counter.world.js", "--runs", "5", "--out", "out"], { cwd });
+      return existsSync(join(cwd, "out/trace.html"));
+    };
+    expect([await hasPageWith(1), await hasPageWith(2)]).toEqual([true, false]);
   });
 
   it.each(["trace.itf.json", "trace.test.ts"])("does not overwrite a %s", async (name) => {

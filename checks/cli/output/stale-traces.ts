@@ -1,25 +1,33 @@
 /**
- * Keeps a folder of `--out` from showing a failure that the model no longer has. Only what was drawn
+ * Keeps a folder of `--out` from showing a failure that the model or world no longer has. Only what was drawn
  * from an outdated trace is deleted. Its JSON file and its test stay, since they check the fix.
  */
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { equal } from "../../../models/language/protocol.ts";
+import { listed } from "../../base/text.ts";
 import { orNull, picked } from "../../base/values.ts";
 import { textAt } from "../../io/files/text.ts";
+import { isPassVerdict } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
 
 const DRAWN = ["html", "mmd", "states.mmd", "itf.json", "shiviz.log"];
 
-/** A document of any command; those about a model have these fields. */
-type Result = Partial<CheckReport>;
+/** A file that is this much younger than its trace has been edited since. */
+const EDITED_AFTER_MS = 10_000;
+
+/** A document of any command; those about a model or a world have some of these fields. */
+type Result = Partial<CheckReport> & { readonly world?: string };
 
 const subjectOf = (result: Result) =>
-  picked(result, "model", "scenario", "bug", "slip", "parameters", "faults");
+  picked(result, "model", "world", "scenario", "bug", "slip", "parameters", "faults");
 
-/** Whether a trace is of the same check as a new result, but of other rules, or is now refuted. */
+/** Whether a trace is of the same check as a new result, but of other rules, or no longer found. */
 const isOutdatedBy = (saved: Result, latest: Result): boolean => {
-  if (latest.digest === undefined || !equal(subjectOf(saved), subjectOf(latest))) return false;
+  if (!equal(subjectOf(saved), subjectOf(latest))) return false;
+  if (latest.world !== undefined) return isPassVerdict(latest.verdict!);
+  if (latest.digest === undefined) return false;
+
   // A digest does not cover the helpers that rules call.
   const holds = ({ name, status }: CheckReport["properties"][number]): boolean =>
     name === saved.property && status === "holds";
@@ -36,7 +44,10 @@ export const removeStalePages = (folder: string, latest: object): string =>
       const drawn = DRAWN.map((extension) => `${path}.${extension}`).filter(existsSync);
       if (drawn.length === 0 || !isOutdatedBy(saved, latest)) return "";
 
-      for (const file of drawn) rmSync(file);
-      return `${path}.json is of an earlier version of the model, so its page and diagrams were deleted\n`;
+      const written = statSync(`${path}.json`).mtimeMs;
+      const edited = drawn.filter((file) => statSync(file).mtimeMs > written + EDITED_AFTER_MS);
+      for (const file of drawn) if (!edited.includes(file)) rmSync(file);
+      const kept = edited.length === 0 ? "" : `, except for the edited ${listed(edited)}`;
+      return `${path}.json is of an earlier result, so its page and diagrams were deleted${kept}\n`;
     })
     .join("");

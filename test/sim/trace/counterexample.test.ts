@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { simulate, world, type WorldBuilder, type WorldOptions } from "../../../checks/sim.ts";
+import { currentIncarnation } from "../../../checks/sim/kernel/context.ts";
+import { sendMessage } from "../../../checks/sim/kernel/messages.ts";
 import { placeOf } from "../../../checks/sim/kernel/places.ts";
 import { shop } from "../../support/example-worlds.ts";
 
@@ -55,6 +57,32 @@ describe("the trace of a world", () => {
       [15, "a's 1st timer fires 5 ms late"],
     ]);
     expect(trace).toMatchObject({ pending: [{ from: "a", to: "db" }], pendingSince: [1] });
+  });
+
+  it.for([
+    ["message a>b #1=drop", { pending: [], lost: [{ message: { tag: "x" } }] }],
+    ["aim a #1=partition 99 a", { pending: [], lost: [{ message: { tag: "x" } }] }],
+    ["aim a #1=partition 99 a; blocked messages #1=held", { pending: [{ tag: "x" }] }],
+  ] as const)("tells a lost message from one in flight, after %s", async ([deviations, fate]) => {
+    const { trace } = await traced(
+      (w) => {
+        w.host("b", () => {});
+        w.host("a", async (host) => {
+          await host.sleep(10);
+          const { machine, run } = currentIncarnation()!;
+          sendMessage(
+            machine,
+            run.machines.get("b")!,
+            { label: () => "x", deliver() {} },
+            "ordered",
+          );
+          await host.sleep(10);
+        });
+        w.always("is early", () => w.now < 20);
+      },
+      { faults: { drop: 1, partition: 1 }, replay: `v4; 1; ${deviations}` },
+    );
+    expect(trace).toMatchObject(fate);
   });
 
   it("folds immediates into their cause, unless that would reorder notes", async () => {
