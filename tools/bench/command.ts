@@ -60,9 +60,13 @@ export const run = (
   });
 
 /** Returns the standard output of a command. @throws unless it exited as expected */
-export const succeeded = (what: string, result: ProcessResult, expected = 0): string => {
+export const succeeded = (
+  what: string,
+  result: ProcessResult,
+  expected: readonly number[] = [0],
+): string => {
   const { status, signal, stdout, stderr } = result;
-  if (status === expected) return stdout;
+  if (status !== null && expected.includes(status)) return stdout;
   throw new Error(`${what} failed (${signal ?? `exit status ${status}`}):\n${stdout}${stderr}`);
 };
 

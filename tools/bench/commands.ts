@@ -26,7 +26,7 @@ const COMMANDS = [
 ];
 
 const secondsOf = async (build: Build, command: string): Promise<number> =>
-  (await timeProgram(build, command.split(" "), command === COUNTEREXAMPLE ? 1 : 0)).seconds;
+  (await timeProgram(build, command.split(" "), [command === COUNTEREXAMPLE ? 1 : 0])).seconds;
 
 export const measureCommands: Benchmark = async ({ build, baseline, smoke, rounds }) => {
   const earlier = await baseline();

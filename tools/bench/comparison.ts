@@ -137,7 +137,8 @@ const engineFor = (
   const [size, who] = [protocol[sizeName], `${build.name}, ${protocol.name}`];
   const search = async (form: "bounded" | "unreduced", ...options: readonly string[]) => {
     const file = modelFile(folder, build, protocol, size, form);
-    const timing = await timeProgram(build, ["check", file, "--json", ...options]);
+    // With a single command or request, some invariants cannot fail, which gives exit status 1.
+    const timing = await timeProgram(build, ["check", file, "--json", ...options], [0, 1]);
     const report = JSON.parse(timing.output) as Counts & {
       verdict: string;
       assumptions?: object[];

@@ -27,11 +27,11 @@ export interface ProcessTiming extends Usage {
   readonly output: string;
 }
 
-/** @throws unless the program exits with this status. */
+/** @throws unless the program exits with one of `statuses`. */
 export const timeProgram = async (
   build: Build,
   args: readonly string[],
-  status = 0,
+  statuses: readonly number[] = [0],
 ): Promise<ProcessTiming> => {
   const probe = pathToFileURL(scriptOf(build, "probe")).href;
   const what = `${build.name}: ${args.join(" ")}`;
@@ -39,7 +39,7 @@ export const timeProgram = async (
   const since = performance.now();
   const result = await run(process.execPath, ["--import", probe, programOf(build), ...args]);
   const seconds = (performance.now() - since) / 1_000;
-  const output = succeeded(what, result, status);
+  const output = succeeded(what, result, statuses);
   const [, usage] = /usage: (.*)/.exec(result.stderr)!;
   return { seconds, output, ...(JSON.parse(usage!) as Usage) };
 };

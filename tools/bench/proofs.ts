@@ -80,7 +80,7 @@ export const measureProofs: Benchmark = async ({ build, smoke }) => {
   for (const command of smoke ? COMMANDS.slice(0, 1) : COMMANDS) {
     const before = used();
     const status = REFUTED.includes(command) ? 1 : 0;
-    const { seconds } = await timeProgram(build, command.split(" "), status);
+    const { seconds } = await timeProgram(build, command.split(" "), [status]);
     lines.push(
       rowOf(command, seconds, used() - before) +
         (command in PUBLISHED ? `; ByMC, on other hardware: ${PUBLISHED[command]}` : ""),
