@@ -7,11 +7,21 @@
 /** The part of a model that a name refers to. `other` includes the rules of nodes. */
 type ModelPart =
   | { readonly kind: "property" | "property-message"; readonly property: string }
-  | { readonly kind: "observation" | "within" | "initial" | "initially" | "recursion" | "other" };
+  | {
+      readonly kind:
+        | "observation"
+        | "within"
+        | "initial"
+        | "initially"
+        | "recursion"
+        | "obsolete"
+        | "other";
+    };
 
 export const modelPartOf = (rule: string): ModelPart => {
   if (rule === "within" || rule === "initially" || rule === "recursion") return { kind: rule };
   if (rule.startsWith("initial.")) return { kind: "initial" };
+  if (rule.startsWith("obsolete.")) return { kind: "obsolete" };
   if (rule.startsWith("observation of ")) return { kind: "observation" };
 
   const [, message, property] =

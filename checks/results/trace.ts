@@ -347,6 +347,8 @@ const whyFields = {
     ),
     "The state fields from which the values of `seen` are computed.",
   ),
+  /** The steps that changed what the property observes of the history variable, if it needs that. */
+  recorded: optional(S.Array(count), "The steps that changed the observed history variable."),
   /**
    * Each checked property's truth value after 0, 1, 2, ... steps. For a liveness property, false
    * means that its goal is pending. An `alwaysPossible` is listed only if the trace violates it and

@@ -21,6 +21,8 @@ const cwd = mkdtempSync(join(tmpdir(), "strategos-editor-"));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 const LAPTOP = { width: 1366, height: 768 };
+/** A link of version 3, as users have stored it. */
+const SLIP_LINK = "#edit=paxos&v=3&slip=proposer.Promise%3A+latest+%21%3D%3D+null+is+always+false";
 
 const open = useBrowser();
 const save = useFolder();
@@ -97,7 +99,7 @@ describe("the editor", () => {
       const { y, height } = (await page.locator(selector).boundingBox())!;
       return y >= 0 && y + height <= LAPTOP.height;
     };
-    await expect.poll(() => isOnScreen('.cm-line:has-text("const propose =")')).toBe(true);
+    await expect.poll(() => isOnScreen('.cm-line:has-text("const acceptor =")')).toBe(true);
 
     await page.locator(".cm-scroller").evaluate((scroller) => scroller.scrollBy(0, 600));
     await page.getByTitle("latest !== null is always false").click();
@@ -122,14 +124,30 @@ describe("the editor", () => {
     await press(page, "Undo");
     await page
       .getByRole("combobox", { name: /^slip/ })
-      .selectOption({ label: "● line 78: ballot is not durable" });
+      .selectOption({ label: "● line 85: ballot is not durable" });
     await shows(page, "paxos > restarts");
     expect(complaints).toEqual([]);
   });
 
+  it("keeps a slip in a shared link and in a saved file, and shows it on a phone", async () => {
+    const { page } = await open(url, { hash: "#edit=paxos" });
+    await page
+      .getByRole("combobox", { name: /^slip/ })
+      .selectOption({ label: "● line 155: latest !== null is always false" });
+    await shows(page, "paxos > two-ballots");
+    await press(page, "Share");
+    const { hash } = new URL(await page.locator(".shared input").inputValue());
+    expect(hash).toBe(SLIP_LINK);
+    expect(await checkSavedFile(page, "--scenario", "two-ballots")).toMatch(/FAIL .*agreement/);
+
+    await open(url, { hash, viewport: PHONE });
+    expect(await page.locator(".ending").innerText()).toMatch(/^FAIL paxos > two-ballots/);
+    expect(await page.locator(".run-result").innerText()).toContain("if (latest !== null)");
+  });
+
   it("shares a deleted line in a short link", async () => {
     const { page } = await open(url, { hash: "#edit=paxos" });
-    await page.locator(".cm-line", { hasText: "const acceptedIn" }).click();
+    await page.locator(".cm-line", { hasText: "if (hasAccepted(" }).click();
     await page.keyboard.press("ControlOrMeta+Shift+K");
     await press(page, "Share");
     const link = await page.locator(".shared input").inputValue();
@@ -138,7 +156,7 @@ describe("the editor", () => {
     await press(page, "Reset");
     await goTo(page, link);
     await shows(page, "comes from a link");
-    expect(await page.locator(".removed").innerText()).toContain("const acceptedIn");
+    expect(await page.locator(".removed").innerText()).toContain("if (hasAccepted(");
   });
 
   it("offers the model of one slot to a reader of PBFT", async () => {
@@ -165,6 +183,7 @@ describe("the editor", () => {
     const { page } = await open(url, { hash: await linkTo("errors", "") });
     for (const [correct, wrong, line, message] of [
       ["hour + 1", "hour +", 8, "SyntaxError"],
+      ["hour + 1", '"hour + 1', 8, "SyntaxError"],
       ["export default", "const clock = 1; export default", 11, "already been declared"],
       ["const clock", 'import "node:fs"; const clock', 6, "node:fs cannot be imported"],
       ["int(0, 3)", "integer(0, 3)", 4, "integer is not defined"],
@@ -237,12 +256,15 @@ describe("the editor", () => {
 
     await goTo(page, link.slice(0, -8));
     await shows(page, "This link is damaged");
-    await goTo(page, link.replace("v=1", "v=3"));
-    await shows(page, "reads only versions 1 and 2");
+    await goTo(page, link.replace("v=1", "v=4"));
+    await shows(page, "reads only versions 1, 2 and 3");
     await goTo(page, "#edit=raft");
     await shows(page, "// mine");
     await press(page, "Reset");
     await shows(page, "Change a rule");
+    await page.getByRole("combobox", { name: /^model/ }).selectOption("pbft");
+    await page.goBack();
+    await shows(page, "Undo brings back");
     await press(page, "Undo");
     await shows(page, "// mine");
 

@@ -11,7 +11,7 @@ describe("replay --path", () => {
     const { status, out } = await strategos([...generals, "4.0.0.0.0.0.0.0.1"]);
     expect(status).toBe(0);
     expect(out).toContain("counterexample: 1 lie, 2 messages read; traitor: lieutenant2\n");
-    expect(out).toContain("violates ic2 (models/traitors/shared/generals.ts:");
+    expect(out).toContain("violates ic2 (models/traitors/oral-messages.ts:");
   });
 
   it("checks the same properties as the run that printed the path", async () => {

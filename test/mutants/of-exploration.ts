@@ -237,8 +237,8 @@ export const EXPLORATION: readonly Mutant[] = [
   {
     name: "initial-states-are-not-sorted",
     class: "order not canonical",
-    file: "checks/engine/states/starts.ts",
-    find: "      if (order !== 0) return order;",
+    file: "checks/engine/states/start-table.ts",
+    find: "        if (order !== 0) return order;",
     replace: "",
     tests: ["test/semantics/order.test.ts"],
   },

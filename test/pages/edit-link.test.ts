@@ -28,7 +28,7 @@ describe("a link to the editor", () => {
   });
 
   it("is refused in another version", () => {
-    expect(() => parseEditLink("#edit=paxos&v=3")).toThrow('version "3"');
+    expect(() => parseEditLink("#edit=paxos&v=4")).toThrow('version "4"');
   });
 
   it.each([

@@ -76,12 +76,18 @@ it("an arrow bends around the symbol of a node that it does not concern", () => 
 });
 
 describe("if room is short", () => {
-  it("the faults and the last step keep their rows", () => {
-    expect(rangesIn(forgetful, CRAMPED)).toEqual(["1–4", "5", "6", "7–13, 15", "14, 16"]);
+  it("the faults, the choice of each value and the last step keep their rows", () => {
+    expect(rangesIn(forgetful, CRAMPED)).toEqual(["1–4", "5", "6", "7–12", "13, 15", "14, 16"]);
   });
 
   it("a fault gives way to the faulty step", () => {
-    expect(rangesIn(faultyAt(forgetful, 6), CRAMPED)).toEqual(["1–5", "6", "7–13, 15", "14, 16"]);
+    expect(rangesIn(faultyAt(forgetful, 6), CRAMPED)).toEqual([
+      "1–5",
+      "6",
+      "7–12",
+      "13, 15",
+      "14, 16",
+    ]);
   });
 
   it("no row extends across the start of a cycle", () => {

@@ -1,6 +1,7 @@
 /** The editor's verdict on edited rules: which hints it drops, and how far it looks for harm. */
 import { describe, expect, it } from "vitest";
 import { editorTextOf } from "../../checks/cli/playground/margins.ts";
+import { migrateImports } from "../../checks/pages/explore/editor/renamed-imports.ts";
 import { witnessNotesAt } from "../../checks/pages/trace/diagram/notes.ts";
 import { checkDraft } from "../../checks/reports/explore/draft-check.ts";
 import paxos from "../../models/consensus/paxos.ts";
@@ -13,7 +14,7 @@ import {
   vocabulary,
 } from "../../models/language/protocol.ts";
 import { CLOCK } from "../pages/clock-draft.ts";
-import { checkEditedText } from "../support/edited.ts";
+import { checkEditedText, modelOfText } from "../support/edited.ts";
 
 const SETTING = { model: "paxos", scenario: "two-ballots" };
 const resultOf = (model: Model, isEdited: boolean) =>
@@ -189,4 +190,19 @@ it("reports an error that only the simulation of a large scenario meets", async 
   const draft = { file: "shop.ts", text: "", isEdited: true };
   const { error } = await checkDraft(shop, draft, { model: "shop", scenario: "small" }, {});
   expect(error?.message).toContain("outside its schema");
+});
+
+it("names a misspelt field of a node, with its line", async () => {
+  await expect(
+    replacing("paxos", "ballot <= node.promised", "ballot <= node.promized"),
+  ).rejects.toThrow(/^line \d+: no node has a field promized; did you mean promised\?/);
+});
+
+it("checks a stored draft that imports Raft's invariants by their former names", async () => {
+  const stored = `import { applyAlike, areComplete, drop, History } from "strategos/models/promises";
+    const server = [{ term: 1, log: [1] }, { term: 2, log: [] }];
+    if (!drop(server) || [applyAlike, areComplete, History].includes(undefined)) throw new Error();
+    ${CLOCK}`;
+  await expect(modelOfText(stored)).rejects.toThrow("cannot be imported");
+  expect(await modelOfText(migrateImports(stored))).toMatchObject({ name: "clock" });
 });

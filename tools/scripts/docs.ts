@@ -48,9 +48,9 @@ if (writesAll) {
   console.log("docs/generated/comparison.md: written");
 }
 
-for (const name of SHOWPIECES.keys())
+for (const name of SHOWPIECES)
   if (names.includes("margins") || ((writesAll || names.includes(name)) && isStale(name))) {
-    await writeMargin(name);
+    await writeMargin(name, names.includes("margins"));
     console.log(`the editor's margin: written for ${name}`);
   }
 

@@ -1,85 +1,86 @@
-/** Computes the margin of the playground's editor: what `--mutate` finds in each line of a showpiece. */
+/** Computes the margin of the playground's editor: the slips in each line of a showpiece. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { isTriedForHarm } from "../../checks/analyses/play/edit-harm.ts";
+import { groupedBy } from "../../checks/base/collections.ts";
 import { digestOf } from "../../checks/base/host/host.ts";
-import { editorTextOf, type Margin, storedMutantsOf } from "../../checks/cli/playground/margins.ts";
+import {
+  editorTextOf,
+  type Margin,
+  MARGINS,
+  storedMutantsOf,
+} from "../../checks/cli/playground/margins.ts";
 import { loadModel } from "../../checks/io/loaders/load-model.ts";
 import { mutantTextsOf } from "../../checks/io/mutants/mutable-source.ts";
-import { checkAndMutate } from "../../checks/mutate.ts";
+import type { MutantView } from "../../checks/reports/explore/document.ts";
 import { patchOf } from "../../checks/reports/explore/patch.ts";
-import type { CheckOptions } from "../../checks/results/check-options.ts";
-import type { MutantReport } from "../../checks/results/mutation-report.ts";
+import type { Model } from "../../models/language/protocol.ts";
+import { ACCEPTED_SLIPS, entryOf } from "../../test/analyses/mutation/accepted-slips.ts";
+import { findingOfSlip, NO_HARM, rankOfFinding, type SlipFinding } from "./slip-findings.ts";
 
 const FILE = fileURLToPath(new URL("../../checks/cli/playground/margins.json", import.meta.url));
 
-/** The models with a margin, and the options with which their mutants are checked. */
-export const SHOWPIECES = new Map<string, CheckOptions>([
-  ["oral-messages", { scenario: "four-generals-one-traitor" }],
-  ["paxos", {}],
-  ["pbft-one-slot", {}],
-  ["raft", { scenario: "two-commands", maxStates: 70_000 }],
-]);
+export const SHOWPIECES = ["oral-messages", "paxos", "pbft-one-slot", "raft"];
 
 export const isStale = (name: string): boolean =>
   storedMutantsOf(name, editorTextOf(name)).length === 0;
 
-export const marginOf = async (name: string): Promise<Margin> => {
+/** Lists the slips of the durable fields, and of the code between the headings Rules and Properties. */
+const slipsOf = (model: Model, text: string) => {
+  const lines = text.split("\n");
+  const [first, end] = ["Rules", "Properties"].map(
+    (heading) => 1 + lines.findIndex((line) => line.startsWith(`// ── ${heading} `)),
+  ) as [number, number];
+  const slips = mutantTextsOf(model, text)
+    .map((slip) => ({ ...slip, line: Number.parseInt(slip.site.id) }))
+    .filter(({ site, line }) => line < end && (line > first || site.kind === "durable"))
+    .toSorted((a, b) => a.site.id.localeCompare(b.site.id, "en", { numeric: true }));
+
+  const byName = groupedBy(slips, ({ site }) => `${site.within}: ${site.wholeChange}`);
+  return [...byName].flatMap(([name, equals]) =>
+    equals.map((slip, at) => ({ ...slip, name: at === 0 ? name : `${name} (${at + 1})` })),
+  );
+};
+
+/** @param isThorough whether to search again even if only the model's comments have changed. */
+const marginOf = async (name: string, isThorough: boolean): Promise<Margin> => {
   const { model } = await loadModel(name);
-  const { mutation } = await checkAndMutate(model, { ...SHOWPIECES.get(name), mutate: true });
-  if (mutation === undefined || mutation.skipped !== undefined)
-    throw new Error(`${name} has no mutants: ${mutation?.skipped ?? "it does not pass"}`);
-
   const text = editorTextOf(name);
-  const texts = mutantTextsOf(model, text);
-  const mutants = mutation.mutants.flatMap((mutant) => {
-    const { id, change, outcome, scenario } = mutant;
-    const mutated = texts.get(id);
-    // The editor does not show the files that the model imports.
-    if (mutated === undefined) return [];
-    const isViolated = outcome === "violated";
-    return {
-      id,
-      line: Number.parseInt(id),
-      change,
-      isViolated,
-      ...(isViolated && !isTriedForHarm(model, scenario) && { isBeyondEditor: true }),
-      finding: findingOf(mutant) + (mutant.accepted === undefined ? "" : ` (${mutant.accepted})`),
-      patch: patchOf(text, mutated),
-    };
-  });
-  return { digest: digestOf(text), mutants };
-};
+  const codeDigest = digestOf(text.replaceAll(/\/\/.*|\/\*[^]*?\*\/|\s+/g, ""));
+  const earlier = isThorough || MARGINS[name]?.codeDigest !== codeDigest ? null : MARGINS[name];
 
-const findingOf = ({ outcome, scenario, property, beyond, reason }: MutantReport): string => {
-  const bounds = beyond === undefined ? scenario : `${scenario} with ${beyond}`;
-  switch (outcome) {
-    case "violated":
-    case "violated-beyond":
-      return `violates ${property} in ${bounds}`;
-    case "vacuous":
-      return `lets too little happen in ${bounds}`;
-    case "invalid":
-      return `throws or leaves a schema in ${bounds}`;
-    case "unneeded":
-      return `reaches the same states in ${bounds}`;
-    case "progress":
-      return `reaches nothing new in ${bounds}, but a run may get stuck`;
-    case "unnoticed":
-      return `changes what happens in ${bounds}, but no property notices`;
-    case "proved":
-      return `violates no property in ${bounds}, by a checked proof`;
-    case "survived":
-      return reason === undefined
-        ? "was not found to violate a property, but not every scenario was searched whole"
-        : `changes what happens in ${bounds}, but no property was found to notice`;
-    case "undecided":
-      return "is undecided, since a search has reached its limit";
+  const mutants: MutantView[] = [];
+  const unmarked: string[] = [];
+  for (const slip of slipsOf(model, text)) {
+    const { id, wholeChange: change } = slip.site;
+    const known = earlier?.unmarked.includes(slip.name)
+      ? null
+      : earlier?.mutants.find((mutant) => mutant.name === slip.name);
+    const found = known === undefined ? await findingOfSlip(model, slip.site, slip.text) : known;
+    if (known === undefined) console.log(`${name} ${id}: if ${change}, ${found?.finding}`);
+    if (found === null) {
+      unmarked.push(slip.name);
+      continue;
+    }
+
+    const isHarmless = found.finding.startsWith(NO_HARM);
+    const reason = isHarmless ? entryOf(ACCEPTED_SLIPS, name, slip.site) : undefined;
+    const finding = withReason(found, reason);
+    const patch = patchOf(text, slip.text);
+    const outcome = found.run ? { run: found.run } : isHarmless ? {} : { isNeeded: true };
+    mutants.push({ id, name: slip.name, line: slip.line, change, finding, patch, ...outcome });
   }
+
+  const rankOf = (mutant: MutantView): number => rankOfFinding(model, mutant);
+  const sorted = mutants.toSorted((a, b) => a.line - b.line || rankOf(a) - rankOf(b));
+  return { digest: digestOf(text), codeDigest, unmarked, mutants: sorted };
 };
 
-export const writeMargin = async (name: string): Promise<void> => {
-  const margin = await marginOf(name);
+/** Appends a reason to a finding's first sentence, in place of any earlier reason. */
+const withReason = ({ finding }: SlipFinding, reason: string | undefined): string =>
+  [finding.split(/(?<=\.) /)[0], reason].filter(Boolean).join(" ");
+
+export const writeMargin = async (name: string, isThorough = false): Promise<void> => {
+  const margin = await marginOf(name, isThorough);
   const margins = { ...JSON.parse(readFileSync(FILE, "utf8")), [name]: margin };
   writeFileSync(FILE, `${JSON.stringify(margins, null, 2)}\n`);
 };

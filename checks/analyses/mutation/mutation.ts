@@ -9,6 +9,7 @@ import { UsageError } from "../../base/errors.ts";
 import { isAborted } from "../../base/pacer.ts";
 import { listed } from "../../base/text.ts";
 import { withGivenFaults } from "../../model/faults/given-faults.ts";
+import { fieldNamesOf } from "../../model/faults/restarts.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
@@ -18,7 +19,6 @@ import {
   type MutationSite,
   mutantOf,
 } from "../../model/mutant.ts";
-import type { Shape } from "../../model/schema/shape.ts";
 import { chosenScenario } from "../../model/validation/named.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import { isPassVerdict } from "../../results/conclusion.ts";
@@ -166,7 +166,7 @@ class Mutation {
     const reached = this.#source.sites.filter(({ id }) => all.some((one) => one.reached.has(id)));
     const called = new Set(reached.map(({ owner }) => owner));
     const { nodes } = instanceOf(this.#model, selectionOf(this.#options));
-    const fields = new Set(nodes.flatMap(({ shape }) => fieldNamesOf(shape)));
+    const fields = new Set(nodes.flatMap(({ shape }) => fieldNamesOf(shape) ?? []));
 
     const sites: MutationSite[] = [];
     for (const site of this.#source.sites) {
@@ -259,9 +259,3 @@ const acceptanceOf = (
 
 const durableTextOf = ({ vocabulary }: Model): string =>
   JSON.stringify(Object.values(vocabulary.roles).map(({ durable }) => durable));
-
-const fieldNamesOf = (shape: Shape): readonly string[] => {
-  if (shape.kind === "refined") return fieldNamesOf(shape.of);
-  if (shape.kind === "union") return shape.members.flatMap(fieldNamesOf);
-  return shape.kind === "struct" ? shape.fields.map(({ name }) => name) : [];
-};

@@ -132,12 +132,8 @@ export const mainProperties = (model: Model): readonly string[] => {
   return [...new Set(broken)].filter((name) => model.properties[name]?.kind === "always");
 };
 
-/** Whether `findHarm` may try a scenario although another one is chosen. */
-export const isTriedForHarm = (model: Model, scenario: string): boolean =>
-  [...smallScenarios(model), ...scenariosOfBugs(model)].includes(scenario);
-
 /** Lists the passing scenarios that are known to show some mistake. */
-const scenariosOfBugs = ({ bugs, scenarios }: Model): readonly string[] =>
+export const scenariosOfBugs = ({ bugs, scenarios }: Model): readonly string[] =>
   Object.entries(scenarios)
     .filter(([name]) => Object.values(bugs).some((bug) => bug.in === name))
     .filter(([, { expect }]) => expect?.verdict !== "violated")

@@ -41,14 +41,23 @@ interface UnfitHint {
 
 const unfitObsolete = (model: Model, { problem }: CheckReport): UnfitHint | null => {
   const [part, role = "", tag = ""] = problem?.rule?.split(".") ?? [];
-  const { [role]: ofRole, ...others } = model.obsolete ?? {};
+  const ofRole = model.obsolete?.[role];
   if (part !== "obsolete" || ofRole === undefined) return null;
-  if (typeof ofRole === "function")
-    return { name: `obsolete.${role}`, without: { ...model, obsolete: others } };
+  if (typeof ofRole !== "function" && ofRole[tag] === undefined) return null;
 
-  const { [tag]: predicate, ...kept } = ofRole;
-  const without = { ...model, obsolete: { ...others, [role]: kept } };
-  return predicate === undefined ? null : { name: `obsolete.${role}.${tag}`, without };
+  const name = typeof ofRole === "function" ? `obsolete.${role}` : `obsolete.${role}.${tag}`;
+  return { name, without: withoutObsolete(model, name) };
+};
+
+/** Removes the predicate with a name such as `obsolete.acceptor.Accept` from a model. */
+export const withoutObsolete = (model: Model, name: string): Model => {
+  const [, role = "", tag] = name.split(".");
+  const { [role]: ofRole, ...others } = model.obsolete ?? {};
+  if (tag === undefined || typeof ofRole !== "object")
+    return inheritFile({ ...model, obsolete: others }, model);
+
+  const { [tag]: _, ...kept } = ofRole;
+  return inheritFile({ ...model, obsolete: { ...others, [role]: kept } }, model);
 };
 
 /** An edit may let a scenario meet a witness that was out of its reach, which is no harm. */

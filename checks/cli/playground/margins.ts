@@ -1,5 +1,5 @@
 /**
- * Reads what `--mutate` has found in the showpieces. That takes minutes to compute, so
+ * Reads what the slips in the showpieces do. That takes minutes to compute, so
  * `tools/scripts/margins.ts` stores it in `margins.json`.
  */
 import { digestOf } from "../../base/host/host.ts";
@@ -11,10 +11,14 @@ import stored from "./margins.json" with { type: "json" };
 export interface Margin {
   /** The digest of the text that was mutated. */
   readonly digest: string;
+  /** The same without comments and spaces. While it stays, so do the findings. */
+  readonly codeDigest: string;
+  /** The names of the slips that were tried, and got no mark. */
+  readonly unmarked: readonly string[];
   readonly mutants: readonly MutantView[];
 }
 
-const MARGINS: Readonly<Record<string, Margin>> = stored;
+export const MARGINS: Readonly<Record<string, Margin>> = stored as never;
 
 /** The text with which a model of the catalogue opens in the editor. */
 export const editorTextOf = (name: string): string =>

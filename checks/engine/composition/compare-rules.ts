@@ -17,7 +17,13 @@ import type { Instance, Node } from "../../model/instance.ts";
 import type { StrategyMessage } from "../../semantics/adversary/strategy.ts";
 import { agreeIn, stateFieldsOf, type MadeUpField } from "./made-up-fields.ts";
 import { RandomTraitors, type Report, inRandomOrder } from "./random-traitors.ts";
-import { commanderStartsOf, hasLongRuns, rolesOf, type Starts, votingOf } from "./recursion.ts";
+import {
+  commanderStartsOf,
+  hasLongRuns,
+  rolesOf,
+  type CommanderStarts,
+  votingOf,
+} from "./recursion.ts";
 import { instanceToSample, runSingleNode } from "./sample-runs.ts";
 import { messagesPerLieutenant } from "./strategy-counts.ts";
 import type { Voting } from "./vote-automaton.ts";
@@ -67,7 +73,7 @@ class RuleComparer {
   readonly #random = new Random(1);
   readonly #comparison: Comparison;
   readonly #traitors: RandomTraitors;
-  readonly #starts: Starts;
+  readonly #starts: CommanderStarts;
   readonly #voting: Voting;
   /**
    * Set if a lieutenant passes on a missing report as silence. This is then the order for which

@@ -39,7 +39,7 @@ import {
   MAX_LIEUTENANTS,
   type Roles,
   rolesOf,
-  type Starts,
+  type CommanderStarts,
   commanderStartsOf,
   votingOf,
 } from "./recursion.ts";
@@ -227,7 +227,7 @@ const unanimousOutcomesOf = (
  * Lists the top-level calls of OM(m): each command (attack, retreat), with a loyal and a traitorous
  * commander.
  */
-const topLevelCallsOf = (roles: Roles, starts: Starts): readonly RecursiveCall[] => {
+const topLevelCallsOf = (roles: Roles, starts: CommanderStarts): readonly RecursiveCall[] => {
   const { lieutenants, traitors, relays, commanderIs } = roles;
   const orders = range(starts.outcomes.length).filter((order) => starts.outcomes[order] !== null);
   return orders.flatMap((order) => {

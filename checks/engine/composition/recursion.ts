@@ -168,7 +168,7 @@ const mismatch = (field: string, expected: string, actual: string): InvalidModel
  * lists. `commander` has the state of a commander who gave the command, and `lieutenant` the state
  * of a lieutenant who decided on it.
  */
-export interface Starts {
+export interface CommanderStarts {
   /**
    * For each command, such as "attack", the initial state and first messages of a commander who
    * gives it. An entry is null if the model's commander never gives that command.
@@ -184,7 +184,7 @@ export interface Starts {
  * who decides on the command.
  * @throws InvalidModel if an initial state of the commander matches no command.
  */
-export const commanderStartsOf = (instance: Instance, roles: Roles): Starts => {
+export const commanderStartsOf = (instance: Instance, roles: Roles): CommanderStarts => {
   const { commander, lieutenants } = roles;
   const shown = statesOf(roles, commander);
   const keys = shown.map((state) => keyOf(commander, state));

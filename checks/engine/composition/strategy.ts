@@ -16,7 +16,7 @@ import {
   type RelayCounts,
   relayCallOf,
 } from "./outcomes.ts";
-import { callRecursion, recursionPlace, type Roles, type Starts } from "./recursion.ts";
+import { callRecursion, recursionPlace, type Roles, type CommanderStarts } from "./recursion.ts";
 
 /**
  * A model of Byzantine generals at one size, with the table (`outcomes`) of the decisions that its
@@ -25,7 +25,7 @@ import { callRecursion, recursionPlace, type Roles, type Starts } from "./recurs
 export interface ComposedInstance {
   readonly instance: Instance;
   readonly roles: Roles;
-  readonly starts: Starts;
+  readonly starts: CommanderStarts;
   readonly outcomes: Outcomes;
 }
 

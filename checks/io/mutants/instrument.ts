@@ -35,8 +35,15 @@ export const instrumented = (text: string, slips: readonly Slip[], firstIndex: n
 };
 
 /** Returns the text of one mutant, which has the module's lines and needs no switch. */
-export const textWithSlip = (text: string, slip: Slip): string =>
-  rewritten(text, [slip], ({ mutated }) => `(${mutated})(`);
+export const textWithSlip = (text: string, slip: Slip): string => {
+  const { node, written, isShorthand } = slip;
+  if (written === undefined) return rewritten(text, [slip], ({ mutated }) => `(${mutated})(`);
+
+  const lineCountOf = (code: string): number => code.split("\n").length;
+  const lost = lineCountOf(text.slice(node.start, node.end)) - lineCountOf(written);
+  const key = isShorthand === true ? `${node.name}: ` : "";
+  return text.slice(0, node.start) + key + written + "\n".repeat(lost) + text.slice(node.end);
+};
 
 /** @param callOf opens the call that gets a slip's expression, or its operands, as last arguments. */
 const rewritten = (

@@ -59,18 +59,16 @@ export const mutableSourceOf = async (
   };
 };
 
-/** Maps the id of each site in the text of a model's file to the text of its mutant. */
-export const mutantTextsOf = ({ rules }: Model, text: string): ReadonlyMap<string, string> => {
+/** Lists the sites in the text of a model's file, each with the text of its mutant. */
+export const mutantTextsOf = ({ rules }: Model, text: string) => {
   const module = parseModule(text);
   if (module === null) throw new UsageError("mutate cannot parse this text");
   const ancestry = new Ancestry(module, tagsOf(rules));
-  const letters = lettersBySlip(slipsIn(module, ancestry));
-  return new Map(
-    Array.from(letters, ([slip, letter]) => [
-      `${slip.node.loc.start.line}${letter}`,
-      textWithSlip(text, slip),
-    ]),
-  );
+  const slips = slipsIn(module, ancestry);
+  return sitesOf(slips, { path: "", prefix: "", module, ancestry }).map((site, at) => ({
+    site,
+    text: textWithSlip(text, slips[at]!),
+  }));
 };
 
 const tagsOf = (rules: Model["rules"]): readonly string[] =>

@@ -26,6 +26,8 @@ export interface Slip extends Pick<MutationSite, "kind" | "field" | "isReset"> {
   readonly correct?: string;
   /** The source of the function that gives the mutant's value, from the expression or its operands. */
   readonly mutated: string;
+  /** The code that a person would write in place of `node`; absent if there is no plain form. */
+  readonly written?: string;
   /** Set if the two functions take the operands of a binary expression. */
   readonly takesOperands?: true;
   /** Set if the expression is a shorthand member, such as `votes` in `{ ...node, votes }`. */
@@ -125,7 +127,8 @@ class SlipFinder {
   #constant(node: BabelNode, value: boolean): Slip {
     // An operand of `&&` or `||` may be used as a value, so it is kept if it is truthy or falsy as wanted.
     const mutated = `(value) => (Boolean(value) === ${value} ? value : ${value})`;
-    return { node, kind: "guard", code: this.#codeOf(node), effect: `is always ${value}`, mutated };
+    const effect = `is always ${value}`;
+    return { node, kind: "guard", code: this.#codeOf(node), effect, mutated, written: `${value}` };
   }
 
   #comparisons(node: BabelNode): readonly Slip[] {
@@ -140,6 +143,7 @@ class SlipFinder {
         effect: `has ${other} for ${operator}`,
         correct: `(left, right) => left ${operator} right`,
         mutated: `(left, right) => left ${other} right`,
+        written: this.#withOperator(node, other),
         takesOperands: true,
       });
 
@@ -148,7 +152,9 @@ class SlipFinder {
     // A comparison with 0 or 1 only asks whether a collection is empty.
     const isEmptinessTest = [left, right].some(({ value }) => value === 0 || value === 1);
     if (count !== undefined && !isEmptinessTest)
-      slips.push(this.#shortQuorum(node, count, "(count) => count + 1"));
+      slips.push(
+        this.#shortQuorum(node, count, "(count) => count + 1", `(${this.#codeOf(count)} + 1)`),
+      );
     else if (other !== undefined) slips.push(...this.#shiftedLimit(node));
     return slips;
   }
@@ -162,16 +168,30 @@ class SlipFinder {
     const sign = [">=", "<"].includes(operator) === (limit === right) ? "-" : "+";
     const effect = `has ${this.#codeOf(limit)} ${sign} 1 for ${this.#codeOf(limit)}`;
     const mutated = `(limit) => (typeof limit === "number" ? limit ${sign} 1 : limit)`;
-    return [{ node: limit, kind: "comparison", code: this.#codeOf(comparison), effect, mutated }];
+    const written = `(${this.#codeOf(limit)} ${sign} 1)`;
+    const code = this.#codeOf(comparison);
+    return [{ node: limit, kind: "comparison", code, effect, mutated, written }];
+  }
+
+  #withOperator({ start, end, left, operator }: BabelNode, other: string): string {
+    const rest = this.#text.slice(left.end, end).replace(operator, other);
+    return this.#text.slice(start, left.end) + rest;
   }
 
   #calls(call: BabelNode): readonly Slip[] {
     const { callee, arguments: given } = call;
     const name = callee.name ?? callee.property?.name;
     if (name === "quorum" && given.length === 2)
-      return [this.#shortQuorum(call, callee, SHORT_QUORUM)];
+      return [this.#shortQuorum(call, callee, SHORT_QUORUM, this.#shortQuorumCode(callee))];
     if (name === "atLeast" && given.length >= 2)
-      return [this.#shortQuorum(call, given[0], "(size) => size - 1")];
+      return [
+        this.#shortQuorum(
+          call,
+          given[0],
+          "(size) => size - 1",
+          `(${this.#codeOf(given[0])}) - 1`.replace(/^\(([\w.]+)\)/, "$1"),
+        ),
+      ];
     if (name === "to" && given.length >= 2) return [this.#forgottenSend(call)];
     if (name !== "become") return this.#unconditionalRequest(call);
 
@@ -184,7 +204,7 @@ class SlipFinder {
     if (send.type === "ConditionalExpression")
       return [send.consequent, send.alternate].flatMap((branch) => this.#otherSends(branch));
     const node: BabelNode = send.type === "SpreadElement" ? send.argument : send;
-    return this.#ancestry.mayCallTo(node) ? [] : [this.#forgottenSend(node)];
+    return this.#ancestry.mayCallTo(node) ? [] : [this.#forgottenSend(node, node !== send)];
   }
 
   #unconditionalRequest(call: BabelNode): readonly Slip[] {
@@ -194,15 +214,27 @@ class SlipFinder {
     return [{ node: call.callee.object, kind: "guard", code, effect: "has no condition", mutated }];
   }
 
-  #shortQuorum(test: BabelNode, node: BabelNode, mutated: string): Slip {
-    return { node, kind: "quorum", code: this.#codeOf(test), effect: "is one short", mutated };
+  #shortQuorum(test: BabelNode, node: BabelNode, mutated: string, written: string): Slip {
+    const code = this.#codeOf(test);
+    return { node, kind: "quorum", code, effect: "is one short", mutated, written };
   }
 
-  #forgottenSend(node: BabelNode): Slip {
+  #shortQuorumCode(callee: BabelNode): string {
+    return `((some, all) => all.some((extra) => ${this.#codeOf(callee)}([...some, extra], all)))`;
+  }
+
+  /** @param isList whether the expression is spread, and so lists several messages. */
+  #forgottenSend(node: BabelNode, isList = false): Slip {
     const tag = node.callee?.name === "to" ? constantStringOf(node.arguments[1]) : null;
     const call = this.#codeOf(node);
     const names = tag === null ? { code: call } : { code: tag, call };
-    return { node, kind: "send", ...names, effect: "is not sent", mutated: UNSENT };
+    const [receivers] = tag === null ? [] : node.arguments;
+    const written = isList
+      ? "[]"
+      : receivers
+        ? `to([]${this.#text.slice(receivers.end, node.end)}`
+        : `{ ...${call}, to: [] }`;
+    return { node, kind: "send", ...names, effect: "is not sent", mutated: UNSENT, written };
   }
 
   #updates(object: BabelNode): readonly Slip[] {
@@ -227,7 +259,9 @@ class SlipFinder {
           isReset: /^(?:empty|\[\]|new (?:Set|Map)\b.*\(\))$/.test(this.#codeOf(value)),
           mutated: `() => (${previous.code})?.[${JSON.stringify(field)}]`,
           isShorthand: shorthand,
-          ...(previous.arrow && { needsStateOf: previous.arrow }),
+          ...(previous.arrow
+            ? { needsStateOf: previous.arrow }
+            : { written: `${previous.code}.${field}` }),
         },
       ];
     });
@@ -251,10 +285,13 @@ class SlipFinder {
   }
 
   #volatileFields(member: BabelNode): readonly Slip[] {
-    const fields: readonly BabelNode[] = withoutTypes(member.value).elements ?? [];
-    return fields
+    const elements: readonly BabelNode[] = withoutTypes(member.value).elements ?? [];
+    const without = (field: string): readonly string[] =>
+      elements.filter((one) => constantStringOf(one) !== field).map((one) => this.#codeOf(one));
+    return elements
       .flatMap((element) => constantStringOf(element) ?? [])
       .map((field) => ({
+        written: `[${without(field).join(", ")}]`,
         node: member.value,
         kind: "durable",
         code: field,

@@ -23,7 +23,7 @@ export interface MutationContext {
   readonly commandOf: (mutant: MutantReport) => string;
 }
 
-/** The headings of the outcomes that are no news, and get one paragraph each unless it is verbose. */
+/** The headings of the outcomes that are no news, whose mutants get no reason unless it is verbose. */
 const FOLDED: Partial<Record<MutantReport["outcome"], string>> = {
   vacuous: "Needed for anything to happen, since the check is vacuous without them",
   invalid: "Needed to keep the model within its schemas, or a rule from throwing",
@@ -39,9 +39,8 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
   const withOutcome = (outcome: string) => mutants.filter((mutant) => mutant.outcome === outcome);
   const section = (heading: string, members: readonly MutantReport[], isFolded = false) => {
     if (members.length === 0) return [];
-    if (isFolded && !context.verbose)
-      return [wrapText("", `${heading}: ${members.map(({ id }) => id).join(", ")}`, 2)];
-    return [paint("strong", `${heading}:`), ...rowsOf(members, mutation, context)];
+    const rows = rowsOf(members, mutation, context, isFolded && !context.verbose);
+    return [paint("strong", `${heading}:`), ...rows];
   };
 
   const violated = withOutcome("violated");
@@ -58,19 +57,17 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
     violated
       .slice(0, 1)
       .map((first) => `This shows one of those runs: ${context.commandOf(first)}`),
-    [
-      ...[...byNeed].flatMap(([need, members]) => section(`Needed ${need}`, members, true)),
-      ...Object.entries(FOLDED).flatMap(([outcome, heading]) =>
-        section(
-          heading,
-          withOutcome(outcome).filter(
-            (mutant) => !untried.includes(mutant) && !needsAcceptance(mutant),
-          ),
-          true,
+    ...[...byNeed].map(([need, members]) => section(`Needed ${need}`, members, true)),
+    ...Object.entries(FOLDED).map(([outcome, heading]) =>
+      section(
+        heading,
+        withOutcome(outcome).filter(
+          (mutant) => !untried.includes(mutant) && !needsAcceptance(mutant),
         ),
+        true,
       ),
-      ...section("Accepted by a comment", accepted, true),
-    ],
+    ),
+    section("Accepted by a comment", accepted, true),
     section("Not put to the test", untried),
     section(
       "Undecided, since a check has reached its limit",
@@ -97,11 +94,13 @@ const rowsOf = (
   members: readonly MutantReport[],
   { scenarios }: MutationReport,
   { inRounds }: MutationContext,
+  isBrief: boolean,
 ): readonly string[] => {
   const heads = alignLeadingColumns(
     members.map(({ source, id, rule }) => [`  ${source} ${/[a-z]+$/.exec(id)![0]}`, rule ?? ""]),
   );
   return members.map((mutant, at) => {
+    if (isBrief) return wrapText(heads[at]!, mutant.change, 6);
     const where = mutant.scenario === scenarios[0] ? "" : ` (scenario ${mutant.scenario})`;
     const trial = mutant.beyond === undefined ? "" : ` (with ${mutant.beyond})`;
     const result = resultText(mutant, inRounds);

@@ -37,7 +37,7 @@ export interface ModelView {
   readonly quickScenario: string;
   /** The same for the editor. It passes, if the model has a small scenario that does. */
   readonly editorScenario: string;
-  /** What `--mutate` has found in `source`; empty unless the model is a showpiece. */
+  /** The slips of `source`, by line; empty unless the model is a showpiece. A mark shows its line's first. */
   readonly mutants: readonly MutantView[];
   readonly bugs: readonly string[];
   readonly parameters: readonly { readonly name: string; readonly range: string }[];
@@ -51,18 +51,33 @@ export interface ModelView {
 
 /** A slip in one line of a model, for the editor's margin. */
 export interface MutantView {
+  /** Its id for `--mutant`. */
   readonly id: string;
+  /** Names the slip by its code, so that a link finds it again after lines have moved. */
+  readonly name: string;
   readonly line: number;
   /** The slip in words, such as `held is always false`. */
   readonly change: string;
-  /** Whether the mutant violates a property in a scenario of the model. */
-  readonly isViolated: boolean;
-  /** Set if the editor does not try that scenario by itself, so that its check may pass. */
-  readonly isBeyondEditor?: boolean;
-  /** Its outcome in words, such as `violates agreement in two-ballots`. */
+  /** What follows from it, such as `agreement is violated in two-ballots.` */
   readonly finding: string;
   /** Turns the model's text into the mutant's, which has the same lines. */
   readonly patch: Patch;
+  /** Absent if the mutant was not found to violate a property. */
+  readonly run?: SlipRun;
+  /** Set if the mutant has no such run, but the protocol cannot work with it. */
+  readonly isNeeded?: boolean;
+}
+
+/** A run in which a mutant violates a property. */
+export interface SlipRun {
+  readonly scenario: string;
+  /** Larger parameters than the scenario's own. */
+  readonly parameters?: Readonly<Record<string, number>>;
+  readonly property: string;
+  /** As `replay --path` takes it. */
+  readonly path: string;
+  /** The `obsolete` hints that the slip contradicts, such as `obsolete.acceptor.Accept`. */
+  readonly dropped?: readonly string[];
 }
 
 /**
@@ -127,8 +142,8 @@ export interface DraftFile {
   readonly text: string;
   /** Whether the text differs from the model's own. */
   readonly isEdited: boolean;
-  /** The id of the mutant, if the text is one of the model's mutants. */
-  readonly mutant?: string;
+  /** Set if the text is that of a mutant, whose run is replayed in place of a check. */
+  readonly slip?: { readonly id: string; readonly run: SlipRun };
 }
 
 export type DraftNames = Pick<ModelView, "scenarios" | "bugs">;

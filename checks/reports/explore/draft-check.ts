@@ -7,6 +7,7 @@ import { check } from "../../analyses/check/check.ts";
 import { findHarm, type Harm, isIntended } from "../../analyses/play/edit-harm.ts";
 import type { PlaySetting } from "../../analyses/play/link.ts";
 import { expectationOfResult } from "../../analyses/suite/expectation.ts";
+import { InvalidModel, unlessThrows } from "../../base/errors.ts";
 import { canRunUntimed } from "../../base/host/browser/edited-file.ts";
 import { commandLine, nonEmptyTexts, sanitize } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
@@ -28,6 +29,9 @@ import { instanceOfTrace, pageOfCheck } from "../trace/trace-page.ts";
 import type { DraftFile, DraftResult } from "./document.ts";
 import { lineOfPart, lineOfPlace } from "./error-lines.ts";
 import { harmParts } from "./harm-text.ts";
+import { refuseMisspeltFields } from "./misspelt-fields.ts";
+import { withPropertyDoc } from "./property-doc.ts";
+import { replaySlip } from "./slip-run.ts";
 
 /**
  * The number of states is limited in place of memory, which a browser does not report. There is no
@@ -46,7 +50,12 @@ export const checkDraft = async (
   observers: Pick<CheckOptions, "signal" | "onProgress">,
   original?: Model,
 ): Promise<DraftResult> => {
+  if (draft.slip !== undefined) return replaySlip(written, original!, draft, draft.slip);
+
   const selection = picked(setting, "scenario", "bug");
+  const instance = unlessThrows(InvalidModel, () => instanceOf(written, selection));
+  if (instance !== null) refuseMisspeltFields(draft.text, instance);
+
   const options = { ...selection, ...observers, ...LIMITS, probeProperties: true };
   if (original !== undefined) compareWithOriginal(written, original, selection);
   const harm = await (draft.isEdited ? findHarm : checkAsWritten)(written, options);
@@ -54,7 +63,7 @@ export const checkDraft = async (
   // Only the page names the faulty step, since the editor shows it right below the ending.
   const { faultyStep: _, ...report } = checked;
   const { problem, scenario } = report;
-  const command = commandOf(draft, setting, harm);
+  const command = commandOf(draft, harm);
   const nodes =
     report.adversary === null ? 0 : instanceOf(model, { ...selection, scenario }).nodes.length;
   const ending = withRefusals(
@@ -76,14 +85,14 @@ export const checkDraft = async (
 };
 
 /**
- * Returns the command that repeats the check in a terminal. A mutant is in no file, so the command names
- * its id. Unlike the editor, the command does not drop a hint that the edit contradicts.
+ * Returns the command that repeats the check in a terminal. Unlike the editor, it does not drop a hint
+ * that the edit contradicts.
  */
-const commandOf = ({ file, mutant }: DraftFile, { model }: PlaySetting, harm: Harm): string => {
+const commandOf = ({ file }: DraftFile, harm: Harm): string => {
   const { scenario, bug, property, method } = harm.worst.report;
   return commandLine(
     "check",
-    ...(mutant === undefined ? [file] : [model, "--mutant", mutant]),
+    file,
     "--scenario",
     scenario,
     ...(bug === null ? [] : ["--bug", bug]),
@@ -158,22 +167,4 @@ const pageOf = (model: Model, report: CheckReport, command: string): TracePage |
   return problem === null
     ? pageOfCheck(report, trace, instance, () => [command])
     : pageOfFailure(report, { ...problem, trace }, instance, command);
-};
-
-/** A browser has no parser that finds a property's comment, so the text is searched for it. */
-const withPropertyDoc = (page: TracePage, draft: DraftFile): TracePage => {
-  const [view] = page.traces;
-  const property = view.trace.why?.property;
-  const doc = property === undefined ? null : commentOfProperty(draft, property);
-  return doc === null ? page : { ...page, traces: [{ ...view, propertyDoc: sanitize(doc) }] };
-};
-
-const commentOfProperty = (draft: DraftFile, name: string): string | null => {
-  const lines = draft.text.split("\n").map((line) => line.trim());
-  const at = (lineOfPart(draft, `property ${name}`) ?? 1) - 1;
-  const isDeclaration = lines[at]?.replaceAll(/["']/g, "").startsWith(`${name}:`);
-  const start = lines.slice(0, at).findLastIndex((line) => !line.startsWith("*"));
-  const comment = lines.slice(start, at).join("\n");
-  const body = /^\/\*\*([^]*)\*\/$/.exec(comment)?.[1];
-  return isDeclaration && body ? body.replaceAll(/\n\*?\s*/g, " ").trim() : null;
 };

@@ -4,6 +4,7 @@ import { distinctBy } from "../../base/collections.ts";
 import { listed, nonEmptyTexts } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
+import { isList } from "../../model/schema/to-json.ts";
 import type { FaultyStep } from "../../results/faulty-step-report.ts";
 import type { Counterexample, Json, Sent } from "../../results/report.ts";
 import { clip } from "../render/terminal.ts";
@@ -33,9 +34,30 @@ const deedText = ({ isDeclined, node, fields, missing, surplus }: FaultyStep): s
   if (surplus.length > 0) return `not have sent ${sendsText(surplus, [])}`;
 
   const { node: owner, name, actual, correct } = fields[0]!;
-  const [right, wrong] = [correct, actual].map((value) => clip(print(value), MAX_VALUE_LENGTH));
-  return `have left ${owner === node ? name : `${owner}.${name}`} = ${right}, not ${wrong}`;
+  return `have left ${owner === node ? name : `${owner}.${name}`} ${valuesText(correct, actual)}`;
 };
+
+/** Contrasts two values. Clipping could cut off the difference, so of long ones only that is named. */
+const valuesText = (correct: Json, actual: Json): string => {
+  const textOf = (value: Json): string => clip(print(value), MAX_VALUE_LENGTH);
+  if ([correct, actual].every((value) => print(value).length <= MAX_VALUE_LENGTH))
+    return `= ${textOf(correct)}, not ${textOf(actual)}`;
+
+  const [missing, surplus] = [itemsOnlyIn(correct, actual), itemsOnlyIn(actual, correct)];
+  const itemsText = (items: readonly Json[]): string =>
+    textOf(items[0]!) + (items.length > 1 ? ` and ${items.length - 1} more` : "");
+  if (missing.length + surplus.length === 0)
+    return `= ${textOf(differingPart(correct, actual))}, not ${textOf(differingPart(actual, correct))}`;
+  return nonEmptyTexts([
+    missing.length > 0 && `with ${itemsText(missing)}`,
+    surplus.length > 0 && `without ${itemsText(surplus)}`,
+  ]).join(", and ");
+};
+
+const itemsOnlyIn = (list: Json, other: Json): readonly Json[] =>
+  isList(list) && isList(other)
+    ? list.filter((item) => !other.some((one) => equal(one, item)))
+    : [];
 
 /** @param others what the other rules send instead. */
 const sendsText = (sends: readonly Sent[], others: readonly Sent[]): string =>

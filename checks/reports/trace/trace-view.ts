@@ -77,7 +77,7 @@ export const traceView = (
     durable: Object.fromEntries(
       instance.nodes.map(({ id, durable }) => [sanitize(id), durable.map(sanitize)]),
     ),
-    steps: stepsOf(trace, inRounds, sanitizeReport(quorumsAlong(instance, rawTrace))),
+    steps: stepsOf(trace, inRounds, sanitizeReport(quorumsAlong(instance, rawTrace)), faultyStep),
     why: why && unformatted([whyText(why, trace), ...liveness].join(" ")),
     ...(faultyStep && {
       faultyStep: {
@@ -146,6 +146,7 @@ const stepsOf = (
   trace: Counterexample,
   inRounds: boolean,
   quorums: readonly (StepQuorum | null)[],
+  faultyStep: TraceViewOptions["faultyStep"],
 ): readonly TraceStepView[] => {
   const states = statesAlong(trace);
   // The HTML report lists traitors' lies separately, so the step text does not mark them.
@@ -153,7 +154,9 @@ const stepsOf = (
   const times = timeTexts(trace.steps);
   return trace.steps.map((step, index) => {
     const description = describe(step, states[index]!, trace.arrays);
-    const { sentence = null, details = [], changes = [] } = description ?? {};
+    // A turn in which nothing happens has no sentence, unless that is the mistake.
+    const idle = index + 1 === faultyStep?.step ? `${step.node} does nothing` : null;
+    const { sentence = idle, details = [], changes = [] } = description ?? {};
     return {
       sentence: sentence && unformatted(sentence),
       // The page renders state changes itself.
@@ -169,21 +172,25 @@ const stepsOf = (
  * Explains the outcome of a trace: `It holds until step 6, and step 7 violates it; violated
  * by client1 and client2.`
  */
-const whyText = ({ property, kind, truths, nodes }: Why, { steps, traitors }: Counterexample) => {
+const whyText = ({ property, kind, truths, nodes }: Why, trace: Counterexample) => {
+  const { traitors } = trace;
   const truth = truths.find((truth) => truth.property === property);
   const atEnd = kind === "temporal" ? "is false of this run" : "ends the trace";
   const timeline = truth === undefined ? atEnd : timelineText(truth.holds, kind);
   // An `atQuiescence` property is checked only in quiescent states, so the last step need not be
   // the cause.
-  const fails = kind === "atQuiescence" ? quiescenceText(steps.length) : timeline;
+  const fails = kind === "atQuiescence" ? quiescenceText(trace) : timeline;
   // With traitors, the loyal nodes do not cause the violation; it is only observed at them.
   const verb = isWitnessKind(kind) ? "met by" : traitors.length > 0 ? "observed at" : "violated by";
   const nodesText = nodes.length === 0 ? "" : `; ${verb} ${listed(nodes)}`;
   return `It ${truth && isWitnessKind(kind) ? "is " : ""}${fails}${nodesText}.`;
 };
 
-const quiescenceText = (steps: number): string =>
-  `fails ${steps === 0 ? "from the start" : `after step ${steps}`}, in a quiescent state`;
+const quiescenceText = ({ steps, pending }: Counterexample): string => {
+  const when = steps.length === 0 ? "from the start" : `after step ${steps.length}`;
+  const inFlight = pending.length === 0 ? "" : " that no message in flight can change";
+  return `fails ${when}, in a quiescent state${inFlight}`;
+};
 
 /** Strips colours and no-break spaces from text that was made for a terminal. */
 const unformatted = (text: string): string => withPlainSpaces(stripColours(text));

@@ -5,7 +5,11 @@
 import { locateProperty } from "../../base/host/host.ts";
 import { declaredName, withoutSubjectMark } from "../../model/instance/for-each.ts";
 import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
-import type { ObservedValue, Snapshot } from "../../model/properties/evaluate.ts";
+import {
+  type ObservedValue,
+  observedValues,
+  type Snapshot,
+} from "../../model/properties/evaluate.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Why } from "../../results/trace.ts";
 import { abstractRunOf } from "./abstract-run.ts";
@@ -47,6 +51,9 @@ export const whyOf = (run: ExplainedRun): Why => {
       value: toJson(withoutSubjectMark(value)),
     })),
     ...observedFieldsOf(property, snapshots, culprits),
+    ...(culprits.some(({ node }) => node === null) && {
+      recorded: changesOfObservedHistory(property, snapshots),
+    }),
     ...brokenClaimOf(property, snapshots),
     truths: truthsOf(properties, snapshots, run.outOfReach),
     past: causalPastOf(targetsOf(run, needed, causes), causes.predecessors),
@@ -82,9 +89,23 @@ const targetsOf = (
 };
 
 /** Returns the steps that changed the history variable. */
-const changesOfHistory = (snapshots: readonly Snapshot[]): readonly number[] => {
-  const texts = snapshots.map(
-    ({ instance, history }) => history && instance.history?.encode(history).join(),
+const changesOfHistory = (snapshots: readonly Snapshot[]): readonly number[] =>
+  changesIn(
+    snapshots.map(({ instance, history }) => history && instance.history?.encode(history).join()),
   );
-  return [...texts.keys()].filter((at) => at > 0 && texts[at] !== texts[at - 1]);
-};
+
+/** Returns the steps that changed what a property observes of the history variable. */
+const changesOfObservedHistory = (
+  { definition }: CheckedProperty,
+  snapshots: readonly Snapshot[],
+): readonly number[] =>
+  changesIn(
+    snapshots.map((snapshot) => {
+      const seen = observedValues(snapshot, definition.observation).find(({ node }) => !node);
+      return seen && JSON.stringify(toJson(withoutSubjectMark(seen.value)));
+    }),
+  );
+
+/** @param texts a text for the state after each of 0, 1, 2, ... steps. */
+const changesIn = (texts: readonly (string | undefined)[]): readonly number[] =>
+  [...texts.keys()].filter((at) => at > 0 && texts[at] !== texts[at - 1]);

@@ -14,7 +14,7 @@ interface Props {
 export const Choices = ({ page, link, scenario = "", names }: Props) => {
   const { model, bug = "" } = link;
   const change = (changes: Partial<EditLink>): void =>
-    location.replace(editHashOf({ ...link, ...changes }));
+    location.replace(editHashOf({ ...link, slip: undefined, ...changes }));
 
   return (
     <section class="setting" aria-label="what to check">

@@ -21,12 +21,14 @@ export type CodeView = ReturnType<typeof createCodeView>;
 
 export interface CodeSetup extends MarginSetup {
   readonly text: string;
+  /** Earlier texts that Undo brings back, the latest last. */
+  readonly earlier: readonly string[];
   readonly onChange: (text: string) => void;
 }
 
 /** Tab is not bound, so that it moves the focus as it does elsewhere. */
 export const createCodeView = (host: HTMLElement, setup: CodeSetup) => {
-  const { text, source, onChange } = setup;
+  const { text, earlier, source, onChange } = setup;
   // In a shadow root, CodeMirror needs no `<style>` element, which the page's policy would refuse.
   const root = host.attachShadow({ mode: "open" });
   const extensions = [
@@ -56,7 +58,12 @@ export const createCodeView = (host: HTMLElement, setup: CodeSetup) => {
     notedLine,
     THEME,
   ];
-  const view = new EditorView({ doc: text, root, parent: root, extensions });
+  const [doc, ...later] = [...earlier, text];
+  const state = later.reduce(
+    (before, next) => before.update(replacementOf(before, next)).state,
+    EditorState.create({ doc, extensions }),
+  );
+  const view = new EditorView({ state, root, parent: root });
 
   const startOf = (line: number): number =>
     view.state.doc.line(Math.min(line, view.state.doc.lines)).from;
@@ -85,11 +92,7 @@ export const createCodeView = (host: HTMLElement, setup: CodeSetup) => {
 
   return {
     /** Replaces the whole text, as one step that can be undone. */
-    replace: (insert: string): void =>
-      view.dispatch({
-        changes: { from: 0, to: view.state.doc.length, insert },
-        annotations: isolateHistory.of("full"),
-      }),
+    replace: (insert: string): void => view.dispatch(replacementOf(view.state, insert)),
     /** Moves the cursor to a line, and shows a message below it until the next edit. */
     showError: (line: number, message: string): void => {
       const anchor = startOf(line);
@@ -114,6 +117,11 @@ export const createCodeView = (host: HTMLElement, setup: CodeSetup) => {
     destroy: (): void => view.destroy(),
   };
 };
+
+const replacementOf = ({ doc }: EditorState, insert: string) => ({
+  changes: { from: 0, to: doc.length, insert },
+  annotations: isolateHistory.of("full"),
+});
 
 /** The pixels that a line needs, with what is shown above or below it. */
 const LINE_ROOM = 60;

@@ -21,10 +21,23 @@ const commonJsOf = (text: string): string => {
   } catch (error) {
     const { pos, message } = error as Error & { readonly pos?: number };
     if (pos === undefined) throw error;
+    throwAtUnclosedQuote(text);
     throwErrorInArrowBody(text, pos);
     const line = text.slice(0, pos).split("\n").length;
     throw lineError(line, `SyntaxError: ${message.replace(/ \(\d+:\d+\)$/, "")}`);
   }
+};
+
+/** Matches a comment, a template or a string, or else, as its group, a quotation mark that is left. */
+const QUOTED =
+  /\/\/.*|\/\*[^]*?\*\/|`(?:\\.|[^`\\])*`|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|(["'])/g;
+
+/** Sucrase lets a string go on to the next quotation mark, and so blames a later line. */
+const throwAtUnclosedQuote = (text: string): void => {
+  const unclosed = text.matchAll(QUOTED).find(([, mark]) => mark !== undefined);
+  if (unclosed === undefined) return;
+  const line = text.slice(0, unclosed.index).split("\n").length;
+  throw lineError(line, `SyntaxError: a closing ${unclosed[1]} is missing`);
 };
 
 /**

@@ -1,14 +1,17 @@
 /** Keeps edited texts in the browser's storage, or until the page closes if that is unavailable. */
 import { orNull } from "../../../base/values.ts";
 import type { EditLink } from "./edit-link.ts";
+import { migrateImports } from "./renamed-imports.ts";
 
 /** The version is part of the key, so a page neither reads nor replaces a draft of another format. */
 const VERSION = 1;
 
-interface StoredDraft {
+export interface StoredDraft {
   readonly text: string;
   /** The text before the first edit, which shows whether the model has changed since. */
   readonly original: string;
+  /** The texts that Reset has replaced, the latest last. Undo brings them back. */
+  readonly discarded?: readonly string[];
 }
 
 const unstored = new Map<string, StoredDraft>();
@@ -24,13 +27,15 @@ export const draftKeyOf = (
 
 export const readDraft = (key: string): StoredDraft | null => {
   const stored: unknown = unstored.get(key) ?? orNull(() => JSON.parse(localStorage.getItem(key)!));
-  return typeof Object(stored).text === "string" ? (stored as StoredDraft) : null;
+  if (typeof Object(stored).text !== "string") return null;
+  const draft = stored as StoredDraft;
+  return { ...draft, text: migrateImports(draft.text) };
 };
 
 /** Returns whether the draft will survive a reload. */
 export const storeDraft = (key: string, draft: StoredDraft): boolean => {
   try {
-    if (draft.text === draft.original) localStorage.removeItem(key);
+    if (draft.text === draft.original && !draft.discarded) localStorage.removeItem(key);
     else localStorage.setItem(key, JSON.stringify(draft));
     unstored.delete(key);
     return true;

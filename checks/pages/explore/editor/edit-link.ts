@@ -2,14 +2,16 @@
  * Encodes and parses links to the editor, such as `#edit=paxos&v=1&scenario=duel&code=H4sI...`.
  * `code` is a shared text in gzip and base64url. The checksum of gzip reveals a damaged link.
  * Version 2 adds `patch`, which holds only the changes to a model of the catalogue, packed likewise.
+ * Version 3 adds `slip`, which names the slip of the margin that is shown.
  */
 import { linkFieldsOf, type PlaySetting } from "../../../analyses/play/link.ts";
 import { UsageError } from "../../../base/errors.ts";
-import { grouped } from "../../../base/text.ts";
+import { grouped, listed } from "../../../base/text.ts";
 import { orNull, withoutUndefined } from "../../../base/values.ts";
 import { type Patch, patched, patchOf } from "../../../reports/explore/patch.ts";
+import { migrateImports } from "./renamed-imports.ts";
 
-const VERSIONS = ["1", "2"];
+const VERSIONS = ["1", "2", "3"];
 /** The largest text of a link. Without a limit, a short link could unpack to gigabytes. */
 const MAX_BYTES = 500_000;
 const TOO_LARGE = `A link can hold at most ${grouped(MAX_BYTES)} bytes of code.`;
@@ -22,24 +24,28 @@ export interface EditLink extends Pick<PlaySetting, "model"> {
   readonly code?: string | undefined;
   /** In place of `code`: a `Patch` of the model's own text, as JSON and then packed. */
   readonly patch?: string | undefined;
+  /** The `name` of a slip in the model's own text. */
+  readonly slip?: string | undefined;
 }
 
 export const isEditLink = (url: string): boolean => linkFieldsOf(url).has("edit");
 
 /** A link has the lowest version that can hold it, so that older pages read it if they can. */
-export const editHashOf = ({ model, scenario, bug, code, patch }: EditLink): string => {
-  const fields = { edit: model, v: patch === undefined ? "1" : "2", scenario, bug, code, patch };
+export const editHashOf = ({ model, scenario, bug, code, patch, slip }: EditLink): string => {
+  const v = slip === undefined ? (patch === undefined ? "1" : "2") : "3";
+  const fields = { edit: model, v, scenario, bug, code, patch, slip };
   return `#${new URLSearchParams(withoutUndefined(fields)).toString()}`;
 };
 
 /** @throws UsageError if the link has an unknown format version. */
 export const parseEditLink = (url: string): EditLink => {
-  const { edit = "", v = "1", scenario, bug, code, patch } = Object.fromEntries(linkFieldsOf(url));
+  const { edit = "", v = "1", ...fields } = Object.fromEntries(linkFieldsOf(url));
+  const { scenario, bug, code, patch, slip } = fields;
   if (!VERSIONS.includes(v))
     throw new UsageError(
-      `This link has version "${v}", but this page reads only versions ${VERSIONS.join(" and ")}.`,
+      `This link has version "${v}", but this page reads only versions ${listed(VERSIONS)}.`,
     );
-  return { model: edit, scenario, bug, code, patch };
+  return { model: edit, scenario, bug, code, patch, slip };
 };
 
 export type SharedText = Pick<EditLink, "code" | "patch">;
@@ -64,7 +70,8 @@ export const textOfLink = async (
   { code, patch }: SharedText,
   source = "",
 ): Promise<string | null> => {
-  if (patch === undefined) return code === undefined ? null : unpackText(code);
+  if (patch === undefined)
+    return code === undefined ? null : migrateImports(await unpackText(code));
 
   const json = await unpackText(patch);
   const changes: unknown = orNull(() => JSON.parse(json));

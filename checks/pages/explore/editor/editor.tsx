@@ -1,16 +1,17 @@
 /** The editor of one model: its choices and buttons, its text, and the result of the last run. */
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { fragmentOf } from "../../../analyses/play/link.ts";
 import { withoutUndefined } from "../../../base/values.ts";
 import type { ExplorePage, ModelView, MutantView } from "../../../reports/explore/document.ts";
 import { patched } from "../../../reports/explore/patch.ts";
 import { Choices } from "./choices.tsx";
-import { readDraft, storeDraft } from "./drafts.ts";
-import { editHashOf, type EditLink } from "./edit-link.ts";
-import { Invitation, MutantChoice } from "./lesson.tsx";
+import type { CodeView } from "./code-mirror.ts";
+import { editHashOf, type EditLink, parseEditLink } from "./edit-link.ts";
+import { Invitation, MutantChoice, SlipLine } from "./lesson.tsx";
 import { RunResult } from "./run-result.tsx";
 import { SaveAndShare } from "./save-and-share.tsx";
 import { useCodeView } from "./use-code-view.ts";
+import { useDraft } from "./use-draft.ts";
 import { useDraftRun } from "./use-draft-run.ts";
 
 interface Props {
@@ -26,69 +27,59 @@ interface Props {
 }
 
 export const Editor = ({ page, link, model, original, source, draftKey }: Props) => {
-  const [{ text, isStored, original: base }, setDraft] = useState(() => ({
-    text: original,
-    original,
-    ...readDraft(draftKey),
-    isStored: true,
-  }));
+  const latestView = useRef<CodeView | null>(null);
+  const stored = useDraft(draftKey, original, (next) => latestView.current?.replace(next));
+  const { text, isStored, original: base, discarded = [] } = stored;
   const { mutants = [] } = model ?? {};
-  const latestPlay = useRef<((mutant: MutantView) => void) | null>(null);
+  const showSlip = (slip: MutantView | undefined): void =>
+    location.replace(editHashOf({ ...parseEditLink(location.hash), slip: slip?.name }));
   const { host, view } = useCodeView(page.editor, {
     text,
+    earlier: text === original ? discarded : [],
     source: source ?? original,
     mutants,
-    onPick: (mutant) => latestPlay.current?.(mutant),
+    onPick: showSlip,
     onChange: (edited) => {
-      const next = { text: edited, original };
-      setDraft({ ...next, isStored: storeDraft(draftKey, next) });
+      stored.onChange(edited);
+      if (parseEditLink(location.hash).slip !== undefined) showSlip(undefined);
     },
   });
+  latestView.current = view;
   useLayoutEffect(() => {
     document.title = `Edit ${link.model} · Strategos`;
   }, []);
-  // Another tab may have changed the draft, and the next key here would overwrite that work.
-  useLayoutEffect(() => {
-    const catchUp = (): void => {
-      const stored = readDraft(draftKey);
-      if (stored !== null && stored.text !== text) view?.replace(stored.text);
-    };
-    addEventListener("focus", catchUp);
-    return () => removeEventListener("focus", catchUp);
-  }, [view, text]);
-  const { run, names, start, stop } = useDraftRun(page.checker);
+  const { run, names, start, stop, clear } = useDraftRun(page.checker);
 
   const file = `${link.model.replaceAll(/[^\w-]/g, "") || "model"}.ts`;
   const draft = { file, text, isEdited: text !== source };
   // Without a scenario, a bug is checked in the one that it names.
   const { bug, scenario = bug === undefined ? model?.editorScenario : undefined } = link;
   const setting = { model: link.model, ...withoutUndefined({ scenario, bug }), moves: [] };
+  const mutant = mutants.find(({ name }) => name === link.slip);
+  const mutated = mutant && { file, text: patched(source!, mutant.patch)!, isEdited: true };
   const isStale = run?.mutant
-    ? draft.isEdited
+    ? run.mutant !== mutant
     : run !== null && (run.draft.text !== text || fragmentOf(run.link) !== fragmentOf(setting));
-  const check = (): void => start("check", { draft, link: setting });
-
-  // The chosen scenario or bug might fail without any slip, so a mutant starts from one that passes.
-  const playMutant = (mutant: MutantView): void => {
-    const mutated = patched(text, mutant.patch);
-    if (model === undefined || mutated === null) return;
-    start("check", {
-      draft: { file, text: mutated, isEdited: true, mutant: mutant.id },
-      link: { model: model.name, scenario: model.editorScenario, moves: [] },
-      mutant,
-    });
+  const runDraft = (purpose: "check" | "play"): void => {
+    if (mutant) showSlip(undefined);
+    start(purpose, { draft, link: setting });
   };
-  latestPlay.current = playMutant;
+  const check = (): void => runDraft("check");
 
-  const mutant = isStale ? undefined : run?.mutant;
+  useLayoutEffect(() => {
+    if (mutant?.run === undefined)
+      return mutant || (run?.mutant && !draft.isEdited) ? clear() : undefined;
+    const slip = { id: mutant.id, run: mutant.run };
+    start("check", { draft: { ...mutated!, slip }, link: setting, mutant });
+  }, [mutant]);
+
   const error = run !== null && "error" in run && !isStale ? run.error : null;
   const showError = (): void => void (error?.line && view?.showError(error.line, error.message));
   useLayoutEffect(() => {
-    if (run === null || isStale) return;
-    if (mutant) view?.showMutant(mutant.line, `In this run, ${mutant.change}.`);
+    if (mutant && !draft.isEdited) view?.showMutant(mutant.line, `The slip: ${mutant.change}.`);
     else if (error?.line) showError();
-    else view?.showChanges();
-  }, [run?.kind, run?.draft, mutant]);
+    else if (!isStale) view?.showChanges();
+  }, [view, run?.kind, run?.draft, mutant]);
 
   const onKeyDown = (event: KeyboardEvent): void => {
     // The trace below would take the arrow keys for its steps.
@@ -114,7 +105,7 @@ export const Editor = ({ page, link, model, original, source, draftKey }: Props)
           <button type="button" class="primary" title="Ctrl+Enter" onClick={check}>
             Check
           </button>
-          <button type="button" onClick={() => start("play", { draft, link: setting })}>
+          <button type="button" onClick={() => runDraft("play")}>
             Play by hand
           </button>
           <button
@@ -139,15 +130,15 @@ export const Editor = ({ page, link, model, original, source, draftKey }: Props)
             Reset
           </button>
           <SaveAndShare
-            draft={draft}
-            link={setting}
+            draft={mutated ?? draft}
+            link={mutant ? { model: link.model, slip: mutant.name } : setting}
             source={page.module === null ? source : undefined}
           />
         </div>
         <div class="code" ref={host} onKeyDown={onKeyDown} />
         <p class={isStored && base === original ? "faint" : "notice"} aria-live="polite">
           {text === original
-            ? UNCHANGED
+            ? UNCHANGED + (discarded.length > 0 ? DISCARDED : "")
             : !isStored
               ? UNSTORED
               : base === original
@@ -155,17 +146,26 @@ export const Editor = ({ page, link, model, original, source, draftKey }: Props)
                 : OUTDATED}
         </p>
       </div>
-      <RunResult run={run} isStale={isStale} showError={showError}>
-        {mutants.length > 0 && !draft.isEdited && (
-          <MutantChoice mutants={mutants} shown={mutant} play={playMutant} />
+      <RunResult run={run} slip={mutant?.id} isStale={isStale} showError={showError}>
+        {link.slip !== undefined && !mutant && (
+          <p class="notice">{`This version of the model does not have the slip “${link.slip}”.`}</p>
         )}
-        {run === null && <Invitation page={page} model={model} isEdited={draft.isEdited} />}
+        {mutant && draft.isEdited && <p class="notice">{SLIP_BESIDE_DRAFT}</p>}
+        {mutants.length > 0 && (mutant || !draft.isEdited) && (
+          <MutantChoice mutants={mutants} shown={mutant} pick={showSlip} />
+        )}
+        {mutant && <SlipLine mutant={mutant} text={source!} />}
+        {run === null && !mutant && (
+          <Invitation page={page} model={model} isEdited={draft.isEdited} />
+        )}
       </RunResult>
     </div>
   );
 };
 
 const UNCHANGED = "Change a rule, and press Check.";
+const DISCARDED = " Undo brings back your last version.";
+const SLIP_BESIDE_DRAFT = "This slip is in the original text, and not in your draft beside it.";
 const STORED = "Edited. This browser keeps your draft, for this host and port.";
 const UNSTORED = "This browser cannot keep your draft. Save or share it before you leave.";
 const OUTDATED = "The model has changed since you made this draft. Reset shows its new text.";

@@ -2,32 +2,42 @@
 import type { ExplorePage, ModelView, MutantView } from "../../../reports/explore/document.ts";
 import { Select } from "../select.tsx";
 import { editHashOf } from "./edit-link.ts";
+import { sentenceOfSlip, symbolOfSlip } from "./slip-text.ts";
 
 interface ChoiceProps {
   readonly mutants: readonly MutantView[];
   readonly shown: MutantView | undefined;
-  readonly play: (mutant: MutantView) => void;
+  readonly pick: (mutant: MutantView | undefined) => void;
 }
 
-export const MutantChoice = ({ mutants, shown, play }: ChoiceProps) => (
+export const MutantChoice = ({ mutants, shown, pick }: ChoiceProps) => (
   <div class="setting mutant-choice">
     <Select
       label="slip"
       value={shown?.id ?? ""}
       options={[
-        ...(shown ? [] : [["", "none"] as const]),
+        ["", "none"],
         ...mutants.map(
-          ({ id, line, change, isViolated }) =>
-            [id, `${isViolated ? "●" : "○"} line ${line}: ${change}`] as const,
+          (slip) => [slip.id, `${symbolOfSlip(slip)} line ${slip.line}: ${slip.change}`] as const,
         ),
       ]}
-      pick={(picked) => mutants.filter(({ id }) => id === picked).forEach(play)}
+      pick={(picked) => pick(mutants.find(({ id }) => id === picked))}
     />
-    {shown?.isViolated === false && <p>{`--mutate found that this mutant ${shown.finding}.`}</p>}
-    {shown?.isBeyondEditor && (
-      <p>{`--mutate found that this mutant ${shown.finding}, which is too large to try here.`}</p>
-    )}
+    {shown && !shown.run && <p role="alert">{sentenceOfSlip(shown)}</p>}
   </div>
+);
+
+/** Quotes the line of a slip, where the window is too narrow to show the code beside the run. */
+export const SlipLine = ({
+  mutant,
+  text,
+}: {
+  readonly mutant: MutantView;
+  readonly text: string;
+}) => (
+  <p class="slip-line">
+    <code>{`${mutant.line}  ${text.split("\n")[mutant.line - 1]!.trim()}`}</code>
+  </p>
 );
 
 interface InvitationProps {
@@ -47,10 +57,12 @@ export const Invitation = ({ page, model, isEdited }: InvitationProps) => {
       {isShowpiece && isEdited && <p>The marks in the margin return when you press Reset.</p>}
       {isShowpiece && !isEdited && (
         <>
-          <p>Or click a mark in the margin, to see the run with a slip in that line.</p>
+          <p>Or click a mark in the margin.</p>
           <p>
-            <span class="is-needed">●</span> A slip in this line violates a property.
-            <br />○ No slip in this line was found to violate one.
+            <span class="is-needed">●</span> A slip in this line violates a property. A click shows
+            the run.
+            <br />◐ The protocol gets nowhere without this line.
+            <br />○ No slip in this line was found to do harm. A click says why.
           </p>
           <p>Point at a mark to read what each slip does.</p>
         </>

@@ -1,8 +1,9 @@
-/** The margin that marks each line in which `--mutate` has made slips. A click plays one of them. */
+/** The margin that marks each line that has slips. A mark and its click both stand for the first of them. */
 import { RangeSet, StateField, type Text } from "@codemirror/state";
 import { gutter, GutterMarker } from "@codemirror/view";
 import { groupedBy } from "../../../base/collections.ts";
 import type { MutantView } from "../../../reports/explore/document.ts";
+import { sentenceOfSlip, symbolOfSlip } from "./slip-text.ts";
 
 export interface MarginSetup {
   /** The model's own text. The findings are true of no other, so any other has no marks. */
@@ -39,17 +40,14 @@ class Mark extends GutterMarker {
   }
 
   override toDOM(): HTMLElement {
-    const violated = this.#mutants.find(({ isViolated }) => isViolated);
-    const played = violated ?? this.#mutants[0];
+    const first = this.#mutants[0]!;
     const mark = Object.assign(document.createElement("span"), {
-      className: violated ? "is-needed" : "",
-      textContent: violated ? "●" : "○",
-      title: this.#mutants
-        .map(({ change, finding }) => `If ${change}, the model ${finding}.`)
-        .join("\n"),
+      className: first.run ? "is-needed" : "",
+      textContent: symbolOfSlip(first),
+      title: this.#mutants.map(sentenceOfSlip).join("\n"),
     });
-    mark.dataset["line"] = String(played?.line);
-    mark.addEventListener("click", () => played && this.#onPick(played));
+    mark.dataset["line"] = String(first.line);
+    mark.addEventListener("click", () => this.#onPick(first));
     return mark;
   }
 }

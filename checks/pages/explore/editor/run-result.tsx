@@ -12,6 +12,8 @@ import type { DraftRun } from "./use-draft-run.ts";
 
 interface Props {
   readonly run: DraftRun | null;
+  /** The id of the slip that is shown, which may have no run. */
+  readonly slip: string | undefined;
   /** Whether the text, the scenario or the bug has changed since the run began. */
   readonly isStale: boolean;
   readonly showError: () => void;
@@ -19,7 +21,7 @@ interface Props {
   readonly children: ComponentChildren;
 }
 
-export const RunResult = ({ run, isStale, showError, children }: Props) => {
+export const RunResult = ({ run, slip, isStale, showError, children }: Props) => {
   const section = useRef<HTMLElement>(null);
   const line = run !== null && "error" in run ? run.error?.line : null;
   // The trace is not drawn again with each key that the user types.
@@ -36,13 +38,13 @@ export const RunResult = ({ run, isStale, showError, children }: Props) => {
   // A narrow window has the result below the text. An error with a line is shown in the text, and
   // a user who has typed on is not interrupted.
   useLayoutEffect(() => {
-    if (run === null || run.kind === "running" || line || isStale) return;
+    if ((run ?? slip) === undefined || run?.kind === "running" || line || isStale) return;
     requestAnimationFrame(() => {
       const box = section.current;
       box?.scrollTo(0, 0);
       if (box && box.getBoundingClientRect().top > innerHeight / 2) box.scrollIntoView();
     });
-  }, [run?.kind]);
+  }, [run?.kind, slip]);
 
   return (
     <section

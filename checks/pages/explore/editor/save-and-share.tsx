@@ -18,7 +18,8 @@ export const SaveAndShare = ({
   const [shared, setShared] = useState({ version: "", url: "", remark: "" });
 
   const share = async (): Promise<void> => {
-    const hash = editHashOf({ ...link, ...(await sharedTextOf(draft.text, source)) });
+    const text = link.slip === undefined ? await sharedTextOf(draft.text, source) : {};
+    const hash = editHashOf({ ...link, ...text });
     const url = new URL(hash, location.href).href;
     setShared({ version, url, remark: (await copy(url)) ? "Link copied:" : "Copy this link:" });
   };

@@ -1,6 +1,7 @@
 /**
- * Runs a draft in a new sandbox, to check it or to play it. Nothing else runs a draft, and only the
- * user's click or key calls `start`, so it does not matter where a text has come from.
+ * Runs a draft in a new sandbox, to check it or to play it. Nothing else runs a draft. Only the user's
+ * click or key starts one, so it does not matter where a text has come from. A URL can start only a
+ * slip, whose text is part of the page.
  */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { PlayLink } from "../../../analyses/play/link.ts";
@@ -76,7 +77,12 @@ export const useDraftRun = (script: string) => {
     setRun(run.kind === "running" ? { ...run, kind: "stopped" } : null);
   };
 
-  return { run, names, start, stop };
+  const clear = (): void => {
+    current.current?.close();
+    setRun(null);
+  };
+
+  return { run, names, start, stop, clear };
 };
 
 // A draft can forge any reply. What the page uses outside the error boundary of the result is

@@ -7,7 +7,7 @@ import type { Size } from "../../stage/boxes.ts";
 import { FOLDED_HEIGHT, HEADING_HEIGHT } from "../diagram/rows.ts";
 import { beginsSection, type Block, type Summary } from "./blocks.ts";
 import { groupsOf } from "./groups.ts";
-import { delayedFlightsOf, keyStepsOf } from "./key-steps.ts";
+import { delayedFlightsOf, groundworkOf, keyStepsOf, recordedStepsOf } from "./key-steps.ts";
 import { type Detail, stretchSummary, summariser } from "./summaries.ts";
 
 const FULL: Detail = { maxRecord: 150, hasPlainNotes: true, hasSends: true };
@@ -37,7 +37,8 @@ interface Row extends Block {
  */
 export const fitBlocks = (view: TraceView, room: Size, mayMerge = true): readonly Block[] => {
   const groups = groupsOf(view);
-  const keySteps = keyStepsOf(view);
+  const groundwork = groundworkOf(view).union(recordedStepsOf(view));
+  const keySteps = keyStepsOf(view).union(groundwork);
   const summaryOf = summariser(view);
   const delayed = new Set(Array.from(delayedFlightsOf(view), ({ ended }) => ended));
 
@@ -64,7 +65,7 @@ export const fitBlocks = (view: TraceView, room: Size, mayMerge = true): readonl
   for (const level of LEVELS) if (fits((rows = rowsAt(level)))) return rows;
   if (!mayMerge) return rows;
 
-  const order = mergeOrder(view, rows, isDelayed);
+  const order = mergeOrder(view, rows, isDelayed, groundwork);
   const mergedUpTo = (count: number) => merged(view, rows, new Set(order.slice(0, count)));
   const stride = Math.ceil(order.length / MAX_TRIES);
   for (let count = stride; count < order.length; count += stride)
@@ -77,12 +78,14 @@ const MAX_TRIES = 60;
 
 /**
  * Lists the rows that may be merged, those farthest from a key row first. A delayed message counts
- * as near. If the faulty step is known, the other key rows follow, except for the last.
+ * as near. If the faulty step is known, the other key rows follow, except for the last, for
+ * its groundwork, and for those that set what the property reads.
  */
 const mergeOrder = (
-  { faultyStep }: TraceView,
+  { faultyStep, trace }: TraceView,
   rows: readonly Row[],
   isDelayed: (row: Row) => boolean,
+  groundwork: ReadonlySet<number>,
 ): readonly Row[] => {
   const keyIndices = rows.flatMap(({ rank }, index) => (rank === "routine" ? [] : [index]));
   const distanceOf = (index: number): number =>
@@ -92,7 +95,11 @@ const mergeOrder = (
     .filter(({ row }) => row.rank === "routine")
     .toSorted((a, b) => b.distance - a.distance)
     .map(({ row }) => row);
-  const keys = faultyStep ? rows.slice(0, -1).filter(({ rank }) => rank === "key") : [];
+  const isNeeded = (step: number): boolean =>
+    groundwork.has(step) || (trace.why?.fields ?? []).some(({ since }) => since === step);
+  const keys = (faultyStep ? rows.slice(0, -1) : []).filter(
+    ({ rank, steps }) => rank === "key" && !steps.some(isNeeded),
+  );
   return [...routine, ...keys];
 };
 

@@ -1,10 +1,13 @@
 /** Finds the steps and the messages that explain the outcome of a trace. */
 import { groupedBy } from "../../../base/collections.ts";
+import { isRecord } from "../../../base/values.ts";
+import { sameJson } from "../../../model/schema/to-json.ts";
 import type { TraceView } from "../../../reports/trace/page-data.ts";
 import { isFaultAction } from "../../../results/faults.ts";
 import { isExcerptStep, isWorldStep } from "../../../results/narrowing.ts";
-import type { Step } from "../../../results/trace.ts";
+import type { Json, Step } from "../../../results/trace.ts";
 import type { Flight } from "../../../semantics/explanation/in-flight.ts";
+import { statesAlong } from "../../../semantics/explanation/step-effects.ts";
 
 export const isFault = ({ action, storeFault, unsent }: Step): boolean =>
   isFaultAction(action) || storeFault !== undefined || unsent !== null;
@@ -14,6 +17,15 @@ export const hasLie = ({ lie, reads }: Step): boolean => lie || reads.some((read
 /** Whether a trace was recorded from real code, in the simulator or in logs. */
 export const isRecorded = ({ trace }: TraceView): boolean =>
   trace.steps.some((step) => isWorldStep(step) || isExcerptStep(step));
+
+/** A history that changes more often, such as a list of all calls, singles out no step. */
+const MAX_RECORDED = 5;
+
+/** Returns the steps that the property remembers, such as each election or each chosen value. */
+export const recordedStepsOf = ({ trace }: TraceView): ReadonlySet<number> => {
+  const { recorded = [] } = trace.why ?? {};
+  return new Set(recorded.length > MAX_RECORDED ? [] : recorded);
+};
 
 /**
  * Returns the faulty step and those whose votes it counts, the faults, the lies, the steps that last
@@ -29,6 +41,30 @@ export const keyStepsOf = (view: TraceView): ReadonlySet<number> => {
     ...[...voters, ...(why?.fields ?? [])].flatMap(({ since }) => since ?? []),
     steps.length,
   ]);
+};
+
+/**
+ * Returns the steps that the faulty step builds on: the one that has sent its message, and those that
+ * have stored the records and lists which the nodes hold at that moment, such as a certificate or a
+ * log. Sets and maps are left out, since they mostly collect votes.
+ */
+export const groundworkOf = (view: TraceView): ReadonlySet<number> => {
+  const { trace, faultyStep, flights } = view;
+  if (faultyStep === undefined) return new Set();
+
+  const states = statesAlong(trace);
+  const writerOf = (node: string, field: string, value: Json): number =>
+    1 +
+    states
+      .slice(0, faultyStep.step)
+      .findLastIndex((earlier) => !sameJson(Object(earlier[node])[field] ?? null, value));
+  const writers = Object.entries(states[faultyStep.step - 1]!).flatMap(([node, state]) =>
+    Object.entries(isRecord(state) ? state : {})
+      .filter(([field, value]) => isRecord(value) || trace.arrays?.[node]?.[field] === "list")
+      .map(([field, value]) => writerOf(node, field, value)),
+  );
+  const senders = flights.flatMap(({ ended, sent }) => (ended === faultyStep.step && sent) || []);
+  return new Set([...writers, ...senders].filter((step) => step > 0));
 };
 
 /**

@@ -8,6 +8,7 @@ import type { Step } from "../../../results/trace.ts";
 import { stateNotesOf, witnessNotesAt } from "../diagram/notes.ts";
 import { replaceRecords } from "../values.ts";
 import type { Note, Summary } from "./blocks.ts";
+import { recordedStepsOf } from "./key-steps.ts";
 
 /** How much a row says. */
 export interface Detail {
@@ -23,12 +24,18 @@ export const summariser = (view: TraceView) => {
   const stateNotes = stateNotesOf(view);
   const stepAt = (number: number): Step => view.trace.steps[number - 1]!;
 
+  // A field such as `phase: leader` says why the property remembers a step.
+  const recorded = recordedStepsOf(view);
+  const isHeadline = (number: number, note: string): boolean =>
+    recorded.has(number) && !/[[{]/.test(note);
+
   const notesOf = (numbers: readonly number[], { hasPlainNotes }: Detail): readonly Note[] => {
     const actors = distinct(numbers.map((number) => stepAt(number).node));
-    const notes = numbers
-      .flatMap((number) => [...stateNotes[number - 1]!, ...witnessNotesAt(view, number)])
-      .filter(({ kind }) => hasPlainNotes || kind !== "plain")
-      .flatMap(({ texts, ...note }) => texts.map((text) => ({ ...note, text })));
+    const notes = numbers.flatMap((number) =>
+      [...stateNotes[number - 1]!, ...witnessNotesAt(view, number)]
+        .flatMap(({ texts, ...note }) => texts.map((text) => ({ ...note, text })))
+        .filter(({ kind, text }) => hasPlainNotes || kind !== "plain" || isHeadline(number, text)),
+    );
     // Of a field that several steps of a node change, only the last value is of interest.
     const latest = new Map(notes.map((note) => [`${note.node} ${note.text.split(":")[0]}`, note]));
 
@@ -90,13 +97,17 @@ export const stretchSummary = ({ trace }: TraceView, numbers: readonly number[])
   const names = distinct(
     numbers.flatMap((number) => {
       const step = trace.steps[number - 1]!;
-      if (step.action === "turn") return step.reads.flatMap(({ message }) => message?.tag ?? []);
+      if (step.action === "turn")
+        return [
+          ...step.reads.flatMap(({ message }) => message?.tag ?? []),
+          ...step.sends.map(({ tag }) => tag),
+        ];
       const isNamed = ["deliver", "timer", "request", "joint"].includes(step.action);
       return (isNamed && step.message?.tag) || step.action;
     }),
   );
   const shown = names.length > MAX_NAMED ? [...names.slice(0, MAX_NAMED), "…"] : names;
-  const text = nonEmptyTexts([shown.join(", "), `(${numbers.length} steps)`]).join(" ");
+  const text = `${shown.join(", ") || "no message is sent or read"} (${numbers.length} steps)`;
   return { text, notes: [], isStretch: true };
 };
 
@@ -107,6 +118,16 @@ const receiversOf = (steps: readonly Step[]): readonly string[] =>
 
 /** Such as `acceptor1, acceptor2 receive Prepare {ballot: 1} from proposer1, send Promise`. */
 const groupText = (steps: readonly Step[]): string => {
+  // One phrase would say that each of its receivers has heard from each of its senders.
+  const sendersOf = (node: string | null): string =>
+    String(steps.flatMap((step) => (step.node === node ? [step.from] : [])).toSorted());
+  const parts = groupedBy(steps, ({ node }) => sendersOf(node));
+  const lies = steps[0]?.lie ? " (lies)" : "";
+  const action = Array.from(parts.values(), receiptText).join("; ") + lies;
+  return nonEmptyTexts([action, sendsText(steps)]).join(", ");
+};
+
+const receiptText = (steps: readonly Step[]): string => {
   const receivers = receiversOf(steps);
   const messages = Array.from(
     groupedBy(steps, ({ message }) => (message ? messageText(message) : "")),
@@ -116,9 +137,7 @@ const groupText = (steps: readonly Step[]): string => {
     },
   );
   const verb = receivers.length > 1 ? "receive" : "receives";
-  const lies = steps[0]?.lie ? " (lies)" : "";
-  const action = `${nodeRanges(receivers)} ${verb} ${listed(messages)}${lies}`;
-  return nonEmptyTexts([action, sendsText(steps)]).join(", ");
+  return `${nodeRanges(receivers)} ${verb} ${listed(messages)}`;
 };
 
 /** Names the types of the messages that steps send, and the senders if not all nodes send alike. */

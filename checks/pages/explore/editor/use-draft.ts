@@ -1,0 +1,46 @@
+/** The editor's text, which is stored with each key, and shared by all tabs. */
+import { useLayoutEffect, useState } from "preact/hooks";
+import { readDraft, type StoredDraft, storeDraft } from "./drafts.ts";
+
+/** The most texts that are kept after Reset has replaced them. */
+const MAX_DISCARDED = 5;
+
+/**
+ * @param original the text that Reset restores.
+ * @param show puts a text that another tab has stored into the editor.
+ */
+export const useDraft = (key: string, original: string, show: (text: string) => void) => {
+  const read = (): StoredDraft => {
+    const stored = readDraft(key);
+    // A draft without changes follows the model, if that has changed since.
+    return stored === null || stored.text === stored.original
+      ? { ...stored, text: original, original }
+      : stored;
+  };
+  const [draft, setDraft] = useState(() => ({ ...read(), isStored: true }));
+
+  // The next key in this tab would otherwise overwrite the other tab's work.
+  useLayoutEffect(() => {
+    const catchUp = (): void => {
+      const { text } = read();
+      if (text !== draft.text) show(text);
+    };
+    const stop = new AbortController();
+    for (const event of ["focus", "storage"]) addEventListener(event, catchUp, stop);
+    return () => stop.abort();
+  });
+
+  const onChange = (text: string): void => {
+    const stored = read();
+    // To write back what another tab has stored could overwrite its next key.
+    if (text === stored.text) return setDraft(({ isStored }) => ({ ...stored, isStored }));
+
+    const isReset = text === original;
+    const others = (stored.discarded ?? []).filter((old) => old !== text && old !== stored.text);
+    const discarded = [...others, ...(isReset ? [stored.text] : [])].slice(-MAX_DISCARDED);
+    const next = { text, original, ...(discarded.length > 0 && { discarded }) };
+    setDraft({ ...next, isStored: storeDraft(key, next) });
+  };
+
+  return { ...draft, onChange };
+};
