@@ -10,6 +10,7 @@ import paxos from "../../models/consensus/paxos.ts";
 import raft from "../../models/consensus/raft.ts";
 import kafka from "../../models/gallery/kafka-high-watermark.ts";
 import oral from "../../models/traitors/oral-messages.ts";
+import signed from "../../models/traitors/signed-messages.ts";
 import { pageOf, viewOf } from "./views.ts";
 
 it("a phone shows the accepted value that a proposer ignores", async () => {
@@ -22,8 +23,8 @@ it("a phone shows the accepted value that a proposer ignores", async () => {
 });
 
 it("a property's comment is found although its predicate is in another file", async () => {
-  const { propertyDoc } = await viewOf(oral, { scenario: "three-generals-one-traitor" });
-  expect(propertyDoc).toContain("if the commander is loyal");
+  const { propertyDoc } = await viewOf(signed, { scenario: "fewer-rounds-than-traitors" });
+  expect(propertyDoc).toContain("IC1");
 });
 
 it("a note shows the vote that a restart loses, which the property does not observe", async () => {

@@ -70,14 +70,14 @@ function* successorsOf(world: World): Generator<World> {
 const invariants = Object.entries(model.properties).filter(([, { kind }]) => kind === "always");
 
 const checkInvariants = (world: World): void => {
-  for (const [name, { observation, holds }] of invariants) {
-    const seen = Object.entries(observation).map(([role, observe]) => [
+  for (const [name, property] of invariants) {
+    const seen = Object.entries(property.observation).map(([role, observe]) => [
       role,
       nodes
         .filter((node) => node.role === role)
         .map(({ index, context }) => Reflect.apply(observe!, null, [world[index]!.state, context])),
     ]);
-    if (!Reflect.apply(holds, null, [Object.fromEntries(seen)])) throw new Error(`${name} fails`);
+    if (!property.holds(Object.fromEntries(seen) as never)) throw new Error(`${name} fails`);
   }
 };
 

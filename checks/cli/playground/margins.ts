@@ -18,7 +18,7 @@ export interface Margin {
   readonly mutants: readonly MutantView[];
 }
 
-export const MARGINS: Readonly<Record<string, Margin>> = stored as never;
+export const MARGINS: Readonly<Record<string, Margin>> = stored;
 
 /** The text with which a model of the catalogue opens in the editor. */
 export const editorTextOf = (name: string): string =>

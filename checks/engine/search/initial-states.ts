@@ -36,5 +36,5 @@ export const findInitialStates = async (
     budget.recordAbort(error);
   }
 
-  return starts.sort();
+  return starts.sorted();
 };

@@ -25,7 +25,7 @@ export class StartTable implements Starts {
   /** A row has the state's columns, and then the numbers of each node's outcome and of the traitors. */
   readonly #width: number;
   #rows: Int32Array = new Int32Array(0);
-  /** The rows in canonical order, once `sort` has been called. */
+  /** The rows in canonical order, once `sorted` has been called. */
   #order = new Int32Array(0);
   readonly #values: object[] = [];
   readonly #numbers = new Map<object, number>();
@@ -50,7 +50,7 @@ export class StartTable implements Starts {
   }
 
   /** Sorts the states by their traitors, and then by each node's state and inbox. */
-  sort(): Starts {
+  sorted(): Starts {
     const rows = this.#rows;
     const width = this.#width;
     const keys = this.#tables.cells.map((_, node) =>
@@ -122,5 +122,5 @@ export const distinctStarts = (tables: Tables): Starts => {
     charge(RULE_COST * start.columns.length);
     table.add(start);
   }
-  return table.sort();
+  return table.sorted();
 };

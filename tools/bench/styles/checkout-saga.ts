@@ -205,7 +205,8 @@ export default model({
           case "new":
           case "aborted":
             return applied.length === 0;
-          default:
+          case "running":
+          case "compensating":
             return true;
         }
       }),

@@ -120,7 +120,7 @@ const receiversOf = (steps: readonly Step[]): readonly string[] =>
 const groupText = (steps: readonly Step[]): string => {
   // One phrase would say that each of its receivers has heard from each of its senders.
   const sendersOf = (node: string | null): string =>
-    String(steps.flatMap((step) => (step.node === node ? [step.from] : [])).toSorted());
+    String(steps.flatMap((step) => (step.node === node ? [step.from ?? ""] : [])).toSorted());
   const parts = groupedBy(steps, ({ node }) => sendersOf(node));
   const lies = steps[0]?.lie ? " (lies)" : "";
   const action = Array.from(parts.values(), receiptText).join("; ") + lies;
