@@ -39,6 +39,12 @@ const goTo = (page: Page, hash: string) => page.evaluate((next) => location.assi
 const linkTo = async (model: string, text: string) =>
   editHashOf({ model, code: await packText(text) });
 
+const pickSlip = async (page: Page, change: string): Promise<void> => {
+  const slips = page.getByRole("combobox", { name: /^slip/ });
+  const label = await slips.locator("option", { hasText: change }).textContent();
+  await slips.selectOption({ label: label! });
+};
+
 const type = async (page: Page, text: string): Promise<void> => {
   await page.locator(".cm-content").press("ControlOrMeta+a");
   // Chromium would copy the colour of replaced text to an inline style, which the policy reports.
@@ -122,18 +128,14 @@ describe("the editor", () => {
     await shows(page, "Out of date");
     expect(await page.locator(".cm-mutants span, .cm-line.mutant").count()).toBe(0);
     await press(page, "Undo");
-    await page
-      .getByRole("combobox", { name: /^slip/ })
-      .selectOption({ label: "● line 85: ballot is not durable" });
+    await pickSlip(page, "ballot is not durable");
     await shows(page, "paxos > restarts");
     expect(complaints).toEqual([]);
   });
 
   it("keeps a slip in a shared link and in a saved file, and shows it on a phone", async () => {
     const { page } = await open(url, { hash: "#edit=paxos" });
-    await page
-      .getByRole("combobox", { name: /^slip/ })
-      .selectOption({ label: "● line 155: latest !== null is always false" });
+    await pickSlip(page, "latest !== null is always false");
     await shows(page, "paxos > two-ballots");
     await press(page, "Share");
     const { hash } = new URL(await page.locator(".shared input").inputValue());

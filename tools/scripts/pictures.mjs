@@ -37,7 +37,7 @@ try {
 
   await play.setViewportSize({ width: 1366, height: 768 });
   await play.goto(`${pathToFileURL(join(cwd, "play.html")).href}#edit=paxos`);
-  await play.locator(".cm-line", { hasText: "const propose =" }).waitFor();
+  await play.locator(".cm-line", { hasText: "const acceptor =" }).waitFor();
   await play.locator(".cm-scroller").evaluate((scroller) => scroller.scrollBy(0, 600));
   await play.getByTitle("latest !== null is always false").click();
   await play.locator(".faulty-row").waitFor();
