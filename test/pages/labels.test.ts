@@ -9,7 +9,6 @@ import { type Flight, ORDINARY_FLIGHT } from "../../checks/semantics/explanation
 import paxos from "../../models/consensus/paxos.ts";
 import raft from "../../models/consensus/raft.ts";
 import kafka from "../../models/gallery/kafka-high-watermark.ts";
-import oral from "../../models/traitors/oral-messages.ts";
 import signed from "../../models/traitors/signed-messages.ts";
 import { pageOf, viewOf } from "./views.ts";
 

@@ -1,6 +1,6 @@
 /** Finds the steps and the messages that explain the outcome of a trace. */
 import { groupedBy } from "../../../base/collections.ts";
-import { isRecord } from "../../../base/values.ts";
+import { isCompound, isRecord } from "../../../base/values.ts";
 import { sameJson } from "../../../model/schema/to-json.ts";
 import type { TraceView } from "../../../reports/trace/page-data.ts";
 import { isFaultAction } from "../../../results/faults.ts";
@@ -44,9 +44,10 @@ export const keyStepsOf = (view: TraceView): ReadonlySet<number> => {
 };
 
 /**
- * Returns the steps that the faulty step builds on: the one that has sent its message, and those that
- * have stored the records and lists which the nodes hold at that moment, such as a certificate or a
- * log. Sets and maps are left out, since they mostly collect votes.
+ * Returns the steps that the faulty step builds on: the one that has sent its message, those that have
+ * stored the values which it overwrites, and those that have stored the records and lists which the
+ * nodes hold at that moment, such as a certificate or a log. Sets and maps are left out, since they
+ * mostly collect votes.
  */
 export const groundworkOf = (view: TraceView): ReadonlySet<number> => {
   const { trace, faultyStep, flights } = view;
@@ -58,9 +59,16 @@ export const groundworkOf = (view: TraceView): ReadonlySet<number> => {
     states
       .slice(0, faultyStep.step)
       .findLastIndex((earlier) => !sameJson(Object(earlier[node])[field] ?? null, value));
+  const isOverwritten = (node: string, field: string, value: Json): boolean =>
+    !isCompound(value) && Object(states[faultyStep.step]![node])[field] !== value;
   const writers = Object.entries(states[faultyStep.step - 1]!).flatMap(([node, state]) =>
     Object.entries(isRecord(state) ? state : {})
-      .filter(([field, value]) => isRecord(value) || trace.arrays?.[node]?.[field] === "list")
+      .filter(
+        ([field, value]) =>
+          isRecord(value) ||
+          trace.arrays?.[node]?.[field] === "list" ||
+          isOverwritten(node, field, value),
+      )
       .map(([field, value]) => writerOf(node, field, value)),
   );
   const senders = flights.flatMap(({ ended, sent }) => (ended === faultyStep.step && sent) || []);
