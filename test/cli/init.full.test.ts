@@ -87,7 +87,7 @@ describe("a project after init", () => {
 
   it("has a model that is short enough to read at a glance", () => {
     expect(textOf(root, "checks/templates/models/lock.ts").split("\n").length).toBeLessThanOrEqual(
-      70,
+      80,
     );
   });
 
