@@ -91,5 +91,5 @@ it.each([
   ["witness tally.ts acks --update", "strategos check --all --update"],
   ["check tally.ts --deviations 2", "strategos simulate WORLD --deviations"],
 ])("%s names the mode in which another command takes the option", async (line, meant) => {
-  expect((await run(line, project())).err).toContain(`did you mean "${meant}"?`);
+  expect((await run(line, project())).err).toContain(`it belongs to "${meant}"`);
 });
