@@ -117,7 +117,11 @@ describe("a check by lemmas", () => {
   });
 
   it("is vacuous if a witness cannot be met", async () => {
-    const report = await check(paxos, { parameters: { proposers: 1 }, method });
+    const report = await check(paxos, {
+      scenario: "two-ballots",
+      parameters: { proposers: 1 },
+      method,
+    });
     expect(report).toMatchObject({
       verdict: "vacuous",
       vacuity: ["chooses-the-second is never met"],
