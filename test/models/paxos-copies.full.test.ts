@@ -65,12 +65,10 @@ it.for([
 });
 
 it("is not proved if a fourth value violates agreement", async () => {
-  const schemas = `const Proposal = S.Struct({ ballot: Ballot, value: int(1, 4) });
-    const Vote = S.Struct({ by: NodeId, ...Proposal.fields });
-    const Value = int(1, 4);`;
-  const source = SOURCE.replace("Proposal, rank, Vote", "rank")
-    .replace("const Value = int(1, 3);", schemas)
-    .replace("propose(node, node.value,", "propose(node, 4,");
+  const source = SOURCE.replace("const Value = int(1, 3);", "const Value = int(1, 4);").replace(
+    "propose(node, node.value,",
+    "propose(node, 4,",
+  );
   const copy = await copyWith(AGREEMENT, `${AGREEMENT} && values[0] !== 4`, source);
   expect(await verdictsOf(copy)).toEqual(NO_PASS);
 });

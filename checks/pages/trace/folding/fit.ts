@@ -65,13 +65,17 @@ export const fitBlocks = (view: TraceView, room: Size, mayMerge = true): readonl
   for (const level of LEVELS) if (fits((rows = rowsAt(level)))) return rows;
   if (!mayMerge) return rows;
 
-  const order = mergeOrder(view, rows, isDelayed, groundwork);
+  // A phone has room for little more than the faulty step and the last one.
+  const kept = room.width < NARROW_SENTENCES ? new Set<number>() : groundwork;
+  const order = mergeOrder(view, rows, isDelayed, kept);
   const mergedUpTo = (count: number) => merged(view, rows, new Set(order.slice(0, count)));
   const stride = Math.ceil(order.length / MAX_TRIES);
   for (let count = stride; count < order.length; count += stride)
     if (fits(mergedUpTo(count))) return mergedUpTo(count);
   return mergedUpTo(order.length);
 };
+
+const NARROW_SENTENCES = 260;
 
 /** The most layouts that are tried for a long trace. */
 const MAX_TRIES = 60;
