@@ -175,7 +175,7 @@ export const ELECTION = savedFrom("SKILL.md", "election.ts");
 export const LOCK = edited(
   readFileSync(join(root, "checks/templates/models/lock.ts"), "utf8"),
   ["rules: { server, client, store },", "rules: { server, client, store: unfenced },"],
-  ["{ alwaysStep,", "{ always,"],
+  ["{ alwaysStep,", "{ always, alwaysStep,"],
   ["const saves =", "const stores = observe({ store: (node) => node });\nconst saves ="],
   [
     "alwaysStep(saves, (old, now) => Math.max(...now.store) >= Math.max(...old.store))",
