@@ -340,7 +340,9 @@ describe("the playground of a watched model", () => {
     rule("a < b");
     const { url } = await exploring(test, ["lock.ts"], cwd);
     const { page } = await open(url);
-    expect(await outlookOf(page)).toContain("No violation is reachable");
+    expect(await outlookOf(page)).toMatch(
+      /^No violation is reachable.*Checked: fenced and one-at-a-time/,
+    );
     await press(page, "request Lock at client1");
     await press(page, "deliver Acquire from client1 to server");
     await press(page, "timer LeaseEnd at server");

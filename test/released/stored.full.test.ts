@@ -58,13 +58,8 @@ describe("the files of commit 1d6136cc", () => {
   });
 
   it("a proof and its flow automaton keep every field", async () => {
-    expect(
-      (
-        await run(
-          "prove paxos --scenario three-ballots --param ballots=2 --bounded --out new-proof",
-        )
-      ).status,
-    ).toBe(0);
+    const command = "prove paxos --scenario three-ballots --param ballots=2 --bounded";
+    expect((await run(`${command} --out new-proof`)).status).toBe(0);
     // The model has gained two properties, which its proof leaves out too.
     const leftOut = [
       "learns-what-is-chosen",

@@ -65,9 +65,10 @@ export const fitBlocks = (view: TraceView, room: Size, mayMerge = true): readonl
   for (const level of LEVELS) if (fits((rows = rowsAt(level)))) return rows;
   if (!mayMerge) return rows;
 
-  // A phone has room for little more than the faulty step and the last one.
-  const kept = room.width < NARROW_SENTENCES ? new Set<number>() : groundwork;
-  const order = mergeOrder(view, rows, isDelayed, kept);
+  // The steps that the faulty step builds on normally keep their rows. On a phone, each row wraps
+  // to several lines, so these may be merged too, or the run would not fit on the screen.
+  const unmergeable = room.width < MAX_PHONE_WIDTH ? new Set<number>() : groundwork;
+  const order = mergeOrder(view, rows, isDelayed, unmergeable);
   const mergedUpTo = (count: number) => merged(view, rows, new Set(order.slice(0, count)));
   const stride = Math.ceil(order.length / MAX_TRIES);
   for (let count = stride; count < order.length; count += stride)
@@ -75,7 +76,8 @@ export const fitBlocks = (view: TraceView, room: Size, mayMerge = true): readonl
   return mergedUpTo(order.length);
 };
 
-const NARROW_SENTENCES = 260;
+/** A column of sentences below this width, in pixels, is taken to be on a phone. */
+const MAX_PHONE_WIDTH = 260;
 
 /** The most layouts that are tried for a long trace. */
 const MAX_TRIES = 60;
@@ -83,13 +85,13 @@ const MAX_TRIES = 60;
 /**
  * Lists the rows that may be merged, those farthest from a key row first. A delayed message counts
  * as near. If the faulty step is known, the other key rows follow, except for the last, for
- * its groundwork, and for those that set what the property reads.
+ * those with an `unmergeable` step, and for those that set what the property reads.
  */
 const mergeOrder = (
   { faultyStep, trace }: TraceView,
   rows: readonly Row[],
   isDelayed: (row: Row) => boolean,
-  groundwork: ReadonlySet<number>,
+  unmergeable: ReadonlySet<number>,
 ): readonly Row[] => {
   const keyIndices = rows.flatMap(({ rank }, index) => (rank === "routine" ? [] : [index]));
   const distanceOf = (index: number): number =>
@@ -100,7 +102,7 @@ const mergeOrder = (
     .toSorted((a, b) => b.distance - a.distance)
     .map(({ row }) => row);
   const isNeeded = (step: number): boolean =>
-    groundwork.has(step) || (trace.why?.fields ?? []).some(({ since }) => since === step);
+    unmergeable.has(step) || (trace.why?.fields ?? []).some(({ since }) => since === step);
   const keys = (faultyStep ? rows.slice(0, -1) : []).filter(
     ({ rank, steps }) => rank === "key" && !steps.some(isNeeded),
   );
