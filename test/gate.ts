@@ -101,6 +101,7 @@ const WRONG_PASSES = [
   "test/engine/composition/smallest-size.full.test.ts",
   "test/engine/lemmas/symbolic/edges.test.ts",
   "test/engine/lemmas/symbolic/pitfalls.test.ts",
+  "test/engine/lemmas/trials/cross-check.test.ts",
   "test/engine/liveness/formula-commands.full.test.ts",
   "test/engine/reductions/fallbacks.full.test.ts",
   "test/engine/reductions/skipped-firings.test.ts",

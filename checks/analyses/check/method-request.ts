@@ -22,6 +22,8 @@ export interface LemmaRequest extends WorkShare {
   readonly isAlone?: true;
   /** Set if graphs that list the votes are not to be tried after the symbolic ones. */
   readonly isOnlySymbolic?: true;
+  /** Is called if Node contradicts the symbolic graphs. Lemmas then go on with random runs. */
+  readonly onDisagreement?: () => void;
 }
 
 /** A check with a request runs only that method, and ignores the scenario's `method` and `skip`. */

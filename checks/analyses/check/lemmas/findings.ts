@@ -40,6 +40,8 @@ export class LemmaFindings {
   violation: { readonly property: string; readonly counterexample: Counterexample } | null = null;
   /** Why the check cannot pass, even if every property is proved. */
   obstacle: string | null = null;
+  /** How Node has contradicted the symbolic graphs; null if it has not. */
+  disagreement: string | null = null;
   stopped: CheckReport["stopped"] = null;
   sampled: Pick<CheckReport, "sampled"> = {};
   /** The warnings and notes that a pass or a vacuous verdict must carry. */
@@ -54,7 +56,7 @@ export class LemmaFindings {
   resultOf(task: CheckTask): InstanceResult {
     const { stopped, violation } = this;
     const ledger = this.#ledgerOf(task);
-    const obstacle = this.obstacle ?? doubtOfVacuity(ledger);
+    const obstacle = this.obstacle ?? this.disagreement ?? doubtOfVacuity(ledger);
     const result = resultOfLedger(ledger, task, {
       states: this.localStates,
       generated: this.work,

@@ -22,6 +22,11 @@ import { discardedValuesOf } from "../unexercised/discarded.ts";
 import { restartWarningsOf, sparedByFaults } from "../unexercised/faults.ts";
 import { isUnfailing, weakProperties } from "../unexercised/properties.ts";
 import { callsOfBranches, sampledCalls } from "../unexercised/rule-calls.ts";
+import {
+  orderDependentObservations,
+  orderDependentRules,
+  statesInTables,
+} from "../unexercised/set-order.ts";
 import { mayProbe, notesOnStepsOf, unlistedPropertiesOf } from "../unexercised/unexercised.ts";
 import { unofferedOutcomeWarningsOf } from "../unoffered-outcomes.ts";
 import type { RealRunFinder } from "./run-finder.ts";
@@ -63,6 +68,10 @@ export const collectPassNotes = (
     if (taken < review || doubtsIn(seen).length === 0) break;
   }
 
+  const calls = [
+    ...sampledCalls(runs.tables),
+    ...callsOfBranches(graphs.tables, graphs.branches.all).sample,
+  ];
   const unexercised = [
     // The graphs run no recorders, so they cannot see that a rule's only effect is on the history.
     ...certain.unexercised.filter((entry) =>
@@ -72,6 +81,10 @@ export const collectPassNotes = (
     ),
     ...weakProperties(runs.tables, properties, () => mayProbe(task)).filter(
       (entry) => isUnfailing(entry) || isCertain(entry),
+    ),
+    ...orderDependentRules(instance, calls, () => mayProbe(task)),
+    ...orderDependentObservations(instance, statesInTables(graphs.tables), properties, () =>
+      mayProbe(task),
     ),
     ...unlistedPropertiesOf(task),
   ];

@@ -125,6 +125,12 @@ export class LemmaSession {
     this.findings.reasons.set(property, `${subject} ${reason}`);
   }
 
+  /** Keeps the reason in the report, even if a limit stops what follows. */
+  noteDisagreement(reason: string): void {
+    this.findings.disagreement = reason;
+    this.#request?.onDisagreement?.();
+  }
+
   /** Names the phase that begins, for progress reports and in case a limit stops the check. */
   enter(activity: string, traitors?: ReadonlySet<number>): void {
     const coalitions = traitors === undefined ? [] : this.coalitions;
@@ -174,7 +180,7 @@ export class LemmaSession {
     const system = withHubs(withGoals, poll);
     this.enter("searching for a proof", traitors);
     const prover = await this.runPhase(() => new LemmaProver(system, poll));
-    return { withGoals, system, prover };
+    return { withGoals, system, prover, observed: goals.observed };
   }
 
   /** @throws OutsideLocalGraphs if the goals rest on an assumption that a search would not need. */

@@ -33,23 +33,28 @@ export const checkByPortfolio = async (
     : check(options);
 };
 
-/** Gives lemmas all the time that they need, and the search what is left if they have no verdict. */
+/**
+ * Gives lemmas all the time that they need, and the search what is left if they have no verdict. If Node
+ * has contradicted them, their random runs take the place of that search, which would hide the reason.
+ */
 const proveOrSearch = async (
   options: InternalCheckOptions,
   check: CheckByOneMethod,
 ): Promise<CheckReport> => {
   const deadline = new Deadline(options.timeout);
+  let isMisread = false;
   const request = {
     method: "lemmas",
     maxWork: Infinity,
     replacesSearch: true,
     isAlone: true,
+    onDisagreement: () => (isMisread = true),
   } as const;
   const { report: proof, evidence } = splitEvidence(
     await check({ ...options, request, withEvidence: true }),
   );
   const isStopped = proof.stopped === "time" || proof.stopped === "interrupt";
-  if (proof.verdict !== "budget-exceeded" || isStopped) return proof;
+  if (proof.verdict !== "budget-exceeded" || isStopped || isMisread) return proof;
 
   const left = options.timeout !== undefined && {
     timeout: Math.max(MIN_SECONDS, deadline.remainingSeconds),

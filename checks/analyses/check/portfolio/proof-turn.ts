@@ -4,6 +4,7 @@
  */
 import type { CheckReport } from "../../../results/report.ts";
 import { ALREADY_DECIDED } from "../early-liveness.ts";
+import { CROSS_CHECK_PHASE } from "../lemmas/symbolic/check.ts";
 import { withProved } from "./partial-proof.ts";
 import { Rival } from "./rival.ts";
 import type { PortfolioPolicy, TimedSearch } from "./timed-search.ts";
@@ -23,8 +24,11 @@ export class ProofTurn implements PortfolioPolicy {
   async takeTurn(): Promise<void> {
     const search = this.#search;
     const rival = this.#rival;
+    // A proof that only awaits its cross-check is about to end the search, and so does not wait for it.
     await rival.runWhile(
-      () => rival.seconds < ALLOWANCE.seconds + ALLOWANCE.perSecond * search.seconds,
+      () =>
+        rival.seconds < ALLOWANCE.seconds + ALLOWANCE.perSecond * search.seconds ||
+        rival.progress?.phase === CROSS_CHECK_PHASE,
     );
     if ((rival.violation ?? rival.pass) !== null) search.end.abort(ALREADY_DECIDED);
   }

@@ -5,21 +5,19 @@
  *
  * A sample of the search's calls is repeated with all sets and maps reversed.
  */
-import { isExact } from "../../../../models/language/merged-votes.ts";
-import { equal, type Outcome } from "../../../../models/language/protocol.ts";
+import { equal } from "../../../../models/language/protocol.ts";
 import { groupedBy, range } from "../../../base/collections.ts";
-import { isCompound } from "../../../base/values.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { seemsToHaveSideEffects } from "../../../model/functions/syntax/effects-guess.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
 import type { ObserveFunction } from "../../../model/observed.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
-import type { Instance } from "../../../model/instance.ts";
+import type { Instance, Node } from "../../../model/instance.ts";
+import { effectOf, hasOrder, reversed, unordered } from "../../../model/reversed-order.ts";
 import { callAllInTime } from "../../../model/timed-calls.ts";
-import { isHiddenField } from "../../../results/hidden-fields.ts";
 import type { Unexercised } from "../../../results/report.ts";
 import { isUserRule } from "./activity.ts";
-import type { RuleCall, RuleInput } from "./rule-calls.ts";
+import type { RuleCall } from "./rule-calls.ts";
 
 export const orderDependentRules = (
   instance: Instance,
@@ -31,7 +29,7 @@ export const orderDependentRules = (
     if (!isUserRule(instance, role, tag) || !mayProbe()) return [];
     const affected = ofRule.flatMap(({ inputOf, run }) => {
       const input = inputOf?.();
-      return input && hasOrder(input) ? [{ run, input, other: reversed(input) as RuleInput }] : [];
+      return input && hasOrder(input) ? [{ run, input, other: reversed(input) }] : [];
     });
     if (affected.length === 0) return [];
     const differs = callAllInTime(
@@ -45,18 +43,32 @@ export const orderDependentRules = (
 /** An observation is tried on this many local states of each node. */
 const STATES = 64;
 
+/** The states that a node is known to have, in the order of their discovery. */
+export interface KnownStates {
+  readonly node: Node;
+  readonly count: number;
+  readonly stateAt: (index: number) => object | null;
+}
+
+export const statesInTables = ({ instance, steps }: Tables): readonly KnownStates[] =>
+  instance.nodes.map((node) => ({
+    node,
+    count: steps.localCount(node.index),
+    stateAt: (index) => steps.state(node.index, index),
+  }));
+
 export const orderDependentObservations = (
-  { instance: { model, nodes }, steps }: Tables,
+  { model }: Instance,
+  known: readonly KnownStates[],
   properties: readonly CheckedProperty[],
   mayProbe: () => boolean,
 ): readonly Unexercised[] => {
-  const states = nodes.flatMap((node) => {
-    const count = steps.localCount(node.index);
+  const states = known.flatMap(({ node, count, stateAt }) => {
     const stride = Math.ceil(count / STATES);
     return range(Math.min(count, STATES))
-      .map((at) => steps.state(node.index, Math.max(0, count - 1 - at * stride)))
+      .flatMap((at) => stateAt(Math.max(0, count - 1 - at * stride)) ?? [])
       .filter(hasOrder)
-      .map((state) => ({ node, state, other: reversed(state) as object }));
+      .map((state) => ({ node, state, other: reversed(state) }));
   });
 
   const names = new Set(properties.map(({ name }) => declaredName(model, name)));
@@ -77,47 +89,4 @@ export const orderDependentObservations = (
     );
     return differs?.includes(true) ? [{ kind: "set-order", name }] : [];
   });
-};
-
-/** Turns lists into sets, since an observation often lists a set's members for `every` or `some`. */
-const unordered = (value: unknown): unknown => {
-  if (!isCompound(value) || isCertificate(value)) return value;
-  if (Array.isArray(value) || isCollection(value)) return new Set([...value].map(unordered));
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, unordered(field)]));
-};
-
-/** Ignores the order of outcomes and of messages, since a broadcast often loops over a set. */
-const effectOf = (outcomes: readonly Outcome<object>[]) =>
-  new Set(
-    outcomes.map(({ state, sends }) => ({
-      state,
-      sends: new Set(sends.flatMap((send) => send.to.map((to) => ({ ...send, to })))),
-    })),
-  );
-
-const isCollection = (value: unknown): value is Set<unknown> | Map<unknown, unknown> =>
-  value instanceof Set || value instanceof Map;
-
-/** A certificate carries marks that a copy would lose. */
-const isCertificate = (value: object): boolean =>
-  value instanceof Set && (Object.getPrototypeOf(value) !== Set.prototype || isExact(value));
-
-const hasOrder = (value: unknown): boolean => {
-  if (!isCompound(value) || isCertificate(value)) return false;
-  return isCollection(value)
-    ? value.size > 1 || [...value].some(hasOrder)
-    : Object.entries(value).some(([name, field]) => !isHiddenField(name) && hasOrder(field));
-};
-
-const reversed = (value: unknown): unknown => {
-  if (!hasOrder(value)) return value;
-  if (Array.isArray(value)) return value.map(reversed);
-  if (value instanceof Set) return new Set([...value].map(reversed).toReversed());
-  if (value instanceof Map) return new Map([...value].map(reversed).toReversed() as []);
-  return Object.fromEntries(
-    Object.entries(value as object).map(([name, field]) => [
-      name,
-      isHiddenField(name) ? field : reversed(field),
-    ]),
-  );
 };

@@ -23,7 +23,7 @@ import { restartWarningsOf, sparedByFaults } from "./faults.ts";
 import { unreachedLimits } from "./limits.ts";
 import { maskedDeadlocks, missingProperties, weakProperties } from "./properties.ts";
 import { jointCalls, sampledCalls } from "./rule-calls.ts";
-import { orderDependentObservations, orderDependentRules } from "./set-order.ts";
+import { orderDependentObservations, orderDependentRules, statesInTables } from "./set-order.ts";
 import { waitingMessages } from "./waiting.ts";
 
 /**
@@ -83,7 +83,7 @@ export const withUnexercised = (
           ...unrecordedEvents(tables, properties, isProbing),
           ...maskedDeadlocks(instance, properties, result.rules, inactive),
           ...orderDependentRules(instance, calls, isProbing),
-          ...orderDependentObservations(tables, properties, isProbing),
+          ...orderDependentObservations(instance, statesInTables(tables), properties, isProbing),
           ...blockedDetectors(search),
         ]
       : []),

@@ -89,6 +89,11 @@ export class BulkSearch {
     return this.#run && { interned: this.#run.memos.machine, path: this.#run.path };
   }
 
+  /** The latest run itself, which the next call of `play` may change. */
+  get run(): BulkRun | null {
+    return this.#run;
+  }
+
   get hasSeenInbox(): boolean {
     return this.#run?.memos.monitor.hasSeenInbox ?? false;
   }

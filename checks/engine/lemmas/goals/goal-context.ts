@@ -8,6 +8,8 @@ import type { FactAtoms } from "./fact-atoms.ts";
 
 export interface GoalContext extends DescribedSystem {
   readonly instance: Instance;
+  /** Collects the observations that goals rest on. */
+  readonly observed: GoalObservation[];
   readonly facts: FactAtoms;
   readonly sources: Sources;
   /** Whether goals may assume that a function which cannot be read has no side effects. */
@@ -34,3 +36,10 @@ export interface ObservedInput {
 
 /** A Cartesian product: for each input, indices into its `values`, or null for "don't care". */
 export type ValueCube = readonly (readonly number[] | null)[];
+
+/** An observation of the node at a position in `system.nodes`. */
+export interface GoalObservation {
+  readonly at: number;
+  /** Whether the observation of a real state is the value that goals have for a vertex. */
+  readonly sees: (vertex: number, real: object) => boolean;
+}

@@ -77,6 +77,15 @@ export class MultisetTable {
     return count > MAX_MULTISETS;
   }
 
+  /** Whether a tuple of values violates the predicate, by the row of its multiset. */
+  isViolatedBy(tuple: readonly number[]): boolean {
+    return this.#mustViolate(
+      this.#groups.map(({ members }) =>
+        members.map(({ at, indices }) => indices.indexOf(tuple[at]!)).toSorted((a, b) => a - b),
+      ),
+    );
+  }
+
   /** Lists the ways to violate the predicate, each as conditions that then hold together. */
   *violations(): Generator<readonly AtomCondition[]> {
     for (const group of this.#groups.keys()) this.#mergeValues(group);

@@ -1,6 +1,6 @@
 /** Lists the values that an observation takes on a node's graph. */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../base/collections.ts";
+import { getOrCreate, lowerBound } from "../../../base/collections.ts";
 import { attempt, InvalidModel, notDeterministic } from "../../../base/errors.ts";
 import { FieldReads } from "../../../model/functions/field-reads.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
@@ -39,6 +39,16 @@ export class ValuesByVertex {
     return this.found[id]!.value;
   }
 
+  /** Whether a vertex has been added with what an observation returns. */
+  has(vertex: number, observe: () => unknown): boolean {
+    const seen = attempt(() => runObservationWithKey(observe, this.#place));
+    const vertices =
+      seen instanceof InvalidModel
+        ? this.failing
+        : (this.found[this.#ids.get(seen.text) ?? -1]?.vertices ?? []);
+    return vertices[lowerBound(vertices, vertex)] === vertex;
+  }
+
   /** @param endingAt returns a condition that holds in each run ending at any of the vertices. */
   asInput(name: string, endingAt: (vertices: number[]) => AtomCondition): ObservedInput {
     const known = new Map<string, AtomCondition>();
@@ -55,7 +65,7 @@ export class ValuesByVertex {
 
 /** Observes each state of a node, both up and down if it can crash. @throws NoGoals */
 export const valuesOfNode = (
-  { nodes, statesOf, poll }: GoalContext,
+  { nodes, statesOf, observed, poll }: GoalContext,
   at: number,
   observe: ObserveFunction,
 ): ValuesByVertex => {
@@ -86,13 +96,15 @@ export const valuesOfNode = (
     if (plain === null) continue;
     const state = counted.length + forgottenFields.length === 0 ? plain : fields.watch(plain);
     values.add(vertex, () => (summary ? summary(vertex) : observe(state, whileUp!)));
-    if (reads.delete("up") && mayBeDown(node)) values.add(vertex, () => observe(state, whileDown!));
+    if (reads.has("up") && mayBeDown(node)) values.add(vertex, () => observe(state, whileDown!));
     if (reads.has("inboxEmpty")) throw new NoGoals("reads inboxEmpty");
   }
   const hidden = counted.find((field) => fields.has(field));
   if (hidden !== undefined) throw new NoGoals(`reads ${hidden}, whose votes are only counted`);
   const forgotten = forgottenFields.find((field) => fields.has(field));
   if (forgotten !== undefined) throw new NoGoals(`reads ${forgotten}, whose votes lemmas forget`);
+
+  observed.push({ at, sees: (vertex, real) => values.has(vertex, () => observe(real, whileUp!)) });
   return values;
 };
 

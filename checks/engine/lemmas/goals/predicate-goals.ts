@@ -22,6 +22,7 @@ import {
   cubesByQuantifiers,
   type InputReader,
   readerOfTuple,
+  sampleTuples,
   SEARCH_METHODS,
 } from "./quantifiers.ts";
 import { cubesByTable, tupleCount } from "./truth-table.ts";
@@ -159,7 +160,17 @@ export class PredicateGoals {
       return members.length < 2 ? null : members.flatMap(({ values }) => values.flat());
     };
     const lists = new Map(Object.keys(definition.observation).map((key) => [key, itemsOf(key)]));
-    if (!table.isTooLarge && ignoresListOrder(this.#context.sources, this.#predicate, lists))
+    // The source text is not trusted alone: Node calls the predicate on tuples in random orders.
+    const reallyViolates = this.#testOver(inputs);
+    const agreesWithNode = (): boolean =>
+      sampleTuples(inputs.map(({ values }) => values.length)).every(
+        (tuple) => table.isViolatedBy(tuple) === reallyViolates(readerOfTuple(tuple)),
+      );
+    if (
+      !table.isTooLarge &&
+      ignoresListOrder(this.#context.sources, this.#predicate, lists) &&
+      agreesWithNode()
+    )
       return table;
     const order = table.isTooLarge ? "" : ", and its code may depend on the order of the nodes";
     throw new NoGoals(

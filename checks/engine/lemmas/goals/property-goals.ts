@@ -13,7 +13,7 @@ import { goalsOfDefects } from "./defect-goals.ts";
 import { describeBuiltSystem, NoGoals } from "./described-system.ts";
 import { FactAtoms } from "./fact-atoms.ts";
 import { goalsOfFacts } from "./fact-goals.ts";
-import type { AtomCondition } from "./goal-context.ts";
+import type { AtomCondition, GoalContext, GoalObservation } from "./goal-context.ts";
 import { HistoryValues } from "./history-values.ts";
 import { PredicateGoals } from "./predicate-goals.ts";
 import { goalsOfRestatement } from "./restated-goals.ts";
@@ -24,6 +24,7 @@ export interface SystemWithGoals {
   readonly undecided: readonly { readonly property: string; readonly reason: string }[];
   /** The unverified assumptions of the goals, as phrases that continue "assuming that". */
   readonly assumptions: readonly Assumption[];
+  readonly observed: readonly GoalObservation[];
 }
 
 /**
@@ -40,9 +41,10 @@ export const withPropertyGoals = (
   mayAssume = true,
 ): SystemWithGoals => {
   const described = describeBuiltSystem(built, poll);
-  const context = {
+  const context: GoalContext = {
     ...described,
     instance,
+    observed: [],
     facts: new FactAtoms(described),
     sources: new Sources(),
     mayAssume,
@@ -84,6 +86,7 @@ export const withPropertyGoals = (
   return {
     system: { ...system, goals: [...system.goals, ...failures, ...goals] },
     undecided,
+    observed: context.observed,
     assumptions: listAssumptions([...assumptions, ...defects.assumptions]),
   };
 };

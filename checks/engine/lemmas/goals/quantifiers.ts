@@ -195,7 +195,7 @@ const mergedAlong = (cubes: readonly ValueCube[], size: number, at: number): Val
  * Draws tuples with which to cross-check the cubes. It favours initial and repeated values, since
  * nearly all uniformly random tuples violate an invariant.
  */
-const sampleTuples = (sizes: readonly number[]): readonly (readonly number[])[] => {
+export const sampleTuples = (sizes: readonly number[]): readonly (readonly number[])[] => {
   const random = new Random(1);
   return Array.from({ length: SAMPLES }, (_, sample) => {
     const pool = Array.from({ length: 1 + random.below(sizes.length) }, () => random.next());

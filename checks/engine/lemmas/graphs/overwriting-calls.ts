@@ -26,7 +26,7 @@ const CALLS_BEFORE_TRIAL = 3;
 export class OverwritingCalls<Result> {
   /** States are in one class if they differ only in fields that always hold a set or a map. */
   readonly #classes: FieldClasses;
-  readonly #hidden: Record<string, object> = {};
+  readonly #hidden: string[] = [];
   /** The number of calls for each class and event. */
   readonly #calls = new PairMap();
   /** The shared results, with a row for each class and a column for each event that has any. */
@@ -34,7 +34,6 @@ export class OverwritingCalls<Result> {
   #columns = new Int32Array(0);
   #columnCount = 0;
   readonly #stateOf: (local: number) => object;
-  readonly #standIns = new StandIns();
 
   constructor({ index, shape }: Node, { records }: StepMemo) {
     const compared = new FieldReads();
@@ -42,7 +41,7 @@ export class OverwritingCalls<Result> {
     else
       for (const field of shape.fields)
         if (field.optional || !isCollection(field.shape)) compared.note(field.name);
-        else this.#hidden[field.name] = this.#standIns.create(false);
+        else this.#hidden.push(field.name);
     this.#classes = new FieldClasses(records[index]!, compared);
     this.#stateOf = records[index]!.value;
   }
@@ -63,10 +62,12 @@ export class OverwritingCalls<Result> {
     this.#calls.set(group, event, calls);
     if (calls !== CALLS_BEFORE_TRIAL) return;
 
-    const uses = this.#standIns.uses;
-    const state = Object.freeze({ ...this.#stateOf(local), ...this.#hidden });
+    // A memoised helper could hide its use of a stand-in that it has seen before.
+    const standIns = new StandIns();
+    const hidden = Object.fromEntries(this.#hidden.map((name) => [name, standIns.create(false)]));
+    const state = Object.freeze({ ...this.#stateOf(local), ...hidden });
     const repeated = withoutStackTraces(() => orNull(() => run(state)));
-    if (this.#standIns.uses !== uses || !equal(result, repeated)) return;
+    if (standIns.uses > 0 || !equal(result, repeated)) return;
     if (event >= this.#columns.length) this.#columns = growArray(this.#columns, event + 1, -1);
     if (this.#columns[event] === -1) this.#columns[event] = this.#columnCount++;
     (this.#results[group] ??= [])[this.#columns[event]!] = result;

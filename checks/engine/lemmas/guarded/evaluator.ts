@@ -81,6 +81,7 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
 
   evaluate(node: Expression, scope: GuardedScope): Guarded {
     const value = this.#evaluateInChain(node, scope);
+    this.run.log(node, value);
     if (!node.type.startsWith("Optional")) return value;
     return this.run.select(
       this.run.where(value, (one) => one === SKIPPED),

@@ -115,6 +115,6 @@ export const callOnReals = (
       } catch (error) {
         return [[guard, run.fail(`throw ${String(error)}`, guard)]];
       }
-      return Number.isNaN(result) ? giveUp("it computes NaN") : [[guard, lift(result)]];
+      return [[guard, lift(result)]];
     }),
   );

@@ -9,6 +9,7 @@
 import type { SyntaxNode } from "../../../model/functions/syntax/tree.ts";
 import { type CodeSite, giveUp } from "../../../model/functions/syntax/unsupported.ts";
 import { ALWAYS, type Bdd, type Diagrams, NEVER } from "./bdd.ts";
+import { ValueLog } from "./value-log.ts";
 import {
   type GuardedCase,
   Cases,
@@ -49,6 +50,7 @@ export class GuardedRun {
   readonly failures: GuardedFailure[] = [];
   /** The item that each position of an unordered list has got, so that all reads agree. */
   readonly picks = new WeakMap<readonly GuardedEntry[], Map<number, Guarded>>();
+  readonly values = new ValueLog();
   mutations = 0;
   /** Whether some 0 may really be -0, since merging does not keep the two apart. */
   hasMergedNegativeZero = false;
@@ -96,6 +98,11 @@ export class GuardedRun {
     this.#frame.node = node;
     if (++this.#steps % STEPS_PER_POLL === 0) this.bdd.poll();
     if (this.#steps > MAX_STEPS) giveUp("it takes too many steps");
+  }
+
+  /** Records the value of an expression on the current path. */
+  log(node: SyntaxNode, value: Guarded): void {
+    this.values.add(node, this.#frame.outer, this.#frame.path, value);
   }
 
   /** Runs the body of a call. */

@@ -8,6 +8,7 @@
  */
 import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 import { ALWAYS, type Bdd, NEVER } from "./bdd.ts";
+import { flawOfData } from "./plain-data.ts";
 
 export type Scalar = string | number | boolean | null | undefined | symbol;
 
@@ -166,17 +167,20 @@ export const forbidChanges = (value: unknown): void => {
   for (const part of parts) forbidChanges(part);
 };
 
-/** Turns a real value into a guarded one that cannot be changed. A guarded value stays as it is. */
+/**
+ * Turns a real value into a guarded one that cannot be changed. A guarded value stays as it is.
+ * @throws UnsupportedOperation unless it is plain data or a function.
+ */
 export const lift = (value: unknown): Guarded => {
   if (typeof value === "bigint") return giveUp("it uses a bigint");
+  if (Number.isNaN(value)) return giveUp("it uses NaN");
   if (typeof value !== "object" || value === null) return value as Scalar | Function;
   if (value instanceof Cases || value instanceof GuardedRecord) return value;
   if (value instanceof GuardedList || value instanceof GuardedFunction) return value;
 
-  if (Array.isArray(value))
-    return Object.keys(value).length === value.length
-      ? arrayOf(Array.from(value, lift))
-      : giveUp("it uses a list with holes, or with further fields");
+  const flaw = flawOfData(value);
+  if (flaw !== null) return giveUp(`it uses ${flaw}; use plain data`);
+  if (Array.isArray(value)) return arrayOf(Array.from(value, lift));
   if (value instanceof Set) return new GuardedList("set", arrayOf(Array.from(value, lift)).entries);
   if (value instanceof Map)
     return new GuardedList(

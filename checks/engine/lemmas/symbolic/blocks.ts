@@ -139,7 +139,14 @@ export class BlockEncoder implements SchemaContext {
     const { bdd } = this.run;
     const block = this.block(digits, shape, smallDomainOf(shape, this.ids, MAX_BLOCK_VALUES));
     this.constraints.push(bdd.or(bdd.not(active), block.presence.guards[1]!));
-    return block;
+
+    const { encoding } = block;
+    // The presence is read too, so that a reader learns all the bits that a value has.
+    const decode: DigitEncoding["decode"] = (read) => {
+      read(block.presence);
+      return encoding.decode(read);
+    };
+    return Object.assign(block, { encoding: { ...encoding, decode } });
   }
 
   /** Encodes any value of a schema whose signatures exist. Writing such a value records nothing. */

@@ -12,7 +12,7 @@ export const TRUE_WIRE: Wire = 0;
 export const FALSE_WIRE: Wire = -1;
 
 export type WireSource =
-  | { readonly kind: "emitted" | "traitor"; readonly node: number }
+  | { readonly kind: "emitted" | "traitor"; readonly node: number; readonly name?: string }
   | { readonly kind: "gate"; readonly count: number; readonly among: readonly Wire[] };
 
 export class GateCircuit {
@@ -27,7 +27,7 @@ export class GateCircuit {
     return getOrCreate(
       this.#inputs,
       `${node} ${name}`,
-      () => this.sources.push({ kind: "emitted", node }) - 1,
+      () => this.sources.push({ kind: "emitted", node, name }) - 1,
     );
   }
 

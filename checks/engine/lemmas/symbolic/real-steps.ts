@@ -3,7 +3,7 @@ import { groupedBy } from "../../../base/collections.ts";
 import type { Fields } from "../../../base/values.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { EnvelopeTable } from "../../../semantics/network/envelopes.ts";
-import { type GateCircuit, FALSE_WIRE, type Wire } from "./circuit.ts";
+import { FALSE_WIRE, type Wire, type WireSource } from "./circuit.ts";
 import { headKeyOf } from "./event-layout.ts";
 import { certifiesName, signsName } from "./signing.ts";
 import type { InterpretedModel } from "./symbolic-model.ts";
@@ -11,29 +11,29 @@ import type { AbstractedState } from "./symbolic-node.ts";
 
 /** The atoms that a real run has emitted up to some step. It is immutable, so a run can go back. */
 export class EmittedAtoms {
-  readonly #circuit: GateCircuit;
+  readonly #sources: readonly WireSource[];
   readonly #traitors: ReadonlySet<number>;
   readonly #emitted: ReadonlySet<Wire>;
   readonly #gates = new Map<Wire, boolean>();
 
   constructor(
-    circuit: GateCircuit,
+    sources: readonly WireSource[],
     traitors: ReadonlySet<number>,
     emitted: ReadonlySet<Wire> = new Set(),
   ) {
-    this.#circuit = circuit;
+    this.#sources = sources;
     this.#traitors = traitors;
     this.#emitted = emitted;
   }
 
   with(wires: readonly Wire[]): EmittedAtoms {
     if (wires.every((wire) => this.#emitted.has(wire))) return this;
-    return new EmittedAtoms(this.#circuit, this.#traitors, new Set([...this.#emitted, ...wires]));
+    return new EmittedAtoms(this.#sources, this.#traitors, new Set([...this.#emitted, ...wires]));
   }
 
   isTrue(wire: Wire): boolean {
     if (wire === FALSE_WIRE) return false;
-    const source = this.#circuit.sources[wire]!;
+    const source = this.#sources[wire]!;
     if (source.kind !== "gate")
       return source.kind === "traitor" ? this.#traitors.has(source.node) : this.#emitted.has(wire);
 

@@ -41,6 +41,7 @@ import {
 import { GuessRevised, type Guesses, type VoteSlot } from "./state-layout.ts";
 
 export const signsName = (key: string): string => `signs ${key}`;
+export const isSignsName = (name: string): boolean => name.startsWith(signsName(""));
 export const certifiesName = (key: string): string => `certifies ${key}`;
 
 /** Is called for a signed value, and returns whether the signed values within it are to be visited too. */

@@ -19,6 +19,7 @@ import { isSignedShape } from "../../../model/schema/shape.ts";
 export interface SymbolicStep {
   readonly name: string;
   readonly trigger: RuleTrigger;
+  readonly call: VerifiedCall;
   /** The inputs for which the rule returns an outcome, and does not fail. */
   readonly enabled: Bdd;
   readonly failures: readonly GuardedFailure[];
@@ -129,6 +130,7 @@ export const symbolicStepOf = (setting: StepSetting, call: VerifiedCall): Symbol
     return {
       name,
       trigger,
+      call,
       enabled: constrained(
         bdd.unless(isTaken, thrown),
         selectors.map(({ root }) => root),

@@ -47,7 +47,7 @@ const unknownField = (name: string) => ({
 
 /** The context of an observation. Its further fields are there, so that a copy cannot hide a read. */
 const observingContextOf = ({ context }: Node): Guarded =>
-  lift(
+  new GuardedRecord(
     Object.defineProperties(guardedContext({ ...context, timely: false }), {
       up: unknownField("up"),
       inboxEmpty: unknownField("inboxEmpty"),

@@ -7,6 +7,7 @@
  *     enumerate the states of the kept fields, and their edges        symbolic-node.ts
  *     give each edge a gate over signatures and messages              availability.ts
  *     keep what one coalition of traitors can reach                   coalition-system.ts
+ *     run the real rules against the result                           ../trials
  *
  * A whole quorum is then a single edge. For example, a replica moves from view 1 to view 2 on an edge
  * that needs five nodes to have signed a timeout for view 1, where a traitor's signature is free.

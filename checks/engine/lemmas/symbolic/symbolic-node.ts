@@ -37,6 +37,7 @@ export interface AbstractedState {
 }
 
 export class SymbolicNode {
+  readonly setting: StepSetting;
   readonly node: Node;
   readonly layout: NodeLayout;
   readonly steps: readonly SymbolicStep[];
@@ -55,10 +56,9 @@ export class SymbolicNode {
   readonly #scopes = new Map<VoteCollection, readonly number[]>();
   readonly #reals: object[] = [];
 
-  constructor(
-    { instance, bdd, circuit, node, layout, summaries }: StepSetting,
-    steps: readonly SymbolicStep[],
-  ) {
+  constructor(setting: StepSetting, steps: readonly SymbolicStep[]) {
+    const { instance, bdd, circuit, node, layout, summaries } = setting;
+    this.setting = setting;
     this.node = node;
     this.layout = layout;
     this.steps = steps;

@@ -52,6 +52,8 @@ export const compareWithSearch = async (model: Model, given: CheckOptions = {}) 
     { ...options, tuning: { randomRuns: false } } as InternalCheckOptions,
     20_000,
   );
+  // A misreading proves nothing, but is still a defect of the interpreter.
+  assert.doesNotMatch(lemmas.skipped ?? "", /^lemmas misread/);
   const search = await check(withRulesOf(model, model), {
     ...options,
     method: "search",

@@ -4,8 +4,11 @@
  *
  * Symbolic graphs forget more than listed ones, so a candidate may well be false. A property with such
  * a candidate stays *in doubt*: it cannot hold, but another coalition may still violate it.
+ *
+ * Nothing is proved unless Node agrees with the graphs, both on trial inputs (`engine/lemmas/trials`) and
+ * along random runs (`followed-runs.ts`). After a disagreement, only random runs are left.
  */
-import { increase } from "../../../../base/collections.ts";
+import { getOrCreate, increase } from "../../../../base/collections.ts";
 import { OutsideLocalGraphs } from "../../../../engine/lemmas/graphs/support.ts";
 import { systemOfCoalition } from "../../../../engine/lemmas/symbolic/coalition-system.ts";
 import {
@@ -13,15 +16,22 @@ import {
   type InterpretedModel,
   type SymbolicOptions,
 } from "../../../../engine/lemmas/symbolic/symbolic-model.ts";
-import { isWitness } from "../../../../model/properties/checked-property.ts";
+import { crossCheckSteps } from "../../../../engine/lemmas/trials/cross-check.ts";
+import { Disagreement } from "../../../../engine/lemmas/trials/disagreement.ts";
+import { type CheckedProperty, isWitness } from "../../../../model/properties/checked-property.ts";
+import type { KnownStates } from "../../unexercised/set-order.ts";
 import { aimOf, type LemmaSession, nextCandidateOf } from "../session.ts";
 import { describeDoubt, describeFailure } from "./doubts.ts";
+import { RunFollower } from "./followed-runs.ts";
 import { notesOfSymbolicPass } from "./notes.ts";
 import { BulkRuns } from "./runs.ts";
 import { SteeredRun } from "./steered-run.ts";
 
 /** The most candidates that are followed for one property, in one coalition and in all. */
 const MAX_CANDIDATES = { ofCoalition: 6, ofAll: 60 };
+
+/** The last phase of an attempt, as progress reports name it. */
+export const CROSS_CHECK_PHASE = "running the rules on trial inputs";
 
 export class SymbolicLemmaCheck {
   readonly #session: LemmaSession;
@@ -31,6 +41,8 @@ export class SymbolicLemmaCheck {
   readonly #misses = new Map<string | null, number>();
   readonly #doubts = new Map<string | null, string>();
   readonly #fired = new Set<string>();
+  /** The states of each node, in the first coalition in which it is loyal. */
+  readonly #states = new Map<number, KnownStates>();
 
   constructor(session: LemmaSession, options: Pick<SymbolicOptions, "keepsOwnVotes" | "isBrief">) {
     this.#session = session;
@@ -40,22 +52,49 @@ export class SymbolicLemmaCheck {
 
   async run(): Promise<void> {
     const session = this.#session;
-    const { task, findings, poll } = session;
-    const runs = this.#runs;
-    const { instance } = runs.stage;
-    session.enter("running the rules on all states at once");
-    // An observation of forgotten fields is costly, and one that does not decide matters only to a pass.
-    const observed = task.properties.filter(
-      (one) => one.decides || this.#options.keepsOwnVotes || session.open.includes(one),
-    );
-    const observations = [
-      ...observed.map(({ definition }) => definition),
-      instance.scenario.within,
-    ].flatMap((one) => (one ? [one.observation] : []));
-    const model = await session.runSteps(
-      interpretModel(instance, { ...this.#options, observations, poll }),
-    );
+    let model: InterpretedModel | undefined;
+    try {
+      model = await this.#interpret();
+      await this.#prove(model);
+    } catch (error) {
+      const isMisread = error instanceof Disagreement;
+      if (isMisread) session.noteDisagreement(error.message);
+      // Only a brief attempt leaves the check to a search that can get anywhere.
+      const isUnread = error instanceof OutsideLocalGraphs && model === undefined;
+      if (isMisread || (isUnread && this.#options.isBrief !== true)) {
+        session.enter("taking random runs");
+        await session.runSteps(this.#runs.refute());
+      }
+      throw error;
+    }
+  }
 
+  /** An observation of forgotten fields is costly, and one that does not decide matters only to a pass. */
+  get #observed(): readonly CheckedProperty[] {
+    const { task, open } = this.#session;
+    return task.properties.filter(
+      (property) => property.decides || this.#options.keepsOwnVotes || open.includes(property),
+    );
+  }
+
+  #interpret(): Promise<InterpretedModel> {
+    const session = this.#session;
+    const { instance } = this.#runs.stage;
+    const observations = [
+      ...this.#observed.map(({ definition }) => definition),
+      instance.scenario.within,
+    ].flatMap((part) => (part ? [part.observation] : []));
+    session.enter("running the rules on all states at once");
+    return session.runSteps(
+      interpretModel(instance, { ...this.#options, observations, poll: session.poll }),
+    );
+  }
+
+  async #prove(model: InterpretedModel): Promise<void> {
+    const session = this.#session;
+    const { task, findings } = session;
+    const runs = this.#runs;
+    const isEveryPropertyObserved = this.#observed.length === task.properties.length;
     session.enter("taking random runs");
     await session.runSteps(runs.exercise());
     for (const traitors of session.coalitions) {
@@ -75,10 +114,13 @@ export class SymbolicLemmaCheck {
 
     findings.mayGainFromPrecision =
       (this.#doubts.size > 0 && model.mayKeepMore) ||
-      (findings.assumptions.length > 0 && observed.length < task.properties.length);
+      (findings.assumptions.length > 0 && !isEveryPropertyObserved);
     session.refuseAssumptions();
     const failure = this.#doubts.get(null);
     if (failure !== undefined) throw new OutsideLocalGraphs(failure);
+
+    session.enter(CROSS_CHECK_PHASE);
+    const orderDependent = await session.runSteps(crossCheckSteps(model));
     for (const property of session.open) {
       const doubt = this.#doubts.get(property.name);
       if (doubt === undefined) findings.proved.add(property);
@@ -90,7 +132,11 @@ export class SymbolicLemmaCheck {
     }
 
     if (findings.violation === null && ![...findings.reasons.keys()].some(({ decides }) => decides))
-      findings.notes = notesOfSymbolicPass(task, model, this.#fired);
+      findings.notes = notesOfSymbolicPass(task, model, {
+        fired: this.#fired,
+        orderDependent,
+        states: [...this.#states.values()],
+      });
     findings.hasEndedProofs = true;
     // The graphs let traitors use every signature singly, which covers the attacks that a search omits.
     findings.confirmations.push(
@@ -108,7 +154,13 @@ export class SymbolicLemmaCheck {
     );
     if (session.isOver) return;
     for (const rule of built.fired) this.#fired.add(rule);
-    const { withGoals, system, prover } = await session.prepareProof(
+    for (const [at, { node }] of built.nodes.entries()) {
+      const { graph } = model.nodes[node.index]!;
+      const states = built.states[at]!.filter((state) => state >= 0);
+      const stateAt = (index: number): object => graph.realOf(states[index]!);
+      getOrCreate(this.#states, node.index, () => ({ node, count: states.length, stateAt }));
+    }
+    const { withGoals, system, prover, observed } = await session.prepareProof(
       runs.stage.instance,
       traitors,
       built,
@@ -146,6 +198,10 @@ export class SymbolicLemmaCheck {
     }
 
     if (session.isOver || this.#doubts.has(null)) return;
+    session.enter("following random runs in the graphs", traitors);
+    const follower = new RunFollower({ model, built, withGoals, observed });
+    for (const run of runs.finishedWith(traitors)) await session.runSteps(follower.follow(run));
+
     await session.checkProof(
       traitors,
       system,

@@ -10,18 +10,27 @@ import { simulationCaveatsOf } from "../../../simulate/warnings.ts";
 import type { CheckTask } from "../../task.ts";
 import { emptyRolesOf, unfiredAmong } from "../../unexercised/activity.ts";
 import { sparedByFaults } from "../../unexercised/faults.ts";
-import { notesOnStepsOf } from "../../unexercised/unexercised.ts";
+import { type KnownStates, orderDependentObservations } from "../../unexercised/set-order.ts";
+import { mayProbe, notesOnStepsOf } from "../../unexercised/unexercised.ts";
 import type { PassNotes } from "../pass-notes.ts";
 
 /** The notes take as long as those of a simulation with this many runs. */
 const SAMPLED_RUNS = 100;
 
-/** @param fired the names of the rules that the graphs of some coalition can fire. */
+interface SymbolicActivity {
+  /** The names of the rules that the graphs of some coalition can fire. */
+  readonly fired: ReadonlySet<string>;
+  /** The names of the rules that the proof covers only for sorted sets. */
+  readonly orderDependent: ReadonlySet<string>;
+  readonly states: readonly KnownStates[];
+}
+
 export const notesOfSymbolicPass = (
-  { options, deadline, signal }: CheckTask,
+  task: CheckTask,
   { shared: { instance }, nodes }: InterpretedModel,
-  fired: ReadonlySet<string>,
+  { fired, orderDependent, states }: SymbolicActivity,
 ): PassNotes => {
+  const { options, deadline, signal, properties } = task;
   const sample = {
     steps: GUIDED_BUDGET.steps,
     runs: SAMPLED_RUNS,
@@ -35,11 +44,16 @@ export const notesOfSymbolicPass = (
     () => deadline.isPast || isAborted(signal),
   );
   const rules = new Set(nodes.flatMap(({ graph }) => graph.steps.map(({ name }) => name)));
+  const ofOrder = [...orderDependent]
+    .filter((name) => options.probeProperties === true && fired.has(name))
+    .map((name) => ({ kind: "set-order", name }) as const);
   const unexercised = [
     ...sparedByFaults(instance, null),
     ...emptyRolesOf(instance),
     ...unfiredAmong(instance, [...rules], fired),
     ...ofSample,
+    ...ofOrder,
+    ...orderDependentObservations(instance, states, properties, () => mayProbe(task)),
   ];
   return {
     warnings,

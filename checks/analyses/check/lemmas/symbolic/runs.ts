@@ -1,4 +1,5 @@
 /** The real runs beside symbolic graphs. They meet witnesses, use budgets, and violate properties. */
+import { getOrCreate } from "../../../../base/collections.ts";
 import { InvalidModel } from "../../../../base/errors.ts";
 import {
   type CheckedProperty,
@@ -17,9 +18,16 @@ import { GUIDED_BUDGET } from "../../../simulate/plan.ts";
 import { requiredBudgets } from "../../evidence/obligations.ts";
 import { isRefutableByBulkRun } from "../../portfolio/refutable.ts";
 import type { LemmaSession } from "../session.ts";
+import type { FinishedRun } from "./followed-runs.ts";
 
 /** Random runs end after this many, even if they have missed a witness or a budget. */
 const MAX_RUNS = 300;
+/** They go on for this many if the graphs cannot be built, or Node contradicts them. */
+const RUNS_WITHOUT_PROOF = 3_000;
+/** For the graphs to be cross-checked, random runs go on until either of these counts is reached. */
+const LEAST = { runs: 24, steps: 2_000 };
+/** The most runs that are followed in the graphs of one coalition. */
+const MAX_FOLLOWED = 8;
 /** While graphs are built and proofs are sought, random runs get this fraction of the work. */
 const SHARE_OF_RUNS = 1 / 20;
 /** A unit of the work of lemmas takes about as long as this many steps of a random run. */
@@ -31,6 +39,8 @@ export class BulkRuns {
   readonly #session: LemmaSession;
   readonly #search: BulkSearch;
   readonly #isRandom: boolean;
+  /** The runs that are to be followed in the graphs, by their coalitions. */
+  readonly #finished = new Map<string, FinishedRun[]>();
   #work = 0;
 
   constructor(session: LemmaSession) {
@@ -56,17 +66,31 @@ export class BulkRuns {
     const budgets = requiredBudgets(this.stage.instance).filter(({ amount }) => amount > 0);
     return this.sample(() => {
       const { hasMoved, spent } = session.findings.runs!();
+      const { schedules, steps } = this.#search.counts;
       return (
-        hasMoved && !session.open.some(isWitness) && budgets.every(({ pool }) => spent.has(pool))
+        (schedules >= LEAST.runs || steps >= LEAST.steps) &&
+        hasMoved &&
+        !session.open.some(isWitness) &&
+        budgets.every(({ pool }) => spent.has(pool))
       );
     });
   }
 
+  /** Looks for a violation by random runs alone. */
+  refute(): Generator<void, void> {
+    return this.sample(() => this.#session.open.length === 0, RUNS_WITHOUT_PROOF);
+  }
+
+  /** Returns some of the random runs so far that have these traitors. */
+  finishedWith(traitors: ReadonlySet<number>): FinishedRun[] {
+    return getOrCreate(this.#finished, [...traitors].toSorted((a, b) => a - b).join(), () => []);
+  }
+
   /** Takes random runs until a condition holds, or none is left. */
-  *sample(isDone: () => boolean): Generator<void, void> {
+  *sample(isDone: () => boolean, most = MAX_RUNS): Generator<void, void> {
     while (
       this.#isRandom &&
-      this.#search.counts.schedules < MAX_RUNS &&
+      this.#search.counts.schedules < most &&
       !isDone() &&
       !this.#session.isOver
     ) {
@@ -122,6 +146,9 @@ export class BulkRuns {
       () => search.latestRun,
       () => search.play(),
     );
+    const { memos, outcomes, point, traitors } = search.run!;
+    const finished = this.finishedWith(traitors);
+    if (finished.length < MAX_FOLLOWED) finished.push({ memos, outcomes, point });
     this.#settleWitnesses([...search.counts.witnesses.keys()], search.hasSeenInbox);
     if (found !== null) this.#settleViolation(found, search.hasSeenInbox);
   }

@@ -104,7 +104,7 @@ export class SteeredRun {
     );
     this.#run = run;
     const sends = run.start((node) => outcomes[node.index]!);
-    let atoms = new EmittedAtoms(model.shared.circuit, traitors);
+    let atoms = new EmittedAtoms(model.shared.circuit.sources, traitors);
     const waypoints = run.loyal.map((actor, at) => {
       atoms = atoms.with(this.#wiresOf(actor, sends[at]!));
       return (firsts[at] && waypointAfter(firsts[at], this.#abstract(actor).state, null)) ?? null;
