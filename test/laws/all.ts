@@ -18,6 +18,7 @@ import { OF_REPORTS } from "./of-reports.ts";
 import { OF_ROUNDS } from "./of-rounds.ts";
 import { OF_RUNS } from "./of-runs.ts";
 import { OF_SPELLING } from "./of-spelling.ts";
+import { OF_SYMBOLIC_GRAPHS } from "./of-symbolic-graphs.ts";
 import { OF_THREADS } from "./of-threads.ts";
 import { OF_TIME } from "./of-time.ts";
 import { OF_COMMANDS } from "./of-commands.ts";
@@ -47,4 +48,5 @@ export const LAWS: readonly Law[] = [
   ...OF_FLOWS,
   ...OF_ALL_ROUNDS,
   ...OF_LEMMAS,
+  ...OF_SYMBOLIC_GRAPHS,
 ];
