@@ -13,11 +13,13 @@ import {
   caveatOfPossiblyDeadRules,
   caveatsOfFindings,
   caveatsOfSchedules,
+  isOwnPass,
 } from "./model-findings.ts";
 import { UNDECIDED_MUTANT } from "./mutants.ts";
 import type { ProveReport, ResilienceReport } from "./prove-report.ts";
 import type { CheckReport, PropertyReport } from "./report.ts";
 import type { SimulateReport } from "./simulate-report.ts";
+import { neverDecidedProperties } from "./undecided-properties.ts";
 
 const SKIPPED = "skipped-properties";
 const UNCHECKED = "unchecked-property";
@@ -77,12 +79,15 @@ export const caveatsOfReport = (
 
   const scenario = model.scenarios[report.scenario];
   const { schedules, properties } = report;
+  const neverDecided = isOwnPass(report) ? neverDecidedProperties(model, report) : [];
   return [
     ...common,
     ...(schedules === undefined ? [] : caveatsOfSchedules({ ...report, ...schedules })),
+    ...neverDecided.map(caveatOfNeverDecided),
     // A sample has its own caveat for the properties that its runs have not checked.
     ...properties
       .filter(({ status }) => schedules === undefined || status === "not-judged")
+      .filter(({ name }) => !neverDecided.includes(name))
       .flatMap((property) => caveatsOfProperty(property, scenario, isStrict)),
   ];
 };
@@ -108,6 +113,15 @@ const caveatsOfUnfired = (model: Model, { coverage }: SimulateReport): readonly 
     ? [caveatOfPossiblyDeadRules(unfired, false)]
     : [];
 };
+
+const caveatOfNeverDecided = (name: string): Caveat => ({
+  kind: UNCHECKED,
+  class: "open",
+  text: `no scenario decides the property ${name}`,
+  remedy:
+    `add a scenario that is meant to pass, and lists ${name} neither in outOfReach nor in skip ` +
+    '(retries need one without a limit, on network: "latest")',
+});
 
 const DECIDED = new Set<PropertyReport["status"]>(["holds", "met", "not-met", "out-of-reach"]);
 

@@ -92,7 +92,7 @@ export interface ModelFindings extends Partial<
  * Only a pass of the model's own rules has such caveats. A declared bug or a mutant may well discard
  * a message, and is judged by its verdict alone.
  */
-const isOwnPass = ({ verdict, bug = null, mutant }: ModelFindings): boolean =>
+export const isOwnPass = ({ verdict, bug = null, mutant }: ModelFindings): boolean =>
   conclusionOf(verdict) === "passed" && bug === null && mutant === undefined;
 
 export const caveatsOfFindings = (report: ModelFindings): readonly Caveat[] => {

@@ -147,7 +147,8 @@ it.each<[Partial<CheckReport>, Partial<Scenario>, string, string]>([
   [unjudged, skip, "passed", "incomplete"],
   [unjudged, { ...skip, accepts: ["skipped-properties"] }, "passed", "passed"],
 ])("a pass with %j and the scenario %j has %s, and %s if strict", (fields, scenario, ...both) => {
-  const model = { ...lock, scenarios: { [pass.scenario]: { parameters: {}, ...scenario } } };
+  const scenarios = { [pass.scenario]: { parameters: {}, ...scenario }, other: { parameters: {} } };
+  const model = { ...lock, scenarios };
   const report = { ...pass, ...fields };
   const conclusions = [false, true].map((isStrict) =>
     conclusionOfReport({ ...report, ...refusedField(model, report, isStrict) }),

@@ -4,6 +4,7 @@ import { grouped, listed } from "../../base/text.ts";
 import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import { OVERRUN } from "../../model/stuck.ts";
 import type { CheckReport, Coverage, UnboundedChannel } from "../../results/report.ts";
+import { withoutNode } from "../../results/undecided-properties.ts";
 import type { Ending, NextStep } from "../render/ending.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { printSubjectWarning } from "./caveats.ts";
@@ -177,7 +178,7 @@ const retryLivenessAdvice = ({ diagnosis, properties }: CheckReport): readonly N
 
 const retryStep = (reason: string, checked: readonly string[]): NextStep => {
   // A scenario names a property of `forEach` without its node.
-  const names = [...new Set(checked.map((name) => name.replace(/@.*/, "")))];
+  const names = [...new Set(checked.map(withoutNode))];
   const quoted = names.map((name) => JSON.stringify(name)).join(", ");
   return {
     text:
@@ -186,7 +187,7 @@ const retryStep = (reason: string, checked: readonly string[]): NextStep => {
       "in stronglyFair):",
     lines: [
       'network: "latest", // in the second scenario; it hides reordered messages',
-      `outOfReach: [${quoted}], // in the bounded one, which still checks those`,
+      `outOfReach: [${quoted}], // in the bounded one only; the second must decide these`,
     ],
   };
 };

@@ -1,10 +1,12 @@
 /** Words the ending of a run of many checks: `check` of a project, `check --all` and `merge`. */
 import { findUnfiredRules } from "../../analyses/suite/dead-rules.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
+import { groupedBy } from "../../base/collections.ts";
 import { commandLine, counted, listed, nonEmptyTexts } from "../../base/text.ts";
 import { isSampledComposition } from "../../results/assumptions.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import { CONCLUSIONS, isPassVerdict, isSampledPass } from "../../results/conclusion.ts";
+import { isLeftOut, withoutNode } from "../../results/undecided-properties.ts";
 import { adviceParts, SAMPLE_LINE } from "../check/advice-text.ts";
 import { withoutDetails } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";
@@ -152,16 +154,34 @@ const gapsOf = (run: CheckAllReport): readonly string[] => {
       results.every(({ model }) => model === name) ? rule : `${rule} of ${name}`,
     ),
   );
+  const undecided = shard === undefined ? undecidedByAll(results) : [];
   return nonEmptyTexts([
     interrupted === true && "the checks after the interrupt",
     shard !== undefined && shard.count > 1 && "the other shards",
     nightly.length > 0 && "the slow checks marked nightly",
     unfired.length > 0 && `${listed(unfired)}, which no check that ran has fired`,
+    undecided.length > 0 && `${listed(undecided)}, which no check that ran has decided`,
     ...shortened(unchecked, "checks that skip a property"),
     holding.some(({ verdict }) => isSampledPass(verdict)) &&
       "all other schedules of sampled scenarios",
     holding.length > 0 && "sizes and faults that no scenario has",
   ]);
+};
+
+/** Names the properties that each passing scenario has left out, as for a nightly one to decide. */
+const undecidedByAll = (results: readonly CheckResult[]): readonly string[] => {
+  const scenarios = results.filter(({ bug }) => bug === null);
+  const models = groupedBy(scenarios, ({ model }) => model);
+  return [...models].flatMap(([model, checks]) => {
+    const properties = checks.flatMap((check) =>
+      check.properties.filter(
+        ({ name }) => isPassVerdict(check.verdict) || name === check.property,
+      ),
+    );
+    return [...groupedBy(properties, ({ name }) => withoutNode(name))]
+      .filter(([, reports]) => reports.every(isLeftOut))
+      .map(([name]) => (models.size === 1 ? name : `${name} of ${model}`));
+  });
 };
 
 const notesAbove = (run: CheckAllReport): readonly string[] => {
