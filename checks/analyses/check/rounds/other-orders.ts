@@ -4,6 +4,7 @@
  */
 import { range } from "../../../base/collections.ts";
 import { orders } from "../../../base/combinatorics.ts";
+import { workOfSearch } from "../../../engine/search/search-work.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { type Instance, withRelaxation } from "../../../model/instance.ts";
 import { isTerminal } from "../../../model/properties/checked-property.ts";
@@ -29,10 +30,11 @@ const MAX_STATES = 50_000;
 export const verifyInboxOrder = (
   first: InstanceResult,
   task: CheckTask,
+  tables: Tables,
 ): Promise<InstanceResult> => {
   const assumption = assume("inbox-order");
   const instance = withRelaxation(task.instance, { kind: "inbox-order" });
-  return verifyVariant(first, task, instance, assumption, (second) =>
+  return verifyVariant(first, task, tables, instance, assumption, (second) =>
     withVerification(assumption, "other-inbox-order", failureOf(second)),
   );
 };
@@ -57,7 +59,7 @@ export const verifyTurnOrder = async (
     const refuted = (second: InstanceResult) =>
       withVerification(assumption, "other-roles", order.join(", "), failureOf(second));
     const instance = withRelaxation(task.instance, { kind: "turn-order", roles: order });
-    const next = await verifyVariant(first, task, instance, assumption, refuted);
+    const next = await verifyVariant(first, task, tables, instance, assumption, refuted);
     if (next.verdict !== first.verdict)
       return blamesStatedInboxOrder(next, task.instance) ? assuming(first, assumption) : next;
 
@@ -112,6 +114,7 @@ const rolesSeenTogether = ({ instance, properties }: CheckTask, { steps, copies 
 const verifyVariant = async (
   first: InstanceResult,
   task: CheckTask,
+  tables: Tables,
   variant: Instance,
   assumption: Assumption,
   refuted: (second: InstanceResult) => Assumption,
@@ -119,9 +122,10 @@ const verifyVariant = async (
   const { verifyReductions, from } = task.options;
   if (verifyReductions === "never" || from !== undefined) return assuming(first, assumption);
 
-  const turnLimits = { readings: maxReadingsOf(task) };
   const isAbstract = first.method === "abstraction" && variant.scenario.inboxOrder !== "any";
   const accepted = isAccepted(task.instance, assumption);
+  const work = accepted ? 0 : workOfSearch(first.generated, tables);
+  const turnLimits = { readings: maxReadingsOf(task, work) };
   const options = {
     ...task.options,
     method: isAbstract ? "abstraction" : "search",

@@ -2,11 +2,12 @@
 import { TooManyReadings } from "../../../engine/rounds/sequences.ts";
 import type { CheckTask } from "../task.ts";
 
-/** The partial results of turns that such a search may compute, in about a second. */
+/** The partial results of turns that such a search may always compute, in about a second. */
 export const MAX_READINGS = 100_000;
 
-export const maxReadingsOf = ({ options }: CheckTask): number =>
-  options.verifyReductions === true ? Infinity : MAX_READINGS;
+/** @param work that of the first search, which the verification may match. */
+export const maxReadingsOf = ({ options }: CheckTask, work: number): number =>
+  options.verifyReductions === true ? Infinity : Math.max(MAX_READINGS, work);
 
 export const unlessTooManyReadings = <T>(search: Promise<T>): Promise<T | null> =>
   search.catch((error: unknown) => {

@@ -29,6 +29,7 @@ import {
 } from "../../../engine/reductions/digitization/constraints.ts";
 import { probesOf, type TimedCall } from "../../../engine/reductions/digitization/probes.ts";
 import type { Search } from "../../../engine/search/search.ts";
+import { callsWorthSearch } from "../../../engine/search/search-work.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { type Instance, withTimeOverrides } from "../../../model/instance.ts";
 import {
@@ -221,9 +222,10 @@ class DenseTimeVerifier {
     const driftUnit = driftsOf(instance.scenario).filter(Number.isFinite).reduce(gcd, this.#unit);
     const scan = new ThresholdScan(this.#unit, driftUnit, DRIFT);
 
+    const affordable = callsWorthSearch(this.#first.generated, tables);
     let isThorough = true;
     for (const probe of this.#unit === 1 ? [] : probesOf(tables, this.#open)) {
-      isThorough &&= scan.hasCallsLeft || options.verifyReductions === true;
+      isThorough &&= scan.hasCallsLeft(affordable) || options.verifyReductions === true;
       if (scan.unit === 1 || (this.#pacer.shouldYield && (await this.#pacer.yieldAndCheckStop())))
         break;
       scan.add(probe, isThorough);

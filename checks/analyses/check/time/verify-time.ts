@@ -106,7 +106,7 @@ const recheckInFinerUnit = async (
     // changes in the middle of a time step, where the search would miss the change. For a deadline,
     // comparing both ends of the step is enough, since it stays expired. A liveness goal may be
     // true only in the middle, so after a liveness violation every instant is tested.
-    scan.add(probe, violatedLiveness.length > 0 && scan.hasCallsLeft);
+    scan.add(probe, violatedLiveness.length > 0 && scan.hasCallsLeft());
   }
 
   const { unit, reader } = scan;

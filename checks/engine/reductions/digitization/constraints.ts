@@ -129,10 +129,10 @@ export class ThresholdScan {
 
   /**
    * Whether thorough scans, which try a countdown in steps of 0.5, are still within `MAX_SCANNED`
-   * calls of the model's functions.
+   * calls of the model's functions, or within `affordable` calls if that is more.
    */
-  get hasCallsLeft(): boolean {
-    return this.#calls < MAX_SCANNED;
+  hasCallsLeft(affordable = 0): boolean {
+    return this.#calls < Math.max(MAX_SCANNED, affordable);
   }
 
   /**

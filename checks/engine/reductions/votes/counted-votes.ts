@@ -23,14 +23,16 @@ import type { CheckedProperty } from "../../../model/properties/checked-property
 import { NotReducible } from "../../../model/reductions.ts";
 import type { IsOver } from "../../search/budget.ts";
 import type { Search } from "../../search/search.ts";
+import { workOfSearch } from "../../search/search-work.ts";
 import { findExclusiveVotes } from "./exclusive-votes.ts";
 import { type VotePair, VoteSimulation } from "./vote-simulation.ts";
 
 /**
- * Verifying the `countsVotes` reduction may try this many rule inputs, or 1/16 of the number of
- * transitions in the search if that is more.
+ * Verifying the `countsVotes` reduction may try this many rule inputs, or one for each unit of the
+ * search's work if that is more. Most inputs are memoised, so one costs about as much as a transition.
  */
 const MIN_WORK = 2 ** 17;
+/** If the scenario accepts the assumption, the limit grows by one input for this many transitions. */
 const TRANSITIONS_PER_WORK = 16;
 /**
  * A verification that has explored most of the pairs that it knows is likely to finish soon, and
@@ -48,7 +50,7 @@ interface VerificationDepth {
   readonly isExhaustive: boolean;
   /**
    * A factor for the work limit of the verification: the number of node permutations under symmetry
-   * reduction, and otherwise 1. The limit is proportional to the search's number of transitions,
+   * reduction, and otherwise 1. The limit grows with the search's number of transitions,
    * which symmetry reduction lowers, and this factor makes up for that.
    */
   readonly orbit: number;
@@ -75,6 +77,13 @@ export const verifyCountedVotes = async (
     const obstacle = obstacleAt(instance, node, needsProgress);
     if (obstacle !== null) throw new NotReducible("countsVotes", obstacle);
   }
+
+  const transitions = orbit * fullTransitions;
+  const affordable =
+    instance.scenario.accepts?.includes("only-counting") === true
+      ? transitions / TRANSITIONS_PER_WORK
+      : workOfSearch(transitions, tables);
+  const maxWork = isExhaustive ? Infinity : Math.max(MIN_WORK, affordable);
 
   // Verifying `countsVotes` needs every inbox that a node can have. Symmetry reduction has skipped
   // inboxes that differ only by a renaming of nodes, so generate those now.
@@ -115,9 +124,6 @@ export const verifyCountedVotes = async (
         });
     }
 
-  const maxWork = isExhaustive
-    ? Infinity
-    : Math.max(MIN_WORK, (orbit * fullTransitions) / TRANSITIONS_PER_WORK);
   for (let explored = 0; ; explored++) {
     const votes = buckets.findIndex((bucket) => bucket?.length > 0);
     if (votes < 0) return true;
