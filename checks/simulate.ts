@@ -3,6 +3,7 @@
  * simulator of worlds is imported lazily, so that users of models do not load it.
  */
 import type { Model } from "../models/language/protocol.ts";
+import { revisedSimulation } from "./analyses/check/unexercised/revised-simulation.ts";
 import { simulate } from "./analyses/simulate/simulate.ts";
 import { UsageError } from "./base/errors.ts";
 import type { SimulateOptions, SimulateReport } from "./results/simulate-report.ts";
@@ -54,5 +55,6 @@ export async function simulateSubject(
       "faults: simulate takes a model's faults from its scenario; add them there",
     );
   const { probeProperties = true }: SimulateOptions = options;
-  return simulate(subject, { ...options, probeProperties });
+  const report = await simulate(subject, { ...options, probeProperties });
+  return revisedSimulation(subject, report, options);
 }

@@ -15,16 +15,38 @@ const MAX_ITEMS = 3;
 const SMALL_RANGE = 3;
 /** The magnitude to which larger or infinite bounds are clamped when an integer is drawn. */
 const MAX_MAGNITUDE = 2 ** 20;
+/** With a dictionary, the most items of a collection. */
+const MAX_LARGE_ITEMS = 128;
+const COLLECTIONS: ReadonlySet<Shape["kind"]> = new Set(["list", "set", "map"]);
+
+/** Draws the strings and integers that matter to one use of random values. */
+export interface Dictionary {
+  readonly string: () => string;
+  readonly integer: () => number;
+}
 
 /**
  * Returns a random value of a schema. It may fail the predicate of a refined schema.
  * @param ids the names of all nodes.
+ * @param dictionary supplies further strings and integers. With it, a collection may be large too.
+ * @param mayBeLarge is false inside a large collection, so that sizes do not multiply.
  */
-export const randomValueOf = (shape: Shape, ids: readonly string[], random: Random): unknown => {
+export const randomValueOf = (
+  shape: Shape,
+  ids: readonly string[],
+  random: Random,
+  dictionary?: Dictionary,
+  mayBeLarge = dictionary !== undefined,
+): unknown => {
   const pick = <T>(items: readonly T[]): T => items[random.below(items.length)]!;
-  const draw = (part: Shape): unknown => randomValueOf(part, ids, random);
-  const drawIndices = (min = 0, max = Infinity): readonly number[] =>
-    range(min + random.below(Math.min(max - min, MAX_ITEMS) + 1));
+  const isLarge = mayBeLarge && COLLECTIONS.has(shape.kind) && random.below(3) === 0;
+  const draw = (part: Shape): unknown =>
+    randomValueOf(part, ids, random, dictionary, mayBeLarge && !isLarge);
+  const drawIndices = (min = 0, max = Infinity): readonly number[] => {
+    if (!isLarge) return range(min + random.below(Math.min(max - min, MAX_ITEMS) + 1));
+    const size = pick([dictionary!.integer(), Math.floor(MAX_LARGE_ITEMS ** random.next())]);
+    return range(Math.max(min, Math.min(size, max, MAX_LARGE_ITEMS)));
+  };
 
   switch (shape.kind) {
     case "literal":
@@ -32,8 +54,11 @@ export const randomValueOf = (shape: Shape, ids: readonly string[], random: Rand
     case "node":
       return pick(ids);
     case "string":
-      return pick(["", "a", "b"]);
+      return dictionary?.string() ?? pick(["", "a", "b"]);
     case "int": {
+      const likely = dictionary && random.below(2) === 0 ? dictionary.integer() : NaN;
+      if (Number.isSafeInteger(likely) && likely >= shape.min && likely <= shape.max) return likely;
+
       const min = Math.max(shape.min, Math.min(-MAX_MAGNITUDE, shape.max));
       const max = Math.min(shape.max, Math.max(MAX_MAGNITUDE, shape.min));
       const small = Math.max(min, -1) + random.below(SMALL_RANGE + 1);

@@ -8,6 +8,9 @@
  * fields replaced by random values of their schemas. A made-up global state takes one local state
  * from each pool. The history variable has a pool of its own. Properties over facts are tested in
  * `made-up-facts.ts`. A liveness property can fail if some run through the made-up states violates it.
+ *
+ * A property that survives small values is tried again with large collections, and with the strings
+ * and numbers of `likely-values.ts`.
  */
 import { getOrCreate, range } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
@@ -22,8 +25,10 @@ import { type ObserveFunction, runObservation } from "../../../model/observed.ts
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
 import { isStabilising } from "../../../model/faults/budgets.ts";
 import { isNetworkTimely } from "../../../model/standings.ts";
+import type { Dictionary } from "../../../model/schema/random-value.ts";
 import { letterOf, propertyPredicatesOf } from "../../../model/temporal/property.ts";
 import { canViolate } from "./letters.ts";
+import { dictionaryOf } from "./likely-values.ts";
 import { canBreakClaim } from "./made-up-facts.ts";
 import { madeUpHistories, madeUpState } from "./made-up.ts";
 import { mergingDrawer } from "./merged-values.ts";
@@ -39,8 +44,8 @@ const ROUNDS = [
   { locals: 256, states: 1_024 },
 ];
 
-/** A further attempt for a property over the history, whose violations may need many matching records. */
-const ROUND_OF_HISTORY = { locals: 1_024, states: 4_096 };
+/** A further attempt with a dictionary, or for a property over the history, which may need many matching records. */
+const LARGE_ROUND = { locals: 1_024, states: 4_096 };
 
 /** A last attempt, in which all nodes of a role have one state, as in "every philosopher holds a fork". */
 const ROUND_OF_EQUALS = { locals: 2_048, states: 512 };
@@ -52,11 +57,17 @@ const ROUND_OF_EQUALS = { locals: 2_048, states: 512 };
 export const seemsAlwaysTrue = (tables: Tables, property: CheckedProperty): boolean =>
   probe(tables, property) === "always-true";
 
-/** Whether a property is false on some randomly generated state. */
-export const isFalsified = (tables: Tables, property: CheckedProperty): boolean =>
-  probe(tables, property) === "falsified";
+/**
+ * Whether a property is false on some randomly generated state.
+ * @param reached the tables whose states supply likely values; they may be another scenario's.
+ */
+export const isFalsified = (tables: Tables, property: CheckedProperty, reached = tables): boolean =>
+  probe(tables, property, reached) === "falsified";
 
-const probe = (tables: Tables, property: CheckedProperty): "always-true" | "falsified" | null => {
+/** The result is null if the property cannot be tried, as when it throws on most states. */
+type ProbeResult = "always-true" | "falsified" | null;
+
+const probe = (tables: Tables, property: CheckedProperty, reached = tables): ProbeResult => {
   const { definition, name } = property;
   const { model } = tables.instance;
   const { claim } = model.properties[declaredName(model, name)] ?? {};
@@ -73,8 +84,24 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
     return null;
 
   const random = new Random(1);
+  const result = tryMadeUpStates(tables, property, random);
+  if (result !== "always-true") return result;
+
+  const dictionary = dictionaryOf(reached, functions, random);
+  return tryMadeUpStates(tables, property, random, dictionary) ?? result;
+};
+
+const tryMadeUpStates = (
+  tables: Tables,
+  property: CheckedProperty,
+  random: Random,
+  dictionary?: Dictionary,
+): ProbeResult => {
+  const { definition, name } = property;
+  const { model } = tables.instance;
+  const { claim } = model.properties[declaredName(model, name)] ?? {};
   if (claim) {
-    const canBreak = canBreakClaim(tables, name, claim, random);
+    const canBreak = canBreakClaim(tables, name, claim, random, dictionary);
     if (canBreak === null) return null;
     return canBreak ? "falsified" : "always-true";
   }
@@ -95,7 +122,7 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
   const sources = nodes.map((node): Source => ({
     role: node.role,
     draw: () => [
-      madeUpState(tables, node, random),
+      madeUpState(tables, node, random, dictionary),
       {
         ...node.context,
         up: random.below(4) > 0,
@@ -106,11 +133,12 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
   }));
   const readsHistory = roles.includes("history");
   if (readsHistory) {
-    const drawHistory = madeUpHistories(tables, random);
+    const drawHistory = madeUpHistories(tables, random, dictionary);
     sources.push({ role: "history", draw: () => [drawHistory(), tables.instance.setting] });
   }
 
-  for (const round of [...ROUNDS, ...(readsHistory ? [ROUND_OF_HISTORY] : []), ROUND_OF_EQUALS]) {
+  const further = readsHistory || dictionary !== undefined ? [LARGE_ROUND] : [];
+  for (const round of [...ROUNDS, ...further, ROUND_OF_EQUALS]) {
     const { locals, states } = round;
     const areEqual = round === ROUND_OF_EQUALS;
     const size = Math.max(2, Math.ceil(locals / sources.length));
@@ -135,7 +163,7 @@ const probe = (tables: Tables, property: CheckedProperty): "always-true" | "fals
 
     const returned = results?.filter((result) => result !== null) ?? [];
     if (canViolate(definition, returned)) return "falsified";
-    if (returned.length <= states / 2 && !areEqual) return null;
+    if (returned.length <= states / 2 && !areEqual && dictionary === undefined) return null;
   }
   return "always-true";
 };

@@ -12,6 +12,7 @@ import { breachesAmong } from "../../../model/facts/breaches.ts";
 import { holdersNeeded } from "../../../model/facts/fact-property.ts";
 import type { Node } from "../../../model/instance.ts";
 import { type ObserveFunction, runObservation, textOf } from "../../../model/observed.ts";
+import type { Dictionary } from "../../../model/schema/random-value.ts";
 import { callAllInTime } from "../../../model/timed-calls.ts";
 import { madeUpState } from "./made-up.ts";
 
@@ -24,6 +25,7 @@ export const canBreakClaim = (
   name: string,
   claim: Claim,
   random: Random,
+  dictionary?: Dictionary,
 ): boolean | null => {
   const { instance, steps } = tables;
   const needed = holdersNeeded(instance, name, claim);
@@ -33,7 +35,7 @@ export const canBreakClaim = (
   if (nodes.length === 0) return null;
 
   for (const count of STATES) {
-    const held = heldFactsOf(tables, name, claim, nodes, count, random);
+    const held = heldFactsOf(tables, name, claim, nodes, count, random, dictionary);
     if (held === null) return null;
 
     const counting = [...groupedBy(held, ({ text }) => text).values()]
@@ -61,10 +63,11 @@ const heldFactsOf = (
   nodes: readonly Node[],
   count: number,
   random: Random,
+  dictionary?: Dictionary,
 ) => {
   const inputs = range(count).flatMap((at) => {
     const source = nodes[at % nodes.length]!;
-    const state = madeUpState(tables, source, random);
+    const state = madeUpState(tables, source, random, dictionary);
     return nodes.filter(({ role }) => role === source.role).map((node) => ({ node, state }));
   });
   const results = callAllInTime(`property ${name}`, inputs, ({ node, state }) =>

@@ -8,7 +8,7 @@ import { deepFreeze } from "../../../model/freeze.ts";
 import { seemsToHaveSideEffects } from "../../../model/functions/syntax/effects-guess.ts";
 import { canonicalNodeState, type Instance, type Node } from "../../../model/instance.ts";
 import { bindRecorder, isJointStepRecorded, recorderOf } from "../../../model/recorders.ts";
-import { randomValueOf } from "../../../model/schema/random-value.ts";
+import { type Dictionary, randomValueOf } from "../../../model/schema/random-value.ts";
 import { shapeOf } from "../../../model/schema/read.ts";
 import type { Shape } from "../../../model/schema/shape.ts";
 import { callAllInTime } from "../../../model/timed-calls.ts";
@@ -18,11 +18,17 @@ import { relatedValueOf } from "./related-values.ts";
 const STEPS = [16, 512];
 
 /** Returns `known`, with some fields replaced by random values of their schemas. */
-const mutated = ({ setting }: Instance, known: object, shape: Shape, random: Random): object => {
-  const draw = (part: Shape) => randomValueOf(part, setting.everyone, random);
+const mutated = (
+  { setting }: Instance,
+  known: object,
+  shape: Shape,
+  random: Random,
+  dictionary?: Dictionary,
+): object => {
+  const draw = (part: Shape) => randomValueOf(part, setting.everyone, random, dictionary);
   // The probability that a field gets a random value. Squaring favours low rates, since a violation
-  // often needs most fields to keep realistic values.
-  const rate = random.next() ** 2;
+  // often needs most fields to keep realistic values. A dictionary is for the violations that this has missed.
+  const rate = dictionary === undefined ? random.next() ** 2 : random.next() ** 0.5;
   const isMutated = (): boolean => random.next() < rate;
 
   if (shape.kind !== "struct") return isMutated() ? (draw(shape) as object) : known;
@@ -30,9 +36,14 @@ const mutated = ({ setting }: Instance, known: object, shape: Shape, random: Ran
   return fields.length === 0 ? known : { ...known, ...Object.fromEntries(fields) };
 };
 
-export const madeUpState = ({ instance, steps }: Tables, node: Node, random: Random): object => {
+export const madeUpState = (
+  { instance, steps }: Tables,
+  node: Node,
+  random: Random,
+  dictionary?: Dictionary,
+): object => {
   const known = steps.state(node.index, random.below(steps.localCount(node.index)));
-  const state = mutated(instance, known, node.shape, random);
+  const state = mutated(instance, known, node.shape, random, dictionary);
   return state === known ? known : (orNull(() => canonicalNodeState(node, state)) ?? known);
 };
 
@@ -41,17 +52,21 @@ export const madeUpState = ({ instance, steps }: Tables, node: Node, random: Ran
  * variable, the only value is the initial one. That no run changes it is not enough: a correct
  * protocol never sets a flag that records a violation.
  */
-export const madeUpHistories = (tables: Tables, random: Random): (() => object) => {
+export const madeUpHistories = (
+  tables: Tables,
+  random: Random,
+  dictionary?: Dictionary,
+): (() => object) => {
   const { instance, history } = tables;
   const { model, parameters, setting } = instance;
   const initial = model.history?.initial ?? {};
-  if (history.size === 1 && !mayRecord(tables, initial)) return () => initial;
+  if (history.size === 1 && !mayRecord(tables, initial, dictionary)) return () => initial;
 
   const shape = shapeOf(model.vocabulary.history!, parameters);
   const codec = instance.history!;
   const drawers = [
-    (known: object) => mutated(instance, known, shape, random),
-    () => randomValueOf(shape, setting.everyone, random),
+    (known: object) => mutated(instance, known, shape, random, dictionary),
+    () => randomValueOf(shape, setting.everyone, random, dictionary),
     (known: object) => relatedValueOf(known, shape, setting.everyone, random),
     () => relatedValueOf(initial, shape, setting.everyone, random),
   ];
@@ -63,13 +78,14 @@ export const madeUpHistories = (tables: Tables, random: Random): (() => object) 
 };
 
 /** False if the recorders leave the initial history as it is, even in made-up steps. */
-const mayRecord = (tables: Tables, initial: object): boolean => {
+const mayRecord = (tables: Tables, initial: object, dictionary?: Dictionary): boolean => {
   const { instance, steps } = tables;
   const { model, nodes, joint, setting } = instance;
   if (joint.some((step) => isJointStepRecorded(instance, step))) return true;
 
   const random = new Random(1);
-  const draw = (shape: Shape) => randomValueOf(shape, setting.everyone, random) as object;
+  const draw = (shape: Shape) =>
+    randomValueOf(shape, setting.everyone, random, dictionary) as object;
   const pick = <T>(items: readonly T[]): T => items[random.below(items.length)]!;
   const eventsOf = ({ receives, inputs }: Node) => [
     ...receives.map(({ tag, shape }) => ({
@@ -91,7 +107,7 @@ const mayRecord = (tables: Tables, initial: object): boolean => {
       const records = range(count).map(() => {
         const { node, make } = pick(ofTag);
         const state = () =>
-          random.below(2) === 0 ? madeUpState(tables, node, random) : draw(node.shape);
+          random.below(2) === 0 ? madeUpState(tables, node, random, dictionary) : draw(node.shape);
         return bindRecorder(recorder, {
           node,
           tag,

@@ -2,6 +2,7 @@
  * Tells a property that is true by mistake from one for which a scenario is merely too small, as
  * "commands are applied in one order" is with a single command. The second can fail in another scenario.
  */
+import { equal } from "../../../../models/language/protocol.ts";
 import { distinctBy } from "../../../base/collections.ts";
 import { InvalidModel, unlessThrows, UsageError } from "../../../base/errors.ts";
 import { type Tables, tablesOf } from "../../../engine/states/tables.ts";
@@ -15,24 +16,27 @@ import { isFalsified } from "./always-true.ts";
 
 const SAMPLE = { seed: 1, runs: 5, steps: 40 };
 
-/** Returns another scenario that checks a property, and in which a made-up state violates it. */
+/** Returns a scenario that checks a property, and in which a made-up state violates it. */
 export const scenarioThatCanViolate = (
-  { model, scenarioName }: Instance,
+  reached: Tables,
   property: string,
   mayProbe: () => boolean,
 ): string | undefined => {
+  const { model, scenarioName, parameters: given } = reached.instance;
   const written = writtenModelOf(model);
   const { scenarios, bugs } = written;
   const ofBugs = Object.values(bugs).flatMap((bug) => (bug.breaks === property ? bug.in : []));
   const others = [...ofBugs, ...Object.keys(scenarios)].filter(
-    (name) => name !== scenarioName && scenarios[name]?.skip?.includes(property) !== true,
+    (name) => scenarios[name]?.skip?.includes(property) !== true,
   );
 
   const canViolate = (scenario: string): boolean => {
     const instance = instanceOf(written, { scenario });
+    // The checked scenario counts only if the user has changed its parameters.
+    if (scenario === scenarioName && equal(instance.parameters, given)) return false;
     // Reached states make better guesses, but only the scenario of a bug is sure to be small.
     return (
-      canFailAt(instance, property) ||
+      isFalsifiedIn(tablesOfInitialStates(instance), property, reached) ||
       (ofBugs.includes(scenario) &&
         isFalsifiedIn(
           sampleSchedules(instance, SAMPLE, () => !mayProbe()),
@@ -40,7 +44,12 @@ export const scenarioThatCanViolate = (
         ))
     );
   };
-  return distinctBy(others, (name) => print(scenarios[name]?.parameters)).find(
+  // Made-up states and steps depend on no other part of a scenario.
+  const settingOf = (name: string): string => {
+    const { parameters, faults, timely } = scenarios[name] ?? {};
+    return JSON.stringify([print(parameters), Object.keys(faults ?? {}), timely]);
+  };
+  return distinctBy(others, (name) => (name === scenarioName ? name : settingOf(name))).find(
     (name) =>
       mayProbe() &&
       unlessThrows(UsageError, () => unlessThrows(InvalidModel, () => canViolate(name))),
@@ -51,8 +60,10 @@ export const scenarioThatCanViolate = (
 export const canFailAt = (instance: Instance, property: string): boolean =>
   isFalsifiedIn(tablesOfInitialStates(instance), property);
 
-const isFalsifiedIn = (tables: Tables, property: string): boolean =>
-  propertiesOf(tables.instance, [property], false).some((checked) => isFalsified(tables, checked));
+const isFalsifiedIn = (tables: Tables, property: string, reached = tables): boolean =>
+  propertiesOf(tables.instance, [property], false).some((checked) =>
+    isFalsified(tables, checked, reached),
+  );
 
 /** Omits the traitors, since tables list every coalition, and there may be billions. */
 const tablesOfInitialStates = (instance: Instance): Tables => {

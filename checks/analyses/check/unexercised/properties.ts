@@ -70,16 +70,9 @@ export const weakProperties = (
       .map(([role]) => ({ kind: "constant-observation", name, of: role }));
   });
 
-  // A scenario in which nothing can fail tests nothing, whatever the other scenarios do.
-  const unfailing = new Set(notes.filter(isUnfailing).map(({ name }) => name));
-  const testsNothing = properties
-    .filter(isViolation)
-    .every(({ name }) => unfailing.has(declaredName(model, name)));
-  if (testsNothing) return notes;
-
   return notes.flatMap((note): readonly Unexercised[] => {
     if (note.kind !== "always-true") return [note];
-    const of = scenarioThatCanViolate(tables.instance, note.name, mayProbe);
+    const of = scenarioThatCanViolate(tables, note.name, mayProbe);
     if (of !== undefined) return [{ ...note, kind: "true-here", of }];
     // If a limit has kept the other scenarios from being tried, the note would be a guess.
     return Object.keys(model.scenarios).length === 1 || mayProbe() ? [note] : [];

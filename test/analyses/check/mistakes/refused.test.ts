@@ -90,12 +90,12 @@ describe("a property that cannot fail", () => {
     expect(report.refused).toMatchObject([{ kind: "always-true", conclusion: "vacuous" }]);
   });
 
-  it("is vacuous although it can fail in another scenario, if nothing can fail here", async () => {
+  it("passes if it can fail in another scenario, although nothing can fail here", async () => {
     const lease = await modelOf(LEASE);
     const [name, scenario] = Object.entries(lease.scenarios)[0]!;
     const alone = { ...scenario, parameters: { ...scenario.parameters, clients: 1 } };
     const model = { ...lease, scenarios: { alone, [name]: scenario } };
-    expect(conclusionOfReport(await check(model))).toBe("vacuous");
+    expect(conclusionOfReport(await check(model))).toBe("passed");
   });
 
   it("is only noted if it can fail in another scenario, and another property can here", async () => {
