@@ -10,7 +10,6 @@ import { evaluatePredicate } from "./observed.ts";
 import { print } from "./schema/print.ts";
 
 const standIns = new StandIns();
-const unknownPartners = standIns.create(true) as readonly never[];
 
 /**
  * Whether a node might start an atomic multi-node step, judging by its own state alone. False if
@@ -25,6 +24,7 @@ export const mayInitiate = (instance: Instance, step: JointStep, state: object):
     return false;
 
   const { uses } = standIns;
+  const unknownPartners = standIns.create(true) as readonly never[];
   try {
     const event = { ...payload, partners: unknownPartners };
     return (

@@ -87,15 +87,17 @@ export class Projection {
   /**
    * Interns an observed value. To detect nondeterminism, it calls `observeValue` twice; after many
    * calls, only for a sample.
+   * @param written the model's function, which `observeValue` calls.
    * @param first the result of the first call, if the caller has already made it.
    * @throws InvalidModel if the calls differ, or the value has no unique serialisation.
    */
   observe(
+    written: ObserveFunction,
     observeValue: () => Observed,
     place: DefectLocation,
     first = runObservationWithKey(observeValue, place),
   ): number {
-    const isRepeated = this.#repeats.decideRepeat(true);
+    const isRepeated = this.#repeats.decideRepeat(written);
     if (isRepeated && first.text !== runObservationWithKey(observeValue, place).text)
       throw notDeterministic(place, "calls");
     return this.#intern(first);
@@ -203,7 +205,7 @@ export const projectObservation = (
   return {
     projections,
     evaluate: evaluatorWith((holds, values, name) =>
-      (repeats.decideRepeat(true) ? evaluatePredicate : evaluateOnce)(holds, values, name),
+      (repeats.decideRepeat(holds) ? evaluatePredicate : evaluateOnce)(holds, values, name),
     ),
     evaluateOnce: evaluatorWith(evaluateOnce),
   };
@@ -281,6 +283,7 @@ export const nodeProjection = (
   );
 
   const unfrozen = new UnfrozenLists();
+  // This is never reset, since a helper that caches by context reads the flag only once.
   let readsInbox = false;
   const contexts = range(STANDINGS).map((bits): Context & Standing =>
     Object.freeze(
@@ -306,19 +309,19 @@ export const nodeProjection = (
         ),
       );
     const id = projection.observe(
+      observeValue,
       () => observeValue(state, contexts[bits]!),
       place,
       observeTracked(bits),
     );
 
     // Reductions that drop messages may change a node's `inboxEmpty` flag, so they need to know
-    // whether it matters. If the observation function has read the flag, call the function again
-    // with the flag flipped, and record whether the result differs.
+    // whether it matters. If the observation function has ever read the flag, call it
+    // again with the flag flipped, and record whether the result differs.
     if (readsInbox && !tables.observed.dependsOnInbox) {
       const withInboxFlipped = attempt(() => observeTracked(bits ^ 1).text);
       tables.observed.dependsOnInbox = withInboxFlipped !== textOf(projection.values[id]!);
     }
-    readsInbox = false;
     return id;
   };
   return projection;
@@ -332,6 +335,6 @@ const historyProjection = (tables: Tables, observeValue: ObserveFunction): Proje
   const place = { rule: "observation of history" };
   return new Projection(instance.nodes.length + 1, (projection, input) => {
     const value = history.value(input);
-    return projection.observe(() => observeValue(value, instance.setting), place);
+    return projection.observe(observeValue, () => observeValue(value, instance.setting), place);
   });
 };

@@ -211,12 +211,17 @@ export class HistoryMemo implements Journalled {
     return this.#next.share(sharing);
   }
 
+  get #recorders(): object {
+    return this.#instance.model.history!.record;
+  }
+
   #memoise(history: number, step: number): number {
     if (this.#groupedVersion < 0) this.#relearnReads();
 
     const known = this.#nextOfClass.get(history, this.#classes.classOf(step));
     const next = known >= 0 ? known : this.#record(history, step);
-    if (known < 0 && this.#steps.repeats.decideRepeat(true)) this.#expectSame(history, step, next);
+    if (known < 0 && this.#steps.repeats.decideRepeat(this.#recorders))
+      this.#expectSame(history, step, next);
     this.#add(history, step, next);
 
     if (this.#groupedVersion !== this.#classes.version)
@@ -337,7 +342,7 @@ export class HistoryMemo implements Journalled {
       );
 
     const next = record();
-    if (this.#steps.repeats.decideRepeat(true) && next !== record())
+    if (this.#steps.repeats.decideRepeat(this.#recorders) && next !== record())
       throw notDeterministic(place, "runs");
     return next;
   }

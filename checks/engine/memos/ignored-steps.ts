@@ -95,15 +95,15 @@ export class IgnoredSteps {
     const mayRead = cached(
       (name: string) => scenario.symmetric !== true || !fieldHoldsNode(first.shape, name),
     );
-    const past = this.#opaqueHistory(history.shape);
-    const event = this.#standIns.create(false);
     const place = { rule: `history.${first.role}` };
 
     return (earlier, later) => {
-      const before = this.#standIns.restrict(earlier, mayRead);
-      const after = this.#standIns.restrict(later, mayRead);
       const { uses, abort } = this.#standIns;
       return group.every((node) => {
+        const past = this.#opaqueHistory(history.shape);
+        const event = this.#standIns.create(false);
+        const before = this.#standIns.restrict(earlier, mayRead);
+        const after = this.#standIns.restrict(later, mayRead);
         const record = bindRecorder(recorder, { node, tag: "", event, before, after }, abort);
         const next = orNull(() => callModel(() => record(past), place));
         return next === past && this.#standIns.uses === uses;

@@ -167,7 +167,7 @@ export class JointMemo implements Journalled {
     const { steps, obsolete } = this.#sources;
     charge(RULE_COST);
     const result = this.#run(step, locals);
-    if (steps.repeats.decideRepeat(true)) expectSame(step, result, this.#run(step, locals));
+    if (steps.repeats.decideRepeat(step.rule)) expectSame(step, result, this.#run(step, locals));
     result?.after.forEach((after, at) =>
       obsolete.recordChange(step.nodes[at]!, { before: locals[at]!, after, rule: step.name }),
     );

@@ -102,9 +102,10 @@ class PayloadScan {
 
     const state = this.#records.value(local);
     const candidates = this.#scanWatched(state);
+    const { rule } = this.#node.inputs[this.inputs[0]!]!;
     const isStable =
-      !this.#repeats.decideRepeat(true, this.inputs.length) ||
-      new Set(this.#scan(state)).isSubsetOf(new Set(candidates));
+      !this.#repeats.decideRepeat(rule, this.inputs.length) ||
+      new Set(this.#scan(() => state)).isSubsetOf(new Set(candidates));
     const result = isStable ? candidates : this.inputs;
     // The scan may have read further fields, which changes the state's class.
     this.#byClass.set(this.#classes.classOf(local), result);
@@ -115,17 +116,18 @@ class PayloadScan {
   #scanWatched(state: object): readonly number[] {
     const reads = this.#reads;
     if (Object.keys(state).every((name) => reads.has(name))) reads.noteWhole();
-    if (reads.isWhole) return this.#scan(state);
+    if (reads.isWhole) return this.#scan(() => state);
 
     const pending = { names: [] as string[], isWhole: false };
-    const watched = watchFields(state, {
-      note: (name) => void (reads.has(name) || pending.names.push(name)),
+    const reader = {
+      note: (name: string) => void (reads.has(name) || pending.names.push(name)),
       noteWhole: () => void (pending.isWhole = true),
-    });
-    // A state that is no plain object cannot be watched.
-    if (watched === state) reads.noteWhole();
+    };
+    // Each call gets a new proxy. A helper that caches by state would otherwise read the fields
+    // only in the first call, and the reads of an accepting call are discarded.
+    const watch = (): object => (reads.isWhole ? state : watchFields(state, reader));
 
-    return this.#scan(watched, (result) => {
+    return this.#scan(watch, (result) => {
       // Some code fails only on a Proxy, as `structuredClone` does.
       if (result === "failed" || (result === "rejected" && pending.isWhole)) reads.noteWhole();
       if (result === "rejected") for (const name of pending.names) reads.note(name);
@@ -134,11 +136,12 @@ class PayloadScan {
     });
   }
 
-  #scan(state: object, onCall?: (result: CallResult) => void): readonly number[] {
+  #scan(stateOf: () => object, onCall?: (result: CallResult) => void): readonly number[] {
     const location = { rule: this.name };
     return this.inputs.filter((input) => {
       charge(RULE_COST);
       const { rule, payload } = this.#node.inputs[input]!;
+      const state = stateOf();
       let result: CallResult = "failed";
       try {
         const outcome = callRule(uncheckedOf(rule), state, payload, this.#node.context, location);

@@ -4,6 +4,7 @@
  * keeps calls to repeat after the search, which exposes a function that reads mutable state, such
  * as a module variable, that has changed in the meantime.
  */
+import { mayWriteOutside } from "../../model/functions/syntax/outer-writes.ts";
 
 /** The number of calls per memo that are rerun after the search, to detect nondeterminism. */
 const SAMPLE_SIZE = 1 << 10;
@@ -54,16 +55,17 @@ export class Repeats {
 
   /**
    * Counts a call of the model's code, and returns whether to rerun it to detect nondeterminism.
-   * @param isNumerous whether such calls can dominate the search time, as multi-node steps, history
-   * updates, and rules in synchronous rounds or with thousands of steps do. Those are sampled; all
-   * others are rerun.
+   * @param numerous the called code, if such calls can dominate the search time, as multi-node steps,
+   * history updates, and rules in synchronous rounds or with thousands of steps do. Those are sampled,
+   * unless the code may write outside itself. Null for all other calls, which are rerun.
    * @param calls the number of calls that are rerun together or not at all.
    */
-  decideRepeat(isNumerous: boolean, calls = 1): boolean {
+  decideRepeat(numerous: object | null, calls = 1): boolean {
     const isRepeated =
-      !isNumerous ||
+      numerous === null ||
       this.numerous++ * calls < ALWAYS_REPEATED_CALLS ||
-      this.numerous % REPEAT_INTERVAL === 0;
+      this.numerous % REPEAT_INTERVAL === 0 ||
+      mayWriteOutside(numerous);
     this.runs += calls;
     if (isRepeated) this.repeated += calls;
     return isRepeated;

@@ -490,7 +490,7 @@ export class StepMemo implements Journalled {
     const interned = this.#internResult(node, event, result, location);
 
     const isRepeated = this.repeats.decideRepeat(
-      this.#instance.inRounds || (isNumerous && result !== null),
+      this.#instance.inRounds || (isNumerous && result !== null) ? rule : null,
     );
     let repeated =
       generalises && result === null ? this.#generalise(node, local, event) : undefined;

@@ -5,6 +5,9 @@
  *
  * No proxy notices `===`, `typeof`, `Array.isArray` or a test of truth. So a stand-in may replace
  * only a value that is always an object, and either always or never a list.
+ *
+ * Create new stand-ins for each call. A helper that caches by its argument's identity could
+ * otherwise answer a later call without a use.
  */
 import { InvalidModel } from "../../base/errors.ts";
 import { watchFields } from "./field-reads.ts";

@@ -52,5 +52,6 @@ export const withBeforeMessage = (
       return combined ?? hookOutcome;
     });
   };
-  return Object.assign(composed, { ...(rule.section && { section: rule.section }), written: rule });
+  const marks = { ...(rule.section && { section: rule.section }), written: rule, before };
+  return Object.assign(composed, marks);
 };

@@ -181,7 +181,7 @@ export class LocalRules {
     const { steps } = this.tables;
     const { rule, name } = steps.handler(node, event);
     const { result, effects } = this.#run(node, local, event);
-    steps.repeats.decideRepeat(false);
+    steps.repeats.decideRepeat(null);
     const repeated = result === undefined ? undefined : this.#repeat(node, local, event, result);
     if (repeated === undefined) this.#rerun(node, local, event, effects);
     else if (!equal(result, repeated))

@@ -1,0 +1,110 @@
+/**
+ * Guesses whether a function may write to something that outlasts its call, such as a counter in its
+ * module. Each call of such a function is repeated, however many there are (`Repeats`).
+ *
+ * The guess reads the text of the function and of all helpers that it reaches through closures. It
+ * errs towards "may write", which only costs time. `findSideEffects` cannot serve here, because
+ * loading its parser would slow down every search of a few seconds.
+ */
+import { match, P } from "ts-pattern";
+import * as language from "../../../../models/language/protocol.ts";
+import { closedOver } from "../../../base/host/host.ts";
+import { orNull } from "../../../base/values.ts";
+import { MUTATING_METHODS } from "./natives.ts";
+
+const NAME = /[$\p{ID_Continue}]+/gu;
+const COMMENT_OR_TEXT = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|\/\/.*|\/\*[^]*?\*\//g;
+
+/** Matches a name, or the end of a call, as the start of a path such as `seen[key].count`. */
+const ROOT = String.raw`(?<![$\p{ID_Continue}])([$\p{ID_Continue}]+)|(?<=\))`;
+const STEP = String.raw`(?:\s*\??\.#?[$\p{ID_Continue}]+|\[(?:[^[\]]|\[[^[\]]*\])*\])`;
+const ASSIGNS = String.raw`\s*(?:\+\+|--|(?:[-+*/%&|^]|\*\*|<<|>>>?|&&|\|\||\?\?)?=(?![=>]))`;
+
+/** Each captures the name at which the written place starts, and then a text unless it is that name. */
+const WRITES = [
+  String.raw`(?<!\b(?:const|let|var) )(?:${ROOT})(${STEP}*)${ASSIGNS}`,
+  String.raw`(?:\+\+|--|\bdelete )(?:${ROOT})(${STEP}*)`,
+  String.raw`(?:${ROOT})(${STEP}*?\s*\??\.(?:${MUTATING_METHODS.join("|")})\()`,
+  String.raw`\b(?:assign|defineProperty)\((?:${ROOT})(.)`,
+].map((pattern) => new RegExp(pattern, "gu"));
+
+/** Matches the targets of a destructuring assignment, as in `[a, b] = [b, a]`. */
+const PATTERN = /(?<=[;{}(>,]\s*)(?:\[[^[\]]*\]|\{[^{}]*\})(?=\s*=(?![=>]))/g;
+
+const textOf = (callee: object): string => Function.prototype.toString.call(callee);
+
+/** These are known by their text, since a model may have loaded another copy of their modules. */
+const PURE_TEXTS: ReadonlySet<string> = new Set(
+  [...Object.values(language), match, ...Object.values(P)]
+    .filter((value) => typeof value === "function")
+    .map(textOf),
+);
+
+const DATA = new Set<unknown>([null, ...[Object, Array, Set, Map].map((kind) => kind.prototype)]);
+
+const known = new WeakMap<object, boolean>();
+
+export const mayWriteOutside = (callee: object): boolean => {
+  if (!known.has(callee)) known.set(callee, orNull(() => reachesWrite(callee)) ?? true);
+  return known.get(callee)!;
+};
+
+const reachesWrite = (root: object): boolean => {
+  const reached = new Set<unknown>([root]);
+  for (const value of reached) {
+    const parts = typeof value === "function" ? variablesOf(value) : contentsOf(value);
+    if (parts === null) return true;
+    for (const part of parts) reached.add(part);
+  }
+  return false;
+};
+
+/** The outer values that a function names; null if its own text may write outside it. */
+const variablesOf = (callee: object): readonly unknown[] | null => {
+  // The checker's wrappers of a rule name the functions that they call.
+  const wrapped = ["written", "plain", "before"].flatMap((name) => Reflect.get(callee, name) ?? []);
+  if (wrapped.length > 0) return wrapped;
+
+  const text = textOf(callee);
+  if (PURE_TEXTS.has(text)) return [];
+  // A bound function has no name in its text, and hides its code.
+  if (text.endsWith("{ [native code] }")) return text.startsWith("function (") ? null : [];
+
+  const names = new Set(text.match(NAME));
+  const variables = closedOver(callee, names);
+  if (writesOutside(text.replaceAll(COMMENT_OR_TEXT, '""'), variables)) return null;
+
+  // Compiled code reaches an import through its module, whose other exports do not matter.
+  return [...variables.values()].flatMap((value) =>
+    isModule(value)
+      ? Object.keys(value).flatMap((name) => (names.has(name) ? [Reflect.get(value, name)] : []))
+      : [value],
+  );
+};
+
+const isModule = (value: unknown): value is object =>
+  typeof value === "object" &&
+  value !== null &&
+  (Reflect.get(value, Symbol.toStringTag) === "Module" || "__esModule" in value);
+
+/** The parts of plain data; null for an object that may have hidden state, such as an iterator. */
+const contentsOf = (value: unknown): readonly unknown[] | null => {
+  if (typeof value !== "object" || value === null) return [];
+  if (!DATA.has(Object.getPrototypeOf(value))) return null;
+  if (value instanceof Set || value instanceof Map) return [...value.keys(), ...value.values()];
+  return Object.values(Object.getOwnPropertyDescriptors(value)).flatMap(Object.values);
+};
+
+const writesOutside = (code: string, outer: ReadonlyMap<string, unknown>): boolean => {
+  // A variable that starts as anything but a new object may be another name for an outer object.
+  const isNew = (name: string): boolean =>
+    new RegExp(String.raw`(?<![\w.])${RegExp.escape(name)}\s*=\s*(?:[[{]|new )`).test(code);
+  const isOuter = ([, name, path]: RegExpExecArray): boolean =>
+    name === undefined ? path !== "" : outer.has(name) || (path !== "" && !isNew(name));
+
+  const destructured = code.match(PATTERN)?.join().match(NAME) ?? [];
+  return (
+    destructured.some((name) => outer.has(name)) ||
+    WRITES.some((write) => code.matchAll(write).some(isOuter))
+  );
+};
