@@ -1,6 +1,7 @@
 /**
  * Makes `Set` and `Map` compare members and keys by value. States are decoded afresh from bytes, so
- * object identity has no meaning in a model.
+ * object identity has no meaning in a model. It has one in a library or a deep copy, whose own
+ * tables are exempt (`identity-tables.ts`).
  *
  * JavaScript's `union`, `getOrInsert` and the like work on a collection's internal table. They are
  * redefined here through its iterator, `has`, `add` and `set`. So they compare by value too, a
@@ -8,16 +9,17 @@
  */
 // Methods are moved between objects here, and are never called without their receiver.
 /* oxlint-disable typescript/unbound-method */
-import { ownKey } from "../../models/language/collections.ts";
 import { groupedBy } from "../base/collections.ts";
+import { storedKey } from "./identity-tables.ts";
 
 type Method = (this: Set<unknown>, key: unknown, value?: unknown) => unknown;
 type Methods<Name extends string> = Record<Name, Method>;
 
 /** Wraps a method of `Set` or `Map`, so that an object key finds a stored key of equal value. */
-const byValue = (native: Method): Method =>
-  function (key, value) {
-    return native.call(this, typeof key === "object" ? ownKey(this, key) : key, value);
+const byValue = (native: Method, isMapQuery = false): Method =>
+  function method(key, value) {
+    const isObject = typeof key === "object" && key !== null;
+    return native.call(this, isObject ? storedKey(this, key, method, isMapQuery) : key, value);
   };
 
 type Members = Set<unknown>;
@@ -102,8 +104,8 @@ const BY_VALUE = {
   setHas: byValue(sets.has),
   setAdd: byValue(sets.add),
   setDelete: byValue(sets.delete),
-  mapHas: byValue(maps.has),
-  mapGet: byValue(maps.get),
+  mapHas: byValue(maps.has, true),
+  mapGet: byValue(maps.get, true),
   mapSet: byValue(maps.set),
   mapDelete: byValue(maps.delete),
   ...SET_ALGEBRA,

@@ -1,7 +1,10 @@
 /**
+ * Copies values that hold certificates.
+ *
  * `structuredClone` turns a certificate into a plain set, which would not record that its size or
  * members are read (see `merged-counts.ts`). So a model's code gets a version that keeps certificates.
  */
+import { asPartOf } from "../../models/language/counted-votes.ts";
 import {
   isExact,
   isUndeclared,
@@ -42,4 +45,16 @@ export const withCertificatesOf = (
     for (const [key, copied] of Object.entries(copy))
       Reflect.set(copy, key, restore(Reflect.get(original, key), copied));
   return restored.get(copy);
+};
+
+/** Copies plain data deeply, and keeps its certificates. Unlike `structuredClone`, it takes a proxy. */
+export const withNewCertificates = <T>(value: T): T => {
+  if (!isCompound(value)) return value;
+  if (Array.isArray(value)) return value.map(withNewCertificates) as T;
+  if (value instanceof Map) return new Map([...value].map(withNewCertificates)) as T;
+  if (value instanceof Set)
+    return asPartOf(value, new Set([...storedIn(value)].map(withNewCertificates))) as T;
+
+  const fields = Object.entries(value).map(([name, field]) => [name, withNewCertificates(field)]);
+  return Object.fromEntries(fields) as T;
 };

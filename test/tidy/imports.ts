@@ -101,7 +101,8 @@ function forbidden(from: string, to: string, node: BabelNode): string | null {
   if (LANGUAGE.test(from)) return LANGUAGE.test(to) ? null : "the language imports nothing of ours";
   if (to === "models/language/protocol.ts") return null;
   // `ownKey` is internal: the modelling language does not export it.
-  if (to === "models/language/collections.ts" && from === "checks/model/by-value.ts") return null;
+  if (to === "models/language/collections.ts" && from === "checks/model/identity-tables.ts")
+    return null;
   // Nor does it export how a store is expanded.
   if (to.startsWith("models/language/store-") && folder === "checks") return null;
   // Nor how the checker reads a choice, or finds the messages and properties built in vain.

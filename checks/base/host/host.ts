@@ -2,6 +2,7 @@
  * The only module through which the checker reaches Node's APIs. The browser bundle replaces it
  * with `browser/host.ts`, so that the playground can run `check`.
  */
+export { isCalledByLibrary, isCalledInRecursion } from "./callers.ts";
 export { closedOver, globalScope } from "./closures.ts";
 export { isDate, parseDate } from "./dates.ts";
 export { captureCallee, locateRules, locateWithin } from "./locate.ts";

@@ -48,6 +48,8 @@ export interface CallSite {
   getScriptHash(): string;
   getLineNumber(): number | null;
   getColumnNumber(): number | null;
+  getEnclosingLineNumber(): number | null;
+  getEnclosingColumnNumber(): number | null;
 }
 
 /** The `count` nearest callers of `callee`; null while V8 is formatting another stack trace. */

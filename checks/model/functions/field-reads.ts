@@ -2,7 +2,11 @@
  * Tracks, through a Proxy, which fields of a record a pure function reads. The function has the
  * same result for all records that agree on those fields, so one call serves that whole equivalence
  * class. For example, `(node) => node.term > 0` runs once per term, whatever else the nodes hold.
+ *
+ * A helper may cache its results by the identity of a proxy, and then reads nothing the second time.
+ * So a proxy may serve several calls only if its reader keeps the reads of them all.
  */
+import { isMergedCount } from "../../../models/language/merged-votes.ts";
 import { getOrCreate } from "../../base/collections.ts";
 import { growArray } from "../../base/memory/capacity.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
@@ -93,7 +97,9 @@ export const trackingReads = <T>(
   try {
     return call(WATCHED);
   } catch (error) {
-    if (all.every(({ isWhole }) => isWhole)) throw error;
+    // A second call might find a certificate in a cache, and so escape this refusal.
+    const isRefusal = error instanceof Error && isMergedCount(error.cause);
+    if (isRefusal || all.every(({ isWhole }) => isWhole)) throw error;
     const result = call(UNWATCHED);
     for (const reads of all) reads.noteWhole();
     return result;
