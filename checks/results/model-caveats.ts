@@ -83,7 +83,7 @@ export const caveatsOfReport = (
   return [
     ...common,
     ...(schedules === undefined ? [] : caveatsOfSchedules({ ...report, ...schedules })),
-    ...neverDecided.map(caveatOfNeverDecided),
+    ...neverDecided.map((name) => caveatOfNeverDecided(name, scenario)),
     // A sample has its own caveat for the properties that its runs have not checked.
     ...properties
       .filter(({ status }) => schedules === undefined || status === "not-judged")
@@ -114,13 +114,15 @@ const caveatsOfUnfired = (model: Model, { coverage }: SimulateReport): readonly 
     : [];
 };
 
-const caveatOfNeverDecided = (name: string): Caveat => ({
+const caveatOfNeverDecided = (name: string, scenario: Scenario | undefined): Caveat => ({
   kind: UNCHECKED,
   class: "open",
   text: `no scenario decides the property ${name}`,
   remedy:
-    `add a scenario that is meant to pass, and lists ${name} neither in outOfReach nor in skip ` +
-    '(retries need one without a limit, on network: "latest")',
+    `add a scenario that is meant to pass, and lists ${name} neither in outOfReach nor in skip` +
+    (scenario?.limits && scenario.outOfReach?.includes(name)
+      ? ' (retries need one without a limit, on network: "latest")'
+      : ""),
 });
 
 const DECIDED = new Set<PropertyReport["status"]>(["holds", "met", "not-met", "out-of-reach"]);

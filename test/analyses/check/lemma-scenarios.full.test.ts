@@ -64,10 +64,10 @@ it("check --all reports a rule that fires in no scenario", async () => {
 });
 
 it("check --all does not call a rule dead that fires only in a refused check", async () => {
-  const cwd = project({ "jumps.mjs": modelText(2).replace(', accepts: ["always-true"]', "") });
-  const args = ["check", "jumps.mjs", "--all", "--jobs", "1"];
+  const cwd = project({ "jumps.mjs": modelText(2) });
+  const args = ["check", "jumps.mjs", "--all", "--jobs", "1", "--strict"];
   const { report } = await reported<CheckAllReport>(args, { cwd });
-  expect(report.results[0]).toMatchObject({ refused: [{ kind: "always-true" }] });
+  expect(report.results[0]).toMatchObject({ refused: [{ kind: "skipped-properties" }] });
   expect(deadRulesIn(report)).toEqual([]);
 });
 

@@ -48,7 +48,13 @@ describe("a scenario with the method lemmas", () => {
     scenarios: { small: { ...small, ...change } },
     bugs: {},
   });
-  const skipping = modelWith({ method, skip: ["no-hole-stays"] });
+  const skipping: Model = {
+    ...modelWith({}),
+    scenarios: {
+      small: { ...small, method, skip: ["no-hole-stays"] },
+      searched: { ...small, nightly: true },
+    },
+  };
 
   it("passes in a suite, without the properties that it skips", async () => {
     const { results } = await checkAll(skipping);

@@ -154,7 +154,11 @@ describe("a sample is no pass", () => {
   });
 
   it("under strict, if it skips a property", async () => {
-    const subject = sampled({ skip: ["ends"] }, UNTESTABLE);
+    const skipping = sampled({ skip: ["ends"] }, UNTESTABLE);
+    const subject = {
+      ...skipping,
+      scenarios: { ...skipping.scenarios, searched: counters.scenarios["only"]! },
+    };
     expect((await check(subject)).refused).toBeUndefined();
     expect((await check(subject, { strict: true })).refused).toMatchObject([
       { kind: "skipped-properties" },

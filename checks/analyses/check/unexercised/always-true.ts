@@ -9,7 +9,7 @@
  * from each pool. The history variable has a pool of its own. Properties over facts are tested in
  * `made-up-facts.ts`. A liveness property can fail if some run through the made-up states violates it.
  *
- * A property that survives small values is tried again with large collections, and with the strings
+ * A property that survives small values can be tried again with large collections, and with the strings
  * and numbers of `likely-values.ts`.
  */
 import { getOrCreate, range } from "../../../base/collections.ts";
@@ -25,7 +25,6 @@ import { type ObserveFunction, runObservation } from "../../../model/observed.ts
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
 import { isStabilising } from "../../../model/faults/budgets.ts";
 import { isNetworkTimely } from "../../../model/standings.ts";
-import type { Dictionary } from "../../../model/schema/random-value.ts";
 import { letterOf, propertyPredicatesOf } from "../../../model/temporal/property.ts";
 import { canViolate } from "./letters.ts";
 import { dictionaryOf } from "./likely-values.ts";
@@ -59,15 +58,16 @@ export const seemsAlwaysTrue = (tables: Tables, property: CheckedProperty): bool
 
 /**
  * Whether a property is false on some randomly generated state.
- * @param reached the tables whose states supply likely values; they may be another scenario's.
+ * @param reached if given, the states have large collections, and likely values from these tables,
+ * which may be another scenario's. That takes several times as long.
  */
-export const isFalsified = (tables: Tables, property: CheckedProperty, reached = tables): boolean =>
+export const isFalsified = (tables: Tables, property: CheckedProperty, reached?: Tables): boolean =>
   probe(tables, property, reached) === "falsified";
 
 /** The result is null if the property cannot be tried, as when it throws on most states. */
 type ProbeResult = "always-true" | "falsified" | null;
 
-const probe = (tables: Tables, property: CheckedProperty, reached = tables): ProbeResult => {
+const probe = (tables: Tables, property: CheckedProperty, reached?: Tables): ProbeResult => {
   const { definition, name } = property;
   const { model } = tables.instance;
   const { claim } = model.properties[declaredName(model, name)] ?? {};
@@ -84,22 +84,7 @@ const probe = (tables: Tables, property: CheckedProperty, reached = tables): Pro
     return null;
 
   const random = new Random(1);
-  const result = tryMadeUpStates(tables, property, random);
-  if (result !== "always-true") return result;
-
-  const dictionary = dictionaryOf(reached, functions, random);
-  return tryMadeUpStates(tables, property, random, dictionary) ?? result;
-};
-
-const tryMadeUpStates = (
-  tables: Tables,
-  property: CheckedProperty,
-  random: Random,
-  dictionary?: Dictionary,
-): ProbeResult => {
-  const { definition, name } = property;
-  const { model } = tables.instance;
-  const { claim } = model.properties[declaredName(model, name)] ?? {};
+  const dictionary = reached && dictionaryOf(reached, functions, random);
   if (claim) {
     const canBreak = canBreakClaim(tables, name, claim, random, dictionary);
     if (canBreak === null) return null;

@@ -16,13 +16,16 @@ import { isFalsified } from "./always-true.ts";
 
 const SAMPLE = { seed: 1, runs: 5, steps: 40 };
 
-/** Returns a scenario that checks a property, and in which a made-up state violates it. */
+/**
+ * Returns a scenario that checks a property, and in which a made-up state violates it.
+ * @param reached the tables that supply likely values; without them, all values are small.
+ */
 export const scenarioThatCanViolate = (
-  reached: Tables,
+  { model, scenarioName, parameters: given }: Instance,
   property: string,
   mayProbe: () => boolean,
+  reached?: Tables,
 ): string | undefined => {
-  const { model, scenarioName, parameters: given } = reached.instance;
   const written = writtenModelOf(model);
   const { scenarios, bugs } = written;
   const ofBugs = Object.values(bugs).flatMap((bug) => (bug.breaks === property ? bug.in : []));
@@ -41,6 +44,7 @@ export const scenarioThatCanViolate = (
         isFalsifiedIn(
           sampleSchedules(instance, SAMPLE, () => !mayProbe()),
           property,
+          reached,
         ))
     );
   };
@@ -57,10 +61,12 @@ export const scenarioThatCanViolate = (
 };
 
 /** Whether a property is false in some state that is made up from an instance's initial states. */
-export const canFailAt = (instance: Instance, property: string): boolean =>
-  isFalsifiedIn(tablesOfInitialStates(instance), property);
+export const canFailAt = (instance: Instance, property: string): boolean => {
+  const tables = tablesOfInitialStates(instance);
+  return isFalsifiedIn(tables, property) || isFalsifiedIn(tables, property, tables);
+};
 
-const isFalsifiedIn = (tables: Tables, property: string, reached = tables): boolean =>
+const isFalsifiedIn = (tables: Tables, property: string, reached?: Tables): boolean =>
   propertiesOf(tables.instance, [property], false).some((checked) =>
     isFalsified(tables, checked, reached),
   );

@@ -16,7 +16,7 @@ import {
   propertyScope,
 } from "../../../model/properties/checked-property.ts";
 import type { RuleReport, Unexercised } from "../../../results/report.ts";
-import { seemsAlwaysTrue } from "./always-true.ts";
+import { isFalsified, seemsAlwaysTrue } from "./always-true.ts";
 import { canFailAmongFound } from "./letters.ts";
 import { scenarioThatCanViolate } from "./other-scenarios.ts";
 
@@ -56,11 +56,15 @@ export const weakProperties = (
     mayProbe() &&
     seemsAlwaysTrue(tables, property) &&
     !(search !== null && isOfRuns(property) && canFailAmongFound(search, property));
+  const failsOnLikelyValues = (property: CheckedProperty): boolean =>
+    mayProbe() && isFalsified(tables, property, tables);
 
   // `forEach` expands to one property for each node. They are reported together, by declared name.
   const names = new Set(probed.map(({ name }) => declaredName(model, name)));
+  const instancesOf = (name: string): readonly CheckedProperty[] =>
+    probed.filter((property) => declaredName(model, property.name) === name);
   const notes = [...names].flatMap((name): readonly Unexercised[] => {
-    const instances = probed.filter((property) => declaredName(model, property.name) === name);
+    const instances = instancesOf(name);
     if (instances.every(cannotFail)) return [{ kind: "always-true", name }];
     if (instances.some(isOfRuns)) return [];
 
@@ -72,10 +76,15 @@ export const weakProperties = (
 
   return notes.flatMap((note): readonly Unexercised[] => {
     if (note.kind !== "always-true") return [note];
-    const of = scenarioThatCanViolate(tables, note.name, mayProbe);
+    const { name } = note;
+    // Small values are much cheaper, so they are tried in all scenarios first.
+    const bySmallValues = scenarioThatCanViolate(tables.instance, name, mayProbe);
+    if (bySmallValues === undefined && instancesOf(name).some(failsOnLikelyValues)) return [];
+
+    const of = bySmallValues ?? scenarioThatCanViolate(tables.instance, name, mayProbe, tables);
     if (of !== undefined) return [{ ...note, kind: "true-here", of }];
-    // If a limit has kept the other scenarios from being tried, the note would be a guess.
-    return Object.keys(model.scenarios).length === 1 || mayProbe() ? [note] : [];
+    // If a limit has kept further values or scenarios from being tried, the note would be a guess.
+    return mayProbe() ? [note] : [];
   });
 };
 
