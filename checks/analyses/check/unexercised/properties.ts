@@ -83,8 +83,8 @@ export const weakProperties = (
 
     const of = bySmallValues ?? scenarioThatCanViolate(tables.instance, name, mayProbe, tables);
     if (of !== undefined) return [{ ...note, kind: "true-here", of }];
-    // If a limit has kept further values or scenarios from being tried, the note would be a guess.
-    return mayProbe() ? [note] : [];
+    // If a limit has kept the other scenarios from being tried, the note would be a guess.
+    return Object.keys(model.scenarios).length === 1 || mayProbe() ? [note] : [];
   });
 };
 
