@@ -3,6 +3,7 @@ import { strict as assert } from "node:assert";
 import type { Prng } from "../fuzz/prng.ts";
 import { addsVacuity, assumptionsOf, ONLY_OBSOLETE_STEPS } from "./claims.ts";
 import * as edges from "./edges.ts";
+import { defaults } from "./of-defaults.ts";
 import { law } from "./law.ts";
 import { checked, expectSame, MAX_STATES, reference, varied } from "./outcome.ts";
 import { KINDS, modelOf, randomSpec, type Spec } from "./table-models.ts";
@@ -224,4 +225,5 @@ export const OF_REDUCTIONS = [
   obsolete,
   partialOrder,
   partialOrderCombined,
+  defaults,
 ];
