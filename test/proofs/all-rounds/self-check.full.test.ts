@@ -23,6 +23,7 @@ import {
   oneOf,
 } from "../../../models/language/protocol.ts";
 import { toolsFor } from "../flows/tools.ts";
+import { misread, secretlyHas } from "../interpreter/misread.ts";
 import { textOfProof } from "../prove/report-text.ts";
 import epochs from "./epochs.ts";
 import { agree, faithful, observe, replica, to } from "./faithful.ts";
@@ -59,15 +60,6 @@ const deciding = (test: (votes: Replica["votes"], vote: CastVote, quorum: number
       const decided = test(votes, vote, parameters.quorum) ? vote.value : null;
       return become({ ...node, votes, decided });
     },
-  });
-
-/**
- * Plants a bug of the interpreter, which takes the function for `equal` and finds `(0, 1, ...)` false.
- * JavaScript applies the test to the further arguments.
- */
-const misread = (test: (round: number, other: number) => boolean) =>
-  Object.assign((_zero: 0, _one: 1, round: number, other = 0) => test(round, other), {
-    [Symbol.for("strategos/built-in")]: "equal",
   });
 
 const isLate = misread((round) => round >= 40);
@@ -157,6 +149,13 @@ describe("JavaScript contradicts an interpreter that misreads", () => {
             : leaderOf(proof.round, nodes.replica);
           return become(node, to(receivers, "Decide", { proof }));
         },
+      }),
+    ],
+    [
+      "a loop over many nodes in a late round",
+      faithful({
+        Decide: (node, { proof }, { peers }) =>
+          proof.round >= 40 && secretlyHas(150, peers) ? become({ ...node, choice: null }) : null,
       }),
     ],
     [

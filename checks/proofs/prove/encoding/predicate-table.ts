@@ -17,20 +17,14 @@ import {
   samplingRefusal,
 } from "../symbolic/sampling.ts";
 import { countSteps } from "../symbolic/evaluator.ts";
-import { giveUp, UnsupportedOperation } from "../../../model/functions/syntax/unsupported.ts";
-import { type DecisionTree, decisionOf } from "../symbolic/predicates.ts";
+import { UnsupportedOperation } from "../../../model/functions/syntax/unsupported.ts";
+import { type DecisionTree, decisionOf, withoutIdleQuestions } from "../symbolic/predicates.ts";
 import { hasOneNode } from "../family.ts";
 import type { SizeShape } from "../symbolic/size-flow.ts";
+import { PredicateTrials } from "./predicate-trials.ts";
 import { MAX_COUNT, reachOf } from "./sample-reach.ts";
 import { type Evaluate, sampledTableOf } from "./sampled-table.ts";
-import {
-  type ValueColumn,
-  nodesOf,
-  resultOf,
-  type CountRow,
-  type TruthTable,
-  tabulate,
-} from "./tables.ts";
+import { type ValueColumn, nodesOf, type CountRow, type TruthTable, tabulate } from "./tables.ts";
 
 /**
  * A property's predicate. Its argument has, for each role, the list of its nodes' observed values.
@@ -53,7 +47,8 @@ interface TableRequest {
 /**
  * Builds the truth table of a predicate over how many nodes have each observed value. If symbolic
  * execution fails, the table is inferred from sample inputs, and the result says why.
- * @throws OutsideFragment if both symbolic execution and sampling fail.
+ * @throws OutsideFragment if both symbolic execution and sampling fail, or if JavaScript contradicts
+ * the symbolic execution.
  */
 export const tabulatePredicate = (
   { sources, family }: Pick<SymbolicModel, "sources" | "family">,
@@ -74,6 +69,13 @@ export const tabulatePredicate = (
   const evaluate: Evaluate = (nodes) =>
     attempt(() => evaluateOnce(predicate, [seenAmong(nodes)], part.name)) !== !hit;
 
+  const constantsOfCode = constantsIn(sources, [predicate]);
+  const reach = reachOf(columns, (row) => {
+    const count = () => countSteps(sources, predicate, [seenAmong(nodesOf(columns, row))]);
+    return callModel(count, { rule: part.name });
+  });
+  const trials = new PredicateTrials({ part, family, columns, evaluate, reach }, constantsOfCode);
+
   const decide = (row: CountRow): DecisionTree => {
     const occurring = roles.map((role) => ({
       role,
@@ -89,8 +91,9 @@ export const tabulatePredicate = (
       catchError(UnsupportedOperation, () => decisionOf(sources, predicate, occurring, hit));
     const decision = callModel(execute, { rule: part.name });
     if (decision instanceof UnsupportedOperation) throw decision;
-    const isConfirmed = resultOf(decision, row) === evaluate(nodesOf(columns, row));
-    return isConfirmed ? decision : giveUp("it acts otherwise on opaque values");
+    // The trials need the whole tree, since a misread branch may seem to have no effect.
+    trials.crossCheck(row, decision);
+    return withoutIdleQuestions(decision);
   };
   const symbolicTable = catchError(UnsupportedOperation, () => tabulate(columns, 1, decide));
   if (!(symbolicTable instanceof UnsupportedOperation)) return { table: symbolicTable };
@@ -103,15 +106,11 @@ export const tabulatePredicate = (
     sources,
     columns.map(({ value }) => value),
   );
-  const constants = [...constantsIn(sources, [predicate]), ...observed];
+  const constants = [...constantsOfCode, ...observed];
   const shape: SizeShape = Object.fromEntries(roles.map((role) => [role, "list"]));
   const findLimits = () =>
     constantsIn(sources, [predicate], {}, [shape]).filter((limit) => !observed.includes(limit));
 
-  const reach = reachOf(columns, (row) => {
-    const count = () => countSteps(sources, predicate, [seenAmong(nodesOf(columns, row))]);
-    return callModel(count, { rule: part.name });
-  });
   const boundaries = boundariesOf(samplingCause, constants, reach, findLimits);
   const table = sampledTableOf(
     columns,

@@ -132,7 +132,7 @@ const samplesOf = (
  * Returns a list of nodes as given, reversed and rotated, to test that a predicate ignores order.
  * The rotated list has cloned values, to test that the predicate also ignores object identity.
  */
-const ordersOf = (nodes: readonly ValueColumn[]): readonly (readonly ValueColumn[])[] => {
+export const ordersOf = (nodes: readonly ValueColumn[]): readonly (readonly ValueColumn[])[] => {
   if (nodes.length > MAX_REORDERED) return [nodes];
   const rotated = [...nodes.slice(1), ...nodes.slice(0, 1)];
   const copies = rotated.map(({ role, value }) => ({ role, value: copyOf(value) }));

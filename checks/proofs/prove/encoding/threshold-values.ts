@@ -2,6 +2,7 @@
  * Solver variables for the values of thresholds, for a property that compares numbers of nodes with
  * them. Variables are never negative, but a threshold may be, so it is a difference of two.
  */
+import { range } from "../../../base/collections.ts";
 import { type Linear, minus } from "../../../base/linear.ts";
 import { and, type Formula, not, reaches } from "../../solver/formula.ts";
 import { placeholderOf } from "../extraction/size-independence.ts";
@@ -20,6 +21,10 @@ export const defineThresholds = (family: Family): Formula =>
       return and(reaches(value, quantity), not(reaches(minus(value, 1), quantity)));
     }),
   );
+
+/** Lists the variables that have the values of the thresholds, if these are not negative. */
+export const thresholdVariablesOf = ({ thresholds }: Family): readonly string[] =>
+  range(thresholds.size).map((index) => `threshold_${index}`);
 
 export const isThresholdVariable = (variable: string): boolean => variable.startsWith("threshold_");
 

@@ -147,10 +147,11 @@ export class SymbolicModel {
    * answer.
    */
   declines(control: LocalControl, event: LocalEvent): boolean {
-    if (this.samplingCauses.has(ruleFor(control.role, event).rule)) return false;
-    return this.#sizeIndependence.verifySymbolically((runner) =>
-      this.#takesSamePath(runner, control, event, [], null),
-    );
+    const part = ruleFor(control.role, event);
+    if (this.samplingCauses.has(part.rule)) return false;
+    const agrees = (runner: OpaqueRunner) => this.#takesSamePath(runner, control, event, [], null);
+    const call = { part, role: control.role, data: [control.state, payloadOf(event)], agrees };
+    return this.#sizeIndependence.verifySymbolically(call) && agrees(this.#generic);
   }
 
   /**

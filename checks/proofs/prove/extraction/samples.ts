@@ -60,7 +60,8 @@ const MAX_THRESHOLD_BOUNDARY = 1000;
  */
 export const largestSampleOf = (family: Family): Sample => lastNodesAt(family, MAX_BOUNDARY + 100);
 
-const lastNodesAt = ({ minimum }: Family, n: number): Sample => ({
+/** Returns a system of `n` nodes in which the last two are the acting node and the sender. */
+export const lastNodesAt = ({ minimum }: Family, n: number): Sample => ({
   n,
   t: minimum.t,
   self: -2,

@@ -26,6 +26,7 @@ import { verifyPopulation } from "../symbolic/population.ts";
 import { RuleCalls } from "../symbolic/rule-calls.ts";
 import { Sources } from "../../../model/functions/syntax/sources.ts";
 import { plainFields, type SizeShape } from "../symbolic/size-flow.ts";
+import { TrialSizes } from "../symbolic/trial-sizes.ts";
 import { opaqueParameters } from "./opaque-parameters.ts";
 import { type Invoker, OpaqueRunner } from "./opaque-runner.ts";
 import {
@@ -35,6 +36,7 @@ import {
   samplesAround,
   DENSE_SAMPLES,
   largestSampleOf,
+  lastNodesAt,
   MAX_BOUNDARY,
   sizeOf,
   USUAL_SAMPLES,
@@ -102,6 +104,7 @@ export class SizeIndependence {
    * threshold with another, which the prover rejects.
    */
   readonly #reordered: readonly OpaqueRunner[];
+  readonly #trialSizes: TrialSizes;
   readonly #sampledCallCounts = new Map<SamplingCause, number>();
   #dense: readonly OpaqueRunner[] | undefined;
   readonly #calls = new Map<string, RuleCalls>();
@@ -115,6 +118,7 @@ export class SizeIndependence {
   constructor(family: Family, messages: readonly ConcreteMessage[]) {
     this.#family = family;
     this.#messages = messages;
+    this.#trialSizes = new TrialSizes(this.sources, family.constants);
     const { minimum, thresholds } = family;
     const generic = { n: Math.max(minimum.n, 40), t: Math.max(minimum.t, 5), self: 7, from: 19 };
     this.#usual = this.#runnersAt([...USUAL_SAMPLES, generic]);
@@ -143,10 +147,16 @@ export class SizeIndependence {
   /**
    * Repeats a call symbolically. Returns true if that succeeds with the expected result, which then
    * holds at all sizes.
+   * @throws OutsideFragment if JavaScript has another result at a trial size.
    */
-  verifySymbolically(agrees: RecordedCall["agrees"]): boolean {
+  verifySymbolically(call: RecordedCall): boolean {
     this.#failure = null;
-    return catchError(OutsideFragment, () => agrees(this.#symbolic)) === true;
+    this.#trialSizes.beginPath();
+    if (catchError(OutsideFragment, () => call.agrees(this.#symbolic)) !== true) return false;
+
+    const sizes = this.#trialSizes.takeSizes(call.part.rule);
+    refuseDifference(call, sizes.flatMap(this.#runnersOfSize));
+    return true;
   }
 
   /**
@@ -155,7 +165,7 @@ export class SizeIndependence {
    * and later calls go unchecked.
    */
   confirmOnce(call: RecordedCall): void {
-    if (!this.samplingCauses.has(call.part.rule) && !this.verifySymbolically(call.agrees))
+    if (!this.samplingCauses.has(call.part.rule) && !this.verifySymbolically(call))
       this.confirm(call);
   }
 
@@ -166,8 +176,8 @@ export class SizeIndependence {
    * @throws OutsideFragment if the result differs at some size.
    */
   confirm(call: RecordedCall): void {
-    const { part, role, data, agrees } = call;
-    if (!this.samplingCauses.has(part.rule) && !this.verifySymbolically(agrees)) {
+    const { part, data, agrees } = call;
+    if (!this.samplingCauses.has(part.rule) && !this.verifySymbolically(call)) {
       const failure =
         this.#failure ?? new UnsupportedOperation("it acts otherwise on opaque values");
       this.samplingCauses.set(part.rule, samplingCauseOf(part, failure));
@@ -181,29 +191,14 @@ export class SizeIndependence {
         samplingCause?.place,
       );
 
-    const refuseDifference = (runners: readonly OpaqueRunner[]): void => {
-      const differing = runners.find(
-        (runner) =>
-          runner.count(role) > 0 &&
-          (samplingCause ? catchError(OutsideFragment, () => agrees(runner)) : agrees(runner)) !==
-            true,
-      );
-      if (differing === undefined) return;
-      const { n, t } = differing.size;
-      const evidence = `it acts otherwise at n = ${n}, t = ${t} than at other sizes`;
-      throw samplingCause
-        ? samplingRefusal(samplingCause, `So ${evidence}`)
-        : new OutsideFragment(part, evidence);
-    };
-
-    refuseDifference(this.#usual);
+    refuseDifference(call, this.#usual, samplingCause);
     if (samplingCause === undefined) return;
 
-    refuseDifference(this.#guidedRunners(samplingCause, part.rule, data));
+    refuseDifference(call, this.#guidedRunners(samplingCause, part.rule, data), samplingCause);
     increase(this.#sampledCallCounts, samplingCause);
     if (this.#sampledCallCounts.get(samplingCause)! > MAX_DENSELY_SAMPLED_CALLS) return;
     this.#dense ??= this.#runnersAt([...DENSE_SAMPLES, largestSampleOf(this.#family)]);
-    refuseDifference(this.#dense);
+    refuseDifference(call, this.#dense, samplingCause);
   }
 
   #confirmPopulation(): void {
@@ -269,6 +264,8 @@ export class SizeIndependence {
     this.#runnersAt(boundary === Infinity ? FAR_SAMPLES : samplesAround(this.#family, boundary)),
   );
 
+  readonly #runnersOfSize = cached((n: number) => this.#runnersAt([lastNodesAt(this.#family, n)]));
+
   #runnersAt(samples: readonly Sample[]): readonly OpaqueRunner[] {
     const family = this.#family;
     const messages = this.#messages;
@@ -306,7 +303,7 @@ export class SizeIndependence {
     const create = () => new RuleCalls(this.#family, this.#symbolic, role, named);
     const calls = getOrCreate(this.#calls, named.join(), create);
     try {
-      const result = calls.execute(this.sources, callee, given);
+      const result = calls.execute(this.sources, callee, given, this.#trialSizes.noteExpression);
       if (kind === "observation") return calls.revealObserved(result);
       return kind === "initial" ? calls.revealOutcomes(result) : calls.revealOutcome(result);
     } catch (error) {
@@ -315,3 +312,22 @@ export class SizeIndependence {
     }
   };
 }
+
+/** @throws OutsideFragment if a call has another result with one of the runners. */
+const refuseDifference = (
+  { part, role, agrees }: RecordedCall,
+  runners: readonly OpaqueRunner[],
+  samplingCause?: SamplingCause,
+): void => {
+  const differing = runners.find(
+    (runner) =>
+      runner.count(role) > 0 &&
+      (samplingCause ? catchError(OutsideFragment, () => agrees(runner)) : agrees(runner)) !== true,
+  );
+  if (differing === undefined) return;
+  const { n, t } = differing.size;
+  const evidence = `it acts otherwise at n = ${n}, t = ${t} than at other sizes`;
+  throw samplingCause
+    ? samplingRefusal(samplingCause, `So ${evidence}`)
+    : new OutsideFragment(part, evidence);
+};

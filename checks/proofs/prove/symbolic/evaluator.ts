@@ -56,6 +56,8 @@ import type {
 
 type Of<Type> = Extract<Expression, { type: Type }>;
 
+export type ExpressionListener = (expression: Expression) => void;
+
 interface Closure {
   readonly node: FunctionNode;
   readonly outer: Scope | ScopeOrigin;
@@ -75,6 +77,7 @@ const SKIPPED = Symbol("skipped");
 
 /**
  * Interprets a call of a model's function, whose arguments may be symbolic (`Opaque`) values.
+ * @param onExpression is called for each expression that the call evaluates.
  * @throws UnsupportedOperation at an operation whose result cannot be determined for all sizes.
  */
 export const executeSymbolically = (
@@ -82,7 +85,8 @@ export const executeSymbolically = (
   oracle: Oracle,
   callee: unknown,
   given: readonly unknown[],
-): unknown => new Evaluator(sources, oracle).apply(callee, given);
+  onExpression?: ExpressionListener,
+): unknown => new Evaluator(sources, oracle, onExpression).apply(callee, given);
 
 /**
  * Interprets a call of `callee`, and returns how many steps the interpreter takes until the call
@@ -103,12 +107,14 @@ class Evaluator implements Expressions {
   readonly execution: Execution;
   readonly #sources: Sources;
   readonly #statements: Statements;
+  readonly #onExpression: ExpressionListener | undefined;
   /** The syntax and the enclosing scope of each function that the interpreted code has created. */
   readonly #closures = new WeakMap<object, Closure>();
 
-  constructor(sources: Sources, oracle: Oracle) {
+  constructor(sources: Sources, oracle: Oracle, onExpression?: ExpressionListener) {
     this.execution = new Execution(oracle);
     this.#sources = sources;
+    this.#onExpression = onExpression;
     this.#statements = new Statements(this);
   }
 
@@ -160,6 +166,7 @@ class Evaluator implements Expressions {
   #evaluateInChain(node: Expression, scope: Scope): unknown {
     try {
       this.execution.countStep();
+      this.#onExpression?.(node);
       return this.#valueOf(node, scope);
     } catch (error) {
       throw withSite(error, node, scope);

@@ -20,7 +20,7 @@ import type { Sources } from "../../../model/functions/syntax/sources.ts";
  */
 export type DecisionTree = boolean | Question;
 
-interface Question extends WithQuotients {
+export interface Question extends WithQuotients {
   /** The decision tree continues with `yes` if this term is at least 0, and otherwise with `no`. */
   readonly term: Linear;
   readonly yes: DecisionTree;
@@ -90,10 +90,18 @@ export const decisionOf = (
     return questions.reduceRight<DecisionTree>((no, [text, term], index) => {
       const earlier = questions.slice(0, index).map(([asked]) => [asked, false] as const);
       const yes = explore(new Map([...given, ...earlier, [text, true]]));
-      return yes === no ? no : { term, quotients: quotientsOf(term), yes, no };
+      return { term, quotients: quotientsOf(term), yes, no };
     }, result === hit);
   };
   return explore(new Map());
+};
+
+/** Removes the comparisons that do not affect the result. */
+export const withoutIdleQuestions = (tree: DecisionTree): DecisionTree => {
+  if (typeof tree === "boolean") return tree;
+  const yes = withoutIdleQuestions(tree.yes);
+  const no = withoutIdleQuestions(tree.no);
+  return yes === no ? no : { ...tree, yes, no };
 };
 
 const opaqueListOf = ({ hasOneNode, values }: Occurring): unknown =>

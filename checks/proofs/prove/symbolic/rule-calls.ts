@@ -16,7 +16,7 @@ import type { Fields } from "../../../base/values.ts";
 import type { OpaqueRunner } from "../extraction/opaque-runner.ts";
 import { knownVotesOf } from "../extraction/opaque-votes.ts";
 import { type Family, type FamilyRole, hasOneNode } from "../family.ts";
-import { executeSymbolically } from "./evaluator.ts";
+import { executeSymbolically, type ExpressionListener } from "./evaluator.ts";
 import type { Oracle } from "./execution.ts";
 import { requireNoSpread } from "./natives.ts";
 import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
@@ -74,7 +74,12 @@ export class RuleCalls implements Oracle {
    * observation, or `[state, event, context]` for a rule.
    * @throws UnsupportedOperation
    */
-  execute(sources: Sources, callee: unknown, given: readonly object[]): unknown {
+  execute(
+    sources: Sources,
+    callee: unknown,
+    given: readonly object[],
+    onExpression: ExpressionListener,
+  ): unknown {
     const real = given.at(-1) as Context;
     this.#context ??= this.#hideContext(real);
     const context = "up" in real ? { ...this.#context, up: real.up } : this.#context;
@@ -83,7 +88,7 @@ export class RuleCalls implements Oracle {
     const sender = this.#nodes.get(event?.["from"]);
     const inputs = [state, { ...event, ...(sender && { from: sender }) }];
     const hidden = [...inputs.slice(0, given.length - 1), context];
-    return executeSymbolically(sources, this, callee, hidden);
+    return executeSymbolically(sources, this, callee, hidden, onExpression);
   }
 
   /**

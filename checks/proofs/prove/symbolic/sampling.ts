@@ -69,7 +69,11 @@ export const boundariesOf = (
       samplingCause,
       `It also uses the number ${grouped(largest)}, which no sample reaches`,
     );
+  return extremesOf(constants, reach);
+};
 
+/** Selects the smallest and the largest of the constants, up to `reach`, that deserve own samples. */
+export const extremesOf = (constants: readonly number[], reach: number): readonly number[] => {
   const sorted = [...new Set(constants)]
     .filter((constant) => constant >= MIN_CONSTANT && constant <= reach)
     .toSorted((left, right) => left - right);

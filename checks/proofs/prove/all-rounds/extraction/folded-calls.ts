@@ -174,7 +174,9 @@ export class FoldedCalls {
     context: Fields | null = {},
   ): unknown {
     const all = context ? [...given, { ...this.#contextOf(oracle.cast), ...context }] : given;
-    const execute = () => executeSymbolically(this.#model.sources, oracle, rule, all);
+    const { noteExpression } = this.native.trialSizes;
+    const execute = () =>
+      executeSymbolically(this.#model.sources, oracle, rule, all, noteExpression);
     const result = callModel(() => catchError(UnsupportedOperation, execute), { rule: name });
     if (result instanceof UnsupportedOperation) throw result;
 
@@ -200,6 +202,7 @@ export class FoldedCalls {
     const followAll = (onComparison: (term: Linear) => void) =>
       interpretOrRefuse(part, () =>
         mapFeasiblePaths((chooser) => {
+          this.native.trialSizes.beginPath();
           const path = new RoundPath(variables, chooser);
           const oracle = new FoldedOracle(this.#model, event, cast, path, onComparison);
           const result = call(oracle);

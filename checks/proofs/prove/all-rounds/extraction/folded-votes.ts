@@ -1,9 +1,8 @@
 /** The value that stands for a set of votes while a rule runs on opaque rounds. */
 import type { KnownVote, NamedNode, VoteSet, VoteValue } from "../../flows/automaton.ts";
 import type { Cast } from "../../flows/extraction/cast.ts";
-import { requireKnownVote } from "../../flows/extraction/symbolic-votes.ts";
+import { PathVotes, requireKnownVote } from "../../flows/extraction/symbolic-votes.ts";
 import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
-import { OpaqueSet } from "../../symbolic/opaque.ts";
 
 /** The unknown members of a set, from before the step. A path narrows them as it learns more. */
 export class EarlierVotes {
@@ -26,11 +25,10 @@ export class EarlierVotes {
   }
 }
 
-export class FoldedVotes extends OpaqueSet {
+export class FoldedVotes extends PathVotes {
   readonly earlier: EarlierVotes;
   /** The votes that the rule has added. Their rounds are opaque, and they may repeat other members. */
   readonly known: readonly KnownVote[];
-  /** Whether the voters are left out, as in a `mixedCertificate`. */
   readonly isAnonymous: boolean;
 
   constructor(earlier: EarlierVotes, known: readonly KnownVote[] = [], isAnonymous = false) {
@@ -40,8 +38,8 @@ export class FoldedVotes extends OpaqueSet {
     this.isAnonymous = isAnonymous;
   }
 
-  get holdsIds(): boolean {
-    return this.earlier.set?.holdsIds === true;
+  get set(): VoteSet | null {
+    return this.earlier.set;
   }
 
   refuse(verb: string): never {

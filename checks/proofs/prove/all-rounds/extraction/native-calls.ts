@@ -6,24 +6,24 @@
  * For example, if the interpreter misjudged a helper that a rule calls only from round 4 on, no search
  * of three rounds would notice. The path through that helper is sampled at round 4, and differs there.
  */
-import { type OpaqueVotes, OpaqueVotesId } from "../../../../../models/language/protocol.ts";
 import { selectsVote } from "../../../../../models/language/votes.ts";
 import type { Confirmation } from "../../../../analyses/check/evidence/ledger.ts";
 import { cached } from "../../../../base/collections.ts";
 import { variablesOf } from "../../../../base/linear.ts";
 import { type Fields, isCompound, orNull } from "../../../../base/values.ts";
 import { asModelCode } from "../../../../model/apply.ts";
+import type { AnswerCall } from "../../flows/extraction/path-values.ts";
 import type { ModelPart } from "../../fragment.ts";
 import { constantsIn } from "../../symbolic/constants.ts";
 import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
 import { isOpaqueRound, LazyField } from "../../symbolic/opaque.ts";
+import { TrialSizes } from "../../symbolic/trial-sizes.ts";
 import type { FoldedModel } from "../folded-automaton.ts";
 import { isRoundClass, mapFields, type RoundClass } from "../rounds/classes.ts";
 import { ROUND_BOUND } from "../rounds/round-path.ts";
 import { type RoundSample, samplesOf, targetsFor } from "../rounds/samples.ts";
 import { ConcretePath } from "./concrete-path.ts";
 import type { FoldedOracle, VoteCall } from "./folded-oracle.ts";
-import type { FoldedVotes } from "./folded-votes.ts";
 
 /** One call of a model's function by the interpreter. */
 export interface InterpretedCall {
@@ -36,11 +36,13 @@ export interface InterpretedCall {
 }
 
 export class NativeCalls {
+  readonly trialSizes: TrialSizes;
   readonly #model: FoldedModel;
   #agreements = 0;
 
   constructor(model: FoldedModel) {
     this.#model = model;
+    this.trialSizes = new TrialSizes(model.sources, model.family.constants);
   }
 
   /** Says that JavaScript has agreed with the interpreter. Empty before the first comparison. */
@@ -57,20 +59,22 @@ export class NativeCalls {
     const names = [...variablesIn(inputs), ...variablesOf(ROUND_BOUND.term)];
     const samples = samplesOf(oracle.rounds, names, this.#targetsOf(part.rule));
 
-    const before = this.#agreements;
-    asModelCode(part.name, () => {
-      for (const [at, sample] of samples.entries()) {
-        const replay = new Replay(oracle, sample, at);
-        if (replay.path.context === null) continue;
-        if (orNull(() => calls.every(replay.agrees)) !== true)
-          giveUp(
-            `it acts otherwise on opaque rounds than near round ${[...sample.values.values()][0]}`,
-          );
-        this.#agreements++;
-      }
-    });
+    const agreesAt = (sample: RoundSample, turn: number, size = 0): boolean =>
+      asModelCode(part.name, () => {
+        const replay = new Replay(oracle, sample, turn, size);
+        if (replay.path.context === null) return false;
+        if (orNull(() => calls.every(replay.agrees)) === true) return true;
 
-    const isCompared = this.#agreements > before;
+        const [round] = sample.values.values();
+        const nodes = size > 0 ? `, with ${size} nodes` : "";
+        return giveUp(`it acts otherwise on opaque rounds than near round ${round}${nodes}`);
+      });
+    const agreeing = samples.filter((sample, turn) => agreesAt(sample, turn));
+    this.#agreements += agreeing.length;
+
+    const isCompared = agreeing.length > 0;
+    for (const size of isCompared ? this.trialSizes.takeSizes(part.rule) : [])
+      agreesAt(agreeing.at(-1)!, 0, size);
     for (const { shared } of oracle.calls)
       shared.isCompared ||= isCompared && samples[0]!.isInClasses;
     return isCompared;
@@ -104,12 +108,12 @@ class Replay {
   #turn: number;
   #isFaithful = true;
 
-  constructor(oracle: FoldedOracle, sample: RoundSample, turn: number) {
+  constructor(oracle: FoldedOracle, sample: RoundSample, turn: number, size: number) {
     this.#oracle = oracle;
     this.#sample = sample;
     this.#turn = turn;
     this.#expected = oracle.calls.filter(({ votes }) => votes.earlier.set !== null);
-    this.path = new ConcretePath(oracle, sample, this.#standInOf);
+    this.path = new ConcretePath(oracle, sample, size, this.#answer);
   }
 
   readonly agrees = ({ rule, given, context, result }: InterpretedCall): boolean => {
@@ -119,36 +123,15 @@ class Replay {
     return this.#isFaithful && this.path.matches(result, native);
   };
 
-  readonly #standInOf = cached((votes: FoldedVotes): ReadonlySet<unknown> => {
-    const answering =
-      (name: VoteCall["name"]) =>
-      (...given: readonly unknown[]) =>
-        this.#answer(name, votes, given) as never;
-    const methods: Required<OpaqueVotes> = {
-      add: answering("add"),
-      atLeast: answering("atLeast"),
-      atLeastVoters: answering("atLeastVoters"),
-      contentsOf: answering("contentsOf"),
-      dropVotes: answering("dropVotes"),
-      hasVoted: answering("hasVoted"),
-      highest: answering("highest"),
-    };
-    return Object.assign(new Set(), { [OpaqueVotesId]: methods, has: methods.hasVoted });
-  });
-
-  #answer(name: VoteCall["name"], votes: FoldedVotes, given: readonly unknown[]): unknown {
+  readonly #answer: AnswerCall = (name, votes, given) => {
     const call = this.#expected.shift();
     this.#isFaithful &&=
       call?.name === name &&
       call.votes === votes &&
-      given.every((value, at) =>
-        typeof value === "function"
-          ? typeof call.given[at] === "function"
-          : this.path.matches(call.given[at], value),
-      ) &&
+      this.path.matchesArguments(call.given, given) &&
       this.#hasSameCallbacks(call, given);
     return this.path.concrete(call?.result);
-  }
+  };
 
   /** Tries the functions among the arguments on a vote for each value that the set may have. */
   #hasSameCallbacks(call: VoteCall, given: readonly unknown[]): boolean {

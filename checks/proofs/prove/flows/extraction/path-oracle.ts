@@ -14,7 +14,13 @@ import type { Oracle } from "../../symbolic/execution.ts";
 import type { Apply } from "../../symbolic/lists.ts";
 import { requireFields, requireNoSpread } from "../../symbolic/natives.ts";
 import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
-import { isObject, OpaqueNode, OpaqueNumber, requirePlain } from "../../symbolic/opaque.ts";
+import {
+  isObject,
+  mapLeaves,
+  OpaqueNode,
+  OpaqueNumber,
+  requirePlain,
+} from "../../symbolic/opaque.ts";
 import { buildOutcomePart, refuseSizeTest } from "../../symbolic/rule-calls.ts";
 import type { BuiltIn } from "../../../../model/functions/syntax/built-ins.ts";
 import {
@@ -44,6 +50,25 @@ export class SymbolicChoice {
   }
 }
 
+/** One call of a function that a rule has passed to `atLeast`, `highest` or the like. */
+interface Callback {
+  /** The index of the function among the arguments in `PathCall.given`. */
+  readonly position: number;
+  readonly values: readonly unknown[];
+  readonly result: unknown;
+}
+
+/** A call such as `atLeast(quorum, votes, selector)` on a path, for `native-replay.ts` to repeat. */
+export interface PathCall {
+  readonly name: BuiltIn;
+  readonly votes: SymbolicVotes;
+  /** The other arguments, in order. */
+  readonly given: readonly unknown[];
+  /** Paths that agree up to this call share most callbacks, which only the first of them lists. */
+  readonly callbacks: readonly Callback[];
+  readonly result: unknown;
+}
+
 type Selection = Pick<CountTest, "values" | "known" | "countsVoters">;
 
 export class PathOracle implements Oracle {
@@ -51,8 +76,8 @@ export class PathOracle implements Oracle {
   readonly leaders: LeaderLookup[] = [];
   /** The votes that the rule has added to sets of its state, each with the set as it was before. */
   readonly additions: { readonly vote: KnownVote; readonly before: SymbolicVotes }[] = [];
-  /** The results of the calls on sets of unknown size, in order, with which the path is replayed. */
-  readonly answers: unknown[] = [];
+  /** The calls on sets with unknown members, in order. */
+  readonly calls: PathCall[] = [];
   readonly #tests: CountTest[] = [];
   /** The values for which the tests so far show that the node had no vote before the step. */
   readonly #absent = new WeakSet<VoteValue>();
@@ -115,30 +140,44 @@ export class PathOracle implements Oracle {
     const [first, second, third] = requireNoSpread(given);
     if (name === "oneOf") return new SymbolicChoice(requireFields(first));
     if (name === "leaderOf") return this.#leaderOf(first, second);
-    if (name === "add") return this.#add(first, second);
+    if (name === "add" && !(first instanceof SymbolicVotes)) return addToPlainSet(first, second);
 
-    const call: Apply = (callee, values) => {
-      this.#isInCallback = true;
-      const result = apply(callee, values);
-      this.#isInCallback = false;
-      return requirePlain(result, "selects votes by");
-    };
     const isCount = name === "atLeast" || name === "atLeastVoters";
     const votes = symbolicVotesOf(this.#cast, isCount ? second : first);
+    // The rule may change a selector after the call, so the record has a copy.
+    const others = [isCount ? first : second, third].map(copyData);
+    const callbacks: Callback[] = [];
+    const call: Apply = (callee, values) => {
+      this.#isInCallback = true;
+      const result = requirePlain(apply(callee, values), "selects votes by");
+      this.#isInCallback = false;
+      callbacks.push({ position: others.indexOf(callee), values, result });
+      return result;
+    };
+
+    const result = this.#callOnVotes(name, votes, given, call);
+    if (votes.set !== null) this.calls.push({ name, votes, given: others, callbacks, result });
+    return result;
+  }
+
+  #callOnVotes(
+    name: BuiltIn,
+    votes: SymbolicVotes,
+    given: readonly unknown[],
+    call: Apply,
+  ): unknown {
+    const [first, second, third] = given;
+    if (name === "add") return this.#add(votes, second);
     if (name === "contentsOf") return new SymbolicVotes(votes.set, votes.kept, votes.known, true);
+    if (name === "highest") return this.#highest(votes, given.slice(1), call);
     if (name === "dropVotes")
       return this.#drop(first, votes, this.#select(votes, second, call, false));
 
-    const answer =
-      name === "highest"
-        ? this.#highest(votes, given.slice(1), call)
-        : name === "atLeast"
-          ? this.#atLeast(votes, this.#select(votes, third, call), this.#thresholdOf(first))
-          : name === "atLeastVoters"
-            ? this.#atLeastVoters(votes, this.#select(votes, third, call), this.#thresholdOf(first))
-            : this.#hasVoted(votes, this.#select(votes, third, call), second);
-    if (votes.set !== null) this.answers.push(answer);
-    return answer;
+    const selection = this.#select(votes, third, call);
+    if (name === "atLeast") return this.#atLeast(votes, selection, this.#thresholdOf(first));
+    if (name === "atLeastVoters")
+      return this.#atLeastVoters(votes, selection, this.#thresholdOf(first));
+    return this.#hasVoted(votes, selection, second);
   }
 
   #leaderOf(round: unknown, nodes: unknown): unknown {
@@ -161,13 +200,7 @@ export class PathOracle implements Oracle {
     return lookup.leader ? cast.nodeOf(lookup.leader) : new UnnamedLeader(party, lookup.round);
   }
 
-  #add(target: unknown, member: unknown): unknown {
-    if (!(target instanceof SymbolicVotes)) {
-      const isNamed = (part: object): boolean => part instanceof OpaqueNode && part.isNamed;
-      requirePlain([target, member], "makes a set of", isNamed);
-      return add(target as ReadonlySet<unknown>, member);
-    }
-
+  #add(target: SymbolicVotes, member: unknown): SymbolicVotes {
     if (target.isAnonymous) giveUp("it adds to a certificate");
     const vote = requireKnownVote(this.#cast, member);
     if (target.known.some((known) => equal(known, vote))) return target;
@@ -339,6 +372,14 @@ export class PathOracle implements Oracle {
     return best?.item ?? null;
   }
 }
+
+const addToPlainSet = (target: unknown, member: unknown): unknown => {
+  const isNamed = (part: object): boolean => part instanceof OpaqueNode && part.isNamed;
+  requirePlain([target, member], "makes a set of", isNamed);
+  return add(target as ReadonlySet<unknown>, member);
+};
+
+const copyData = (value: unknown): unknown => mapLeaves(value, (leaf) => leaf);
 
 const isPartOf = (part: object, whole: unknown): boolean => {
   if (!isObject(whole)) return false;

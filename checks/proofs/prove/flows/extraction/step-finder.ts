@@ -3,7 +3,7 @@
  * path. A function that the interpreter cannot follow is refused; nothing is sampled.
  */
 import { LABEL_SEPARATOR } from "../../../../../models/language/one-of.ts";
-import { become } from "../../../../../models/language/protocol.ts";
+import { become, type Observed } from "../../../../../models/language/protocol.ts";
 import { cached } from "../../../../base/collections.ts";
 import { catchError, InvalidModel } from "../../../../base/errors.ts";
 import type { Fields } from "../../../../base/values.ts";
@@ -14,6 +14,7 @@ import {
   type ObserveFunction,
   runObservationWithKey,
   type Seen,
+  textOf,
 } from "../../../../model/observed.ts";
 import type { Family } from "../../family.ts";
 import { type ModelPart, OutsideFragment } from "../../fragment.ts";
@@ -21,13 +22,15 @@ import { executeSymbolically } from "../../symbolic/evaluator.ts";
 import { giveUp, UnsupportedOperation } from "../../../../model/functions/syntax/unsupported.ts";
 import { Opaque, requirePlain } from "../../symbolic/opaque.ts";
 import { samplingCauseOf } from "../../symbolic/sampling.ts";
+import { TrialSizes } from "../../symbolic/trial-sizes.ts";
 import type { Sources } from "../../../../model/functions/syntax/sources.ts";
 import type { FlowEvent, FlowLocation, NamedNode, Party, VoteSet } from "../automaton.ts";
 import type { Alphabet } from "./alphabet.ts";
 import { Casts } from "./cast.ts";
 import { type Chooser, mapPaths } from "./choices.ts";
 import { DeclinedEvents } from "./declined-events.ts";
-import { matchesSteps, nativeValuesOf } from "./native-replay.ts";
+import { nativeIdOf } from "./native-context.ts";
+import { NativeReplay } from "./native-replay.ts";
 import { type DraftStep, draftStep, type FinishedPath } from "./outcomes.ts";
 import { PathOracle, SymbolicChoice } from "./path-oracle.ts";
 import { SymbolicVotes } from "./symbolic-votes.ts";
@@ -60,6 +63,7 @@ export class FlowStepFinder {
   readonly #alphabet: Alphabet;
   readonly #sources: Sources;
   readonly #casts: Casts;
+  readonly #trialSizes: TrialSizes;
   readonly #declined = new DeclinedEvents();
 
   constructor(family: Family, parties: readonly Party[], alphabet: Alphabet, sources: Sources) {
@@ -67,6 +71,7 @@ export class FlowStepFinder {
     this.#casts = new Casts(family, parties);
     this.#alphabet = alphabet;
     this.#sources = sources;
+    this.#trialSizes = new TrialSizes(sources, family.constants);
   }
 
   get rotatesLeaders(): boolean {
@@ -81,14 +86,17 @@ export class FlowStepFinder {
       const path = this.#begin(part.name, party, null, { kind: "start", index: 0 }, chooser);
       const outcomes = this.#execute(path, part.rule, [path.cast.context]);
       if (!Array.isArray(outcomes)) return giveUp("it returns no fixed list of outcomes");
-      const { context } = nativeValuesOf(path);
-      const native = callModel(() => part.rule(context), { rule: part.name });
-      return outcomes.map((outcome, index) => {
-        const step = draftStep({ ...path, event: { kind: "start", index } }, outcome);
-        return native.length === outcomes.length && matchesSteps(native[index]!, [step])
-          ? step
-          : giveUp(MISMATCH);
-      });
+      const steps = outcomes.map((outcome, index) =>
+        draftStep({ ...path, event: { kind: "start", index } }, outcome),
+      );
+
+      this.#crossCheck(path, part.rule, (replay) =>
+        replay.matches(
+          outcomes,
+          callModel(() => part.rule(replay.context), { rule: part.name }),
+        ),
+      );
+      return steps;
     };
     return interpretOrRefuse(part, () => mapPaths(follow).flat());
   });
@@ -109,22 +117,28 @@ export class FlowStepFinder {
         const resume = (state: object): object =>
           start ? withDurable(start.state as Fields, state as Fields, party.node.durable) : state;
 
-        const result = this.#execute(path, handler.rule, [
-          resume(watch(this.#symbolicStateOf(from))),
-          eventFieldsOf(
-            event,
-            (name) => cast.nodeOf(name),
-            (set) => oracle.receiveCertificate(set),
-          ),
-          cast.context,
-        ]);
+        const fields = eventFieldsOf(
+          event,
+          (name) => cast.nodeOf(name),
+          (set) => oracle.receiveCertificate(set),
+        );
+        const given = [resume(watch(this.#symbolicStateOf(from))), fields, cast.context];
+        const result = this.#execute(path, handler.rule, given);
         const steps = draftsOf(path, result);
 
-        const { nodeOf, votes, context } = nativeValuesOf(path);
-        const state = resume(this.#stateOf(from, () => votes));
-        const fields = eventFieldsOf(event, nodeOf, () => votes);
-        const native = callRule(handler.rule, state, fields, context, { rule: handler.name });
-        return matchesSteps(native, steps) ? steps : giveUp(MISMATCH);
+        this.#crossCheck(path, handler.rule, (replay) => {
+          // JavaScript's reads count too, since they decide in which locations the rule must run.
+          const state = resume(watch(this.#nativeStateOf(from, replay)));
+          const nativeFields = eventFieldsOf(
+            event,
+            (name) => nativeIdOf(cast, name),
+            ({ field }) => replay.concrete(Reflect.get(fields, field)),
+          );
+          const place = { rule: handler.name };
+          const native = callRule(handler.rule, state, nativeFields, replay.context, place);
+          return replay.matches(result, native);
+        });
+        return steps;
       };
       return interpretOrRefuse(handler, () => mapPaths(follow).flat());
     });
@@ -149,25 +163,45 @@ export class FlowStepFinder {
       requirePlain(result, "observes");
       const seen = runObservationWithKey(() => result, { rule: part.name });
 
-      const { votes, context } = nativeValuesOf(path);
-      const standing = {
-        ...context,
-        up,
-        get inboxEmpty(): boolean {
-          return giveUp("it reads inboxEmpty");
-        },
-        get timely(): boolean {
-          return giveUp("it reads timely");
-        },
-      };
-      const state = this.#stateOf(location, () => votes);
-      const native = runObservationWithKey(() => observer(state, standing), { rule: part.name });
-      return native.text === seen.text ? seen : giveUp(MISMATCH);
+      this.#crossCheck(path, observer, (replay) => {
+        const standing = {
+          ...replay.context,
+          up,
+          get inboxEmpty(): boolean {
+            return giveUp("it reads inboxEmpty");
+          },
+          get timely(): boolean {
+            return giveUp("it reads timely");
+          },
+        };
+        const state = this.#nativeStateOf(location, replay);
+        const native = runObservationWithKey(() => observer(state, standing), { rule: part.name });
+        return native.text === seen.text;
+      });
+      return seen;
     });
   }
 
+  /**
+   * Has JavaScript repeat a path, with as few nodes as the path allows and at its trial sizes.
+   * @param agrees makes the native call, and returns whether it has the interpreter's result.
+   * @throws UnsupportedOperation
+   */
+  #crossCheck(
+    path: FinishedPath,
+    callee: unknown,
+    agrees: (replay: NativeReplay) => boolean,
+  ): void {
+    for (const size of [0, ...this.#trialSizes.takeSizes(callee)]) {
+      const replay = new NativeReplay(path, size);
+      if (!agrees(replay) || !replay.hasFollowedPath)
+        giveUp(`it acts otherwise on opaque values than ${trialInputText(path, replay)}`);
+    }
+  }
+
   #execute({ oracle, rule }: FinishedPath, callee: unknown, given: readonly unknown[]): unknown {
-    const execute = () => executeSymbolically(this.#sources, oracle, callee, given);
+    const { noteExpression } = this.#trialSizes;
+    const execute = () => executeSymbolically(this.#sources, oracle, callee, given, noteExpression);
     const result = callModel(() => catchError(UnsupportedOperation, execute), { rule });
     if (result instanceof UnsupportedOperation) throw result;
     return result;
@@ -180,6 +214,7 @@ export class FlowStepFinder {
     event: FlowEvent,
     chooser: Chooser,
   ): FinishedPath {
+    this.#trialSizes.beginPath();
     const cast = this.#casts.of(party, event);
     const oracle = new PathOracle(event, cast, this.#alphabet, chooser, [
       ...(from?.ownVotes.keys() ?? []),
@@ -198,13 +233,25 @@ export class FlowStepFinder {
     }),
   );
 
+  #nativeStateOf(location: FlowLocation, replay: NativeReplay): object {
+    const symbolic = this.#symbolicStateOf(location);
+    return this.#stateOf(location, ({ field }) => replay.concrete(Reflect.get(symbolic, field)));
+  }
+
   #stateOf({ party, state }: FlowLocation, votesOf: (set: VoteSet) => unknown): object {
     const sets = this.#alphabet.voteSetsOf(party).map((set) => [set.field, votesOf(set)]);
     return sets.length === 0 ? state : { ...state, ...Object.fromEntries(sets) };
   }
 }
 
-const MISMATCH = "it acts otherwise on opaque values";
+/** Describes a trial input, as in `with 4 nodes, in the state { done: false }, for Vote(a)`. */
+const trialInputText = ({ from, event }: FinishedPath, { context }: NativeReplay): string =>
+  [
+    `with ${context.everyone.length} nodes`,
+    ...(from ? [`in the state ${textOf(from.state as Observed)}`] : []),
+    ...(event.kind === "message" ? [`for ${event.message.name}`] : []),
+    ...(event.kind === "input" ? [`for ${textOf(event.input.payload as Observed)}`] : []),
+  ].join(", ");
 
 const eventFieldsOf = (
   event: RuleEvent,

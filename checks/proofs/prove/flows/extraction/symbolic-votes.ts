@@ -6,16 +6,27 @@ import { requireFields } from "../../symbolic/natives.ts";
 import type { KnownVote, VoteSet, VoteValue } from "../automaton.ts";
 import type { Cast } from "./cast.ts";
 
+/** A set of votes on an execution path, for a fixed or for any number of rounds. */
+export abstract class PathVotes extends OpaqueSet {
+  /** Null for a set that the rule has built from `empty`. */
+  abstract readonly set: VoteSet | null;
+  abstract readonly known: readonly KnownVote[];
+  /** Whether the voters are left out, as in a `mixedCertificate`. */
+  abstract readonly isAnonymous: boolean;
+
+  get holdsIds(): boolean {
+    return this.set?.holdsIds === true;
+  }
+}
+
 /**
  * A set of votes during symbolic execution. It has any number of earlier votes with the values in
  * `kept`, and the `known` votes, whose voters the rule can name.
  */
-export class SymbolicVotes extends OpaqueSet {
-  /** Null for a set that the rule has built from `empty`. */
+export class SymbolicVotes extends PathVotes {
   readonly set: VoteSet | null;
   readonly kept: readonly VoteValue[];
   readonly known: readonly KnownVote[];
-  /** Whether the voters are left out, as in a `mixedCertificate`. */
   readonly isAnonymous: boolean;
 
   constructor(
@@ -29,10 +40,6 @@ export class SymbolicVotes extends OpaqueSet {
     this.kept = kept;
     this.known = known;
     this.isAnonymous = isAnonymous;
-  }
-
-  get holdsIds(): boolean {
-    return this.set?.holdsIds === true;
   }
 
   refuse(verb: string): never {
