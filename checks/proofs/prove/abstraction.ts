@@ -55,6 +55,8 @@ export interface ProofAbstraction {
   readonly goals: ReadonlyMap<string, PropertyGoal | OutsideFragment>;
   /** The model's rules that were only tested at sample sizes. */
   readonly samplingCauses: readonly SamplingCause[];
+  /** The names of the functions whose result depends on the order of a set or map. */
+  readonly orderDependent: ReadonlySet<string>;
   /** Describes the steps of the automaton, to find those that no run takes. */
   readonly describeSteps: () => StepSystem;
   /** Precisions count from 0. A higher one has fewer spurious solutions, and is slower to solve. */

@@ -81,6 +81,7 @@ export const openConfigurationAbstraction = async (
     moves: automaton.moves.length,
     goals,
     samplingCauses,
+    orderDependent: symbolic.order.names,
     describeSteps: () => stepsOfConfigurations(automaton),
     maxPrecision,
     reaching: (wanted, precision) => configurationsAt(precision).reaching(wanted.map(encoded)),

@@ -331,7 +331,7 @@ export class ProofSession {
 
   get report(): FamilyReport {
     const { model, faults, thresholdTexts: written, instance, domainText } = this.family;
-    const { automaton, moves = 0 } = this.prover?.abstraction ?? {};
+    const { automaton, moves = 0, orderDependent = [] } = this.prover?.abstraction ?? {};
     const stopped = this.#stop?.stopped ?? null;
     const leftOut = this.#leftOut;
     const steps = this.#possibleSteps;
@@ -339,7 +339,11 @@ export class ProofSession {
     const searchedSizes = distinctBy(this.prover?.searchedSizes ?? [], faultSizeText);
     const warnings = this.#warnings;
     const inactivity = steps ? inactivityOf(this.family, steps, extent.rounds) : {};
-    const unexercised = [...(inactivity.unexercised ?? []), ...this.unfailing];
+    const unexercised = [
+      ...(inactivity.unexercised ?? []),
+      ...this.unfailing,
+      ...Array.from(orderDependent, (name): Unexercised => ({ kind: "set-order", name })),
+    ];
     return {
       ...reportIdentityOf(model, this.#options),
       parameters: toJsonRecord(this.family.constants),

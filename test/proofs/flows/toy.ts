@@ -25,6 +25,8 @@ export interface Toy {
   readonly quorum?: string;
   /** The number of nodes, if it is constant. Then n counts nodes of an idle role. */
   readonly constant?: number;
+  /** Whether the nodes are interchangeable, as a proof by configurations requires. */
+  readonly isUnordered?: true;
   readonly scenario?: object;
   /** The flaws of signatures in the bug `flawed`. */
   readonly flaws?: readonly unknown[];
@@ -56,7 +58,7 @@ export const toyModelOf = (toy: Toy): Model => {
     roles: {
       node: {
         state: S.Struct(column(0)),
-        ordered: "nodes may lead in turn",
+        ...(!toy.isUnordered && { ordered: "nodes may lead in turn" }),
         durable: ["done"],
         receives,
         requests: Object.fromEntries(requests.map((tag) => [tag, { value: Value }])),

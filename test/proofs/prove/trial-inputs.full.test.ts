@@ -5,6 +5,7 @@
 import { match } from "ts-pattern";
 import { describe, expect, it } from "vitest";
 import { prove } from "../../../checks/index.ts";
+import { openConfigurationAbstraction } from "../../../checks/proofs/prove/configuration-abstraction.ts";
 import { Family } from "../../../checks/proofs/prove/family.ts";
 import { openFlowAbstraction } from "../../../checks/proofs/prove/flows/flow-abstraction.ts";
 import {
@@ -18,6 +19,7 @@ import {
   hasVoted,
   highest,
   type Model,
+  Schema as S,
 } from "../../../models/language/protocol.ts";
 import { toolsFor } from "../flows/tools.ts";
 import { to, type Toy, type ToyRule, toyModelOf, Value } from "../flows/toy.ts";
@@ -204,5 +206,41 @@ describe("JavaScript contradicts a misread predicate", () => {
     expect(properties).toMatchObject([
       { status: "unknown", reason: expect.stringMatching(/acts otherwise .* show 25/) },
     ]);
+  });
+});
+
+describe("the order of a set", () => {
+  const state = { marks: [S.ReadonlySet(S.Literal(1, 2)), empty] } as const;
+  /** After 20 votes, a node marks 2 and then 1. It is done if its marks pass the test. */
+  const marking = (test: (marks: readonly number[]) => boolean): Model => ({
+    ...voting(
+      (node) =>
+        atLeast(20, node.votes)
+          ? become({ ...node, marks: new Set([2, 1]), done: test([...node.marks]) })
+          : become(node),
+      { state, isUnordered: true },
+    ),
+    votes: { node: { Vote: "votes" } },
+  });
+
+  it("is an open assumption of a proof if a rule depends on it", async () => {
+    const report = await prove(
+      marking(([first]) => first === 2),
+      ANY_SIZE,
+    );
+    expect(report.refused?.map(({ kind }) => kind)).toContain("set-order");
+  });
+
+  it.each([
+    ["flows", openFlowAbstraction],
+    ["configurations", openConfigurationAbstraction],
+  ])("is noted by %s only if it matters", async (_, open) => {
+    const namesIn = async (model: Model) => {
+      const scenarios = { only: { parameters: { nodes: 3, traitors: 0 } } };
+      const family = new Family({ ...model, scenarios }, {});
+      return [...(await open(family, await toolsFor(family.domain))).orderDependent];
+    };
+    expect(await namesIn(marking(([first]) => first === 2))).toEqual(["node.Vote"]);
+    expect(await namesIn(marking((marks) => marks.includes(2)))).toEqual([]);
   });
 });

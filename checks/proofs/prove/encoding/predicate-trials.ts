@@ -16,7 +16,7 @@ import { type ModelPart, OutsideFragment } from "../fragment.ts";
 import { mapLeaves, OpaqueNumber } from "../symbolic/opaque.ts";
 import type { DecisionTree, Question } from "../symbolic/predicates.ts";
 import { trialSizesFor } from "../symbolic/trial-sizes.ts";
-import { type Evaluate, ordersOf } from "./sampled-table.ts";
+import { type Evaluate, reorderingsOf } from "./sampled-table.ts";
 import { type CountRow, fixedSizeOf, nodesOf, type ValueColumn } from "./tables.ts";
 import { thresholdVariablesOf } from "./threshold-values.ts";
 
@@ -106,7 +106,8 @@ export class PredicateTrials {
     const { part, evaluate } = this.#subject;
     const counts = row.map((count, column) => count + (input[column] ?? 0));
     const columns = this.#subject.columns.map((column) => withThresholds(column, input));
-    if (ordersOf(nodesOf(columns, counts)).every((nodes) => evaluate(nodes) === expected)) return;
+    if (reorderingsOf(nodesOf(columns, counts)).every((nodes) => evaluate(nodes) === expected))
+      return;
 
     const groups = columns.flatMap(({ role, value }, column) =>
       counts[column]! > 0

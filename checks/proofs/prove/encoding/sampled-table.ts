@@ -77,7 +77,7 @@ export const sampledTableOf = (
       .map((row) => ({ row, total: row.reduce((sum, count) => sum + count, 0) }))
       .toSorted((left, right) => left.total - right.total);
     const isConfirmed = ({ row }: { readonly row: CountRow }): boolean =>
-      ordersOf(nodesOf(columns, row)).every((nodes) => evaluate(nodes) === lookUp(table, row));
+      reorderingsOf(nodesOf(columns, row)).every((nodes) => evaluate(nodes) === lookUp(table, row));
     if (samples.every(isConfirmed)) return table;
   }
   return null;
@@ -132,7 +132,9 @@ const samplesOf = (
  * Returns a list of nodes as given, reversed and rotated, to test that a predicate ignores order.
  * The rotated list has cloned values, to test that the predicate also ignores object identity.
  */
-export const ordersOf = (nodes: readonly ValueColumn[]): readonly (readonly ValueColumn[])[] => {
+export const reorderingsOf = (
+  nodes: readonly ValueColumn[],
+): readonly (readonly ValueColumn[])[] => {
   if (nodes.length > MAX_REORDERED) return [nodes];
   const rotated = [...nodes.slice(1), ...nodes.slice(0, 1)];
   const copies = rotated.map(({ role, value }) => ({ role, value: copyOf(value) }));

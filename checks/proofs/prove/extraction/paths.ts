@@ -7,10 +7,12 @@
 import { equal, type Observed } from "../../../../models/language/protocol.ts";
 import { areEqual, range } from "../../../base/collections.ts";
 import { type ObserveFunction, type Seen, textOf } from "../../../model/observed.ts";
+import { unordered } from "../../../model/reversed-order.ts";
 import type { FaultSize } from "../../../results/prove-report.ts";
 import type { Atom, ConcreteMessage, LocalControl, ThresholdTest } from "../automaton.ts";
 import type { Family, FamilyRole } from "../family.ts";
 import { type ModelPart, OutsideFragment } from "../fragment.ts";
+import { OrderDependence } from "../order-dependence.ts";
 import { mapLeaves } from "../symbolic/opaque.ts";
 import type { SamplingCause } from "../symbolic/sampling.ts";
 import type { Sources } from "../../../model/functions/syntax/sources.ts";
@@ -66,6 +68,7 @@ export class SymbolicModel {
   readonly samplingCauses: ReadonlyMap<object, SamplingCause>;
   /** A few sample values of n, t and f for which the model is defined. */
   readonly sizes: readonly FaultSize[];
+  readonly order = new OrderDependence();
   readonly #sizeIndependence: SizeIndependence;
   readonly #generic: OpaqueRunner;
   readonly #thresholds: readonly string[];
@@ -121,6 +124,12 @@ export class SymbolicModel {
             : result.text,
         );
       this.#sizeIndependence.confirm({ part, role: control.role, data: [control.state], agrees });
+      this.order.compare(part.name, control.state, (arrange) =>
+        repeatPath(this.#generic, asked, (ask) => {
+          const arranged = { ...control, state: arrange(control.state) };
+          return unordered(this.#generic.observe(arranged, up, observer, ask).value);
+        }),
+      );
       return { ...result, tests, hasThresholds };
     });
   }
@@ -170,6 +179,17 @@ export class SymbolicModel {
       const call = { part, role: control.role, data: [control.state, payloadOf(event)], agrees };
       if (isAlwaysSampled) this.#sizeIndependence.confirm(call);
       else this.#sizeIndependence.confirmOnce(call);
+
+      this.order.compare(part.name, control.state, (arrange) =>
+        repeatPath(this.#generic, asked, (ask) => {
+          const stepped = this.#generic.step(
+            { ...control, state: arrange(control.state) },
+            event,
+            ask,
+          );
+          return stepped && [this.keyOf({ ...control, ...stepped }), stepped.stores];
+        }),
+      );
       return { tests, effect };
     });
   }

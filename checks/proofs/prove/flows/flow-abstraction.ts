@@ -76,6 +76,7 @@ export const openFlowAbstraction = async (
     goals,
     ...(requested && { requested }),
     samplingCauses: [],
+    orderDependent: finder.order.names,
     describeSteps: () => stepsOfFlows(automaton),
     maxPrecision: 1,
     reaching: (wanted, precision) => or(wanted.map(({ name }) => formulaOf(name, precision))),

@@ -2,7 +2,7 @@
  * Finds the steps that a node can take for an event, by executing its rule symbolically along every
  * path. A function that the interpreter cannot follow is refused; nothing is sampled.
  */
-import { LABEL_SEPARATOR } from "../../../../../models/language/one-of.ts";
+import { alternativesOf, LABEL_SEPARATOR } from "../../../../../models/language/one-of.ts";
 import { become, type Observed } from "../../../../../models/language/protocol.ts";
 import { cached } from "../../../../base/collections.ts";
 import { catchError, InvalidModel } from "../../../../base/errors.ts";
@@ -16,8 +16,10 @@ import {
   type Seen,
   textOf,
 } from "../../../../model/observed.ts";
+import { effectOf, unordered } from "../../../../model/reversed-order.ts";
 import type { Family } from "../../family.ts";
 import { type ModelPart, OutsideFragment } from "../../fragment.ts";
+import { type Arrange, OrderDependence } from "../../order-dependence.ts";
 import { executeSymbolically } from "../../symbolic/evaluator.ts";
 import { giveUp, UnsupportedOperation } from "../../../../model/functions/syntax/unsupported.ts";
 import { Opaque, requirePlain } from "../../symbolic/opaque.ts";
@@ -59,6 +61,7 @@ export const interpretOrRefuse = <T>(part: ModelPart, call: () => T): T => {
 };
 
 export class FlowStepFinder {
+  readonly order = new OrderDependence();
   readonly #family: Family;
   readonly #alphabet: Alphabet;
   readonly #sources: Sources;
@@ -126,17 +129,28 @@ export class FlowStepFinder {
         const result = this.#execute(path, handler.rule, given);
         const steps = draftsOf(path, result);
 
-        this.#crossCheck(path, handler.rule, (replay) => {
+        const callNatively = (replay: NativeReplay, arrange: Arrange = (value) => value) => {
           // JavaScript's reads count too, since they decide in which locations the rule must run.
-          const state = resume(watch(this.#nativeStateOf(from, replay)));
+          const state = resume(watch(arrange(this.#nativeStateOf(from, replay))));
           const nativeFields = eventFieldsOf(
             event,
             (name) => nativeIdOf(cast, name),
             ({ field }) => replay.concrete(Reflect.get(fields, field)),
           );
           const place = { rule: handler.name };
-          const native = callRule(handler.rule, state, nativeFields, replay.context, place);
-          return replay.matches(result, native);
+          return callRule(handler.rule, state, arrange(nativeFields), replay.context, place);
+        };
+        this.#crossCheck(path, handler.rule, (replay) =>
+          replay.matches(result, callNatively(replay)),
+        );
+
+        const { payload } = event.kind === "input" ? event.input : event.message;
+        this.order.compare(handler.name, [from.state, payload], (arrange) => {
+          const replay = new NativeReplay(path, 0);
+          const outcomes = alternativesOf(callNatively(replay, arrange)).map(
+            ({ outcome }) => outcome,
+          );
+          return replay.hasFollowedPath ? effectOf(outcomes) : undefined;
         });
         return steps;
       };
@@ -163,7 +177,7 @@ export class FlowStepFinder {
       requirePlain(result, "observes");
       const seen = runObservationWithKey(() => result, { rule: part.name });
 
-      this.#crossCheck(path, observer, (replay) => {
+      const observeNatively = (replay: NativeReplay, arrange: Arrange = (value) => value): Seen => {
         const standing = {
           ...replay.context,
           up,
@@ -174,10 +188,13 @@ export class FlowStepFinder {
             return giveUp("it reads timely");
           },
         };
-        const state = this.#nativeStateOf(location, replay);
-        const native = runObservationWithKey(() => observer(state, standing), { rule: part.name });
-        return native.text === seen.text;
-      });
+        const state = arrange(this.#nativeStateOf(location, replay));
+        return runObservationWithKey(() => observer(state, standing), { rule: part.name });
+      };
+      this.#crossCheck(path, observer, (replay) => observeNatively(replay).text === seen.text);
+      this.order.compare(part.name, location.state, (arrange) =>
+        unordered(observeNatively(new NativeReplay(path, 0), arrange).value),
+      );
       return seen;
     });
   }
