@@ -94,7 +94,8 @@ export const createCellProver = async (model: Model, options: ProveOptions) => {
     };
     const isPass = report.verdict === "holds-within-bounds";
     const warnings = isPass && warningFields(await session.findWarningsAt(size));
-    const notes = isPass && session.unfailing.length > 0 && { unexercised: session.unfailing };
+    const unexercised = session.notesOfAllSizes;
+    const notes = isPass && unexercised.length > 0 && { unexercised };
     const seconds = host.now() - startTime;
     startTime += seconds;
     return { report: { ...report, seconds, ...warnings, ...notes }, ...(fields && { fields }) };

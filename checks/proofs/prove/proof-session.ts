@@ -62,7 +62,7 @@ export class ProofSession {
   /** Why only the model's invariants can be proved, if an attempt at more has been refused. */
   livenessObstacle: string | null = null;
   /** The notes on properties that seem unable to fail. `crossCheck` finds them. */
-  unfailing: readonly Unexercised[] = [];
+  #unfailing: readonly Unexercised[] = [];
   readonly #options: ProverOptions;
   #deadline: Deadline;
   #queries = 0;
@@ -258,7 +258,7 @@ export class ProofSession {
   async crossCheck(condition: Formula): Promise<Confirmation | null> {
     const result = await this.attempt(
       (prover) => {
-        this.unfailing = unfailingPropertiesUnder(this.family, condition);
+        this.#unfailing = unfailingPropertiesUnder(this.family, condition);
         return crossCheck(prover, condition);
       },
       () => null,
@@ -329,9 +329,18 @@ export class ProofSession {
     return checkReportOf(this.family, shortest);
   }
 
+  /** The notes that qualify a pass at any size. */
+  get notesOfAllSizes(): readonly Unexercised[] {
+    const names = this.prover?.abstraction.orderDependent ?? [];
+    return [
+      ...this.#unfailing,
+      ...Array.from(names, (name): Unexercised => ({ kind: "set-order", name })),
+    ];
+  }
+
   get report(): FamilyReport {
     const { model, faults, thresholdTexts: written, instance, domainText } = this.family;
-    const { automaton, moves = 0, orderDependent = [] } = this.prover?.abstraction ?? {};
+    const { automaton, moves = 0 } = this.prover?.abstraction ?? {};
     const stopped = this.#stop?.stopped ?? null;
     const leftOut = this.#leftOut;
     const steps = this.#possibleSteps;
@@ -339,11 +348,7 @@ export class ProofSession {
     const searchedSizes = distinctBy(this.prover?.searchedSizes ?? [], faultSizeText);
     const warnings = this.#warnings;
     const inactivity = steps ? inactivityOf(this.family, steps, extent.rounds) : {};
-    const unexercised = [
-      ...(inactivity.unexercised ?? []),
-      ...this.unfailing,
-      ...Array.from(orderDependent, (name): Unexercised => ({ kind: "set-order", name })),
-    ];
+    const unexercised = [...(inactivity.unexercised ?? []), ...this.notesOfAllSizes];
     return {
       ...reportIdentityOf(model, this.#options),
       parameters: toJsonRecord(this.family.constants),

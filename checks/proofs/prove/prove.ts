@@ -40,6 +40,8 @@
  * at all sizes, see `extraction/size-independence.ts`.
  */
 import type { Model } from "../../../models/language/protocol.ts";
+import { check } from "../../analyses/check/check.ts";
+import { withoutFalsifiedNotes } from "../../analyses/check/unexercised/falsifying-checks.ts";
 import { rewordUsageError, UsageError } from "../../base/errors.ts";
 import type { PropertyProof, ProveOptions, ProveReport } from "../../results/prove-report.ts";
 import { refusedField } from "../../results/model-caveats.ts";
@@ -83,7 +85,8 @@ export const prove = (model: Model, options: ProveOptions = {}): Promise<ProveRe
 export const proveWith = async (model: Model, given: ProverOptions): Promise<ProveReport> => {
   const options = withProofDeadline(given);
   try {
-    const report = await proveBySolver(model, options);
+    const proved = await proveBySolver(model, options);
+    const report = await withoutFalsifiedNotes(model, proved, options, check);
     return { ...report, ...refusedField(model, report) };
   } catch (error) {
     const isDeclaredBug = options.bug !== undefined && model.proof !== undefined;

@@ -7,10 +7,13 @@ import {
   always,
   atQuiescence,
   become,
+  int,
   type Model,
+  Schema as S,
   sometimes,
 } from "../../../models/language/protocol.ts";
 import collector from "../../laws/methods/collector.ts";
+import type { Any } from "../../laws/table-models.ts";
 
 const done = { collector: ({ isDone }: { isDone: boolean }) => isDone };
 
@@ -35,6 +38,31 @@ it("refuses the proof of a property that cannot fail, in prove and in a proved c
     cells: [{ method: "proof" }],
     refused,
   });
+});
+
+it("does not take a property that only a declared bug violates for one that cannot fail", async () => {
+  const code = 7 * 104_729;
+  const { roles } = collector.vocabulary;
+  const voter = { ...roles["voter"]!, state: S.Struct({ hasVoted: S.Boolean, said: int(0, 1e6) }) };
+  const casting = (said: number) => ({
+    Cast: (node: Any, _: Any, { nodes }: Any) =>
+      node.hasVoted
+        ? null
+        : become({ hasVoted: true, said }, { to: nodes.collector, tag: "Vote", payload: {} }),
+  });
+  const said = { voter: (node: Any) => node.said };
+  const model: Model = {
+    ...collector,
+    vocabulary: { ...collector.vocabulary, roles: { ...roles, voter } },
+    initial: { ...collector.initial, voter: () => [become({ hasVoted: false, said: 0 })] },
+    rules: { ...collector.rules, voter: casting(1) },
+    properties: { discreet: always(said, (seen) => !seen.voter.includes(code)) },
+  };
+  const tells = { breaks: "discreet", in: "five", rules: { voter: casting(code) } };
+
+  const options = { assume: "n > 2" };
+  expect((await prove(model, options)).refused).toMatchObject([{ kind: "always-true" }]);
+  expect((await prove({ ...model, bugs: { tells } }, options)).refused).toBeUndefined();
 });
 
 it("does not take a property that only a larger size could violate for one that cannot fail", async () => {
