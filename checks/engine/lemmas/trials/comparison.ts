@@ -74,7 +74,9 @@ const aspectsOf = (
 /** The index of each summary's value in a state; undefined if its observation fails. */
 const summariesIn = ({ summaries, node }: StepSetting, state: object) =>
   summaries.map((summary) =>
-    summary.indexOf(() => summary.observe(state, { ...node.context, timely: false })),
+    summary.indexOf(() =>
+      summary.observe(state, { ...node.context, up: true, inboxEmpty: true, timely: false }),
+    ),
   );
 
 const whereSummariesAre = (

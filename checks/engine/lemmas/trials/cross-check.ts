@@ -31,8 +31,11 @@ import { Prediction } from "./prediction.ts";
 import { decodeCall, type EventTrigger, type RealOutcome, realOutcomesOf } from "./real-call.ts";
 import { type InputSpace, TrialInput } from "./trial-input.ts";
 
-/** The draws for one rule of one node: some for each of its targets, within these bounds. */
-const DRAWS = { perTarget: 1, least: 12, most: 100 };
+/**
+ * A rule gets one draw for each of its targets at each node, but at least `least`, and at most `ofNode`.
+ * The nodes of a role run the same code, so together they get no more than `ofRole`, unless they are many.
+ */
+const DRAWS = { least: 12, ofNode: 100, ofRole: 360 };
 
 /**
  * Tries every step of every node, and yields wherever the caller may pause. Returns the names of the
@@ -77,7 +80,12 @@ class StepTrials {
 
   *run(): Generator<void, void> {
     const targets = this.#targets();
-    const draws = Math.min(DRAWS.most, Math.max(DRAWS.least, DRAWS.perTarget * targets.length));
+    const { instance, node } = this.#setting;
+    const sharers = instance.nodes.filter(({ role }) => role === node.role).length;
+    const draws = Math.max(
+      DRAWS.least,
+      Math.min(targets.length, DRAWS.ofNode, DRAWS.ofRole / sharers),
+    );
     for (let draw = 0; draw < draws; draw++) {
       const input = this.#solve(targets[draw % targets.length]!);
       if (input === null) continue;
