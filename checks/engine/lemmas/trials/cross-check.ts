@@ -174,8 +174,13 @@ const missesOtherOrder = (trial: Trial, outcomes: readonly RealOutcome[]): boole
 
   const other = { ...real, state: reversed(real.state), event: reversed(real.event) };
   const results = attempt(() => realOutcomesOf(setting, step, other));
-  if (results instanceof InvalidModel || equal(effectOf(outcomes), effectOf(results))) return false;
+  if (results instanceof InvalidModel || equal(storedEffectOf(outcomes), storedEffectOf(results)))
+    return false;
 
   // Observations see the sorted sets, so they would contradict a choice that fits the reversed ones.
   return mispredictionOf({ ...trial, setting: { ...setting, summaries: [] } }, results) !== null;
 };
+
+/** Stored states have their sets in one order, in which they are compared fastest. */
+const storedEffectOf = (outcomes: readonly RealOutcome[]) =>
+  effectOf(outcomes.map(({ stored, sends }) => ({ state: stored, sends })));

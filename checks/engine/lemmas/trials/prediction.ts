@@ -5,6 +5,7 @@
  */
 import { COPY_FIELD } from "../../../../models/language/counted-votes.ts";
 import { storedIn } from "../../../../models/language/merged-votes.ts";
+import { cached } from "../../../base/collections.ts";
 import { isCompound } from "../../../base/values.ts";
 import { ALWAYS, type Bdd, type Diagrams, NEVER } from "../guarded/bdd.ts";
 import {
@@ -18,7 +19,7 @@ import {
 } from "../guarded/values.ts";
 import { FIRST_LEVELS } from "../symbolic/digits.ts";
 import type { Selector } from "../symbolic/selector.ts";
-import type { VoteSlot } from "../symbolic/state-layout.ts";
+import type { VoteCollection, VoteSlot } from "../symbolic/state-layout.ts";
 
 export class Prediction {
   readonly bdd: Diagrams;
@@ -132,14 +133,22 @@ export class Prediction {
       return matched.at(-1)!;
     }
 
-    const table = entries.map(([guard, item]) =>
-      reals.map((_, at) => bdd.and(guard, whereItemIs(item, at))),
-    );
+    const candidatesFor = candidateFinder(list.kind, reals);
+    const explained = reals.map(() => NEVER);
+    const found = entries.map(([guard, item]) => {
+      let isReal = NEVER;
+      for (const at of candidatesFor(item)) {
+        const same = bdd.and(guard, whereItemIs(item, at));
+        explained[at] = bdd.or(explained[at]!, same);
+        isReal = bdd.or(isReal, same);
+      }
+      return bdd.or(bdd.not(guard), isReal);
+    });
     const guards = entries.map(([guard]) => guard);
     return bdd.all([
       list.certificate?.isMerged ? ALWAYS : (bdd.tally(guards)[reals.length] ?? NEVER),
-      ...guards.map((guard, at) => bdd.or(bdd.not(guard), bdd.any(table[at]!))),
-      ...reals.map((_, at) => bdd.any(table.map((row) => row[at]!))),
+      ...found,
+      ...explained,
     ]);
   }
 
@@ -150,13 +159,35 @@ export class Prediction {
     const same = hasKey === NEVER ? NEVER : bdd.and(hasKey, this.whereIs(item.value, value));
 
     // The graphs take a vote with a slot for one that the state has had before, so it must be that vote.
-    const slot = item.slot as VoteSlot | undefined;
-    if (same === NEVER || slot === undefined || kind !== (slot.collection.isMap ? "map" : "set"))
-      return same;
-    const vote = kind === "map" ? { key, value } : value;
-    return bdd.and(same, this.whereIs(slot.block.encoding.value, vote));
+    const slot = slotOf(kind, item);
+    if (same === NEVER || slot === null || slot.block.encoding.value === item.value) return same;
+    return bdd.and(same, this.whereIs(slot.block.encoding.value, voteOf(kind, real)));
   }
 }
+
+/** The slot from which an item of a set or map has been taken; null if it is a new one. */
+const slotOf = (kind: GuardedList["kind"], item: GuardedItem): VoteSlot | null => {
+  const slot = item.slot as VoteSlot | undefined;
+  return slot !== undefined && kind === (slot.collection.isMap ? "map" : "set") ? slot : null;
+};
+
+const voteOf = (kind: GuardedList["kind"], real: unknown): unknown => {
+  if (kind !== "map") return real;
+  const [key, value] = real as readonly unknown[];
+  return { key, value };
+};
+
+/** Returns a function that lists the positions of the real items which an item may be. */
+const candidateFinder = (kind: GuardedList["kind"], reals: readonly unknown[]) => {
+  const positions = [...reals.keys()];
+  const bySlot = cached(({ placeOf }: VoteCollection) =>
+    Map.groupBy(positions, (at) => placeOf(voteOf(kind, reals[at]))?.slot),
+  );
+  return (item: GuardedItem): readonly number[] => {
+    const slot = slotOf(kind, item);
+    return slot === null ? positions : (bySlot(slot.collection).get(slot) ?? []);
+  };
+};
 
 /** Lists the items of a real collection; null if it is not of that kind. */
 const itemsOf = (kind: GuardedList["kind"], real: unknown): readonly unknown[] | null => {
