@@ -17,11 +17,14 @@ export const isLeftOut = ({ kind, status }: PropertyReport): boolean =>
 
 /** A scenario that expects a violation passes whatever it finds for the other properties. */
 const mustDecide = (
-  { expect, skip, outOfReach }: Scenario,
+  { expect, skip, outOfReach, method }: Scenario,
   name: string,
   kind: string,
 ): boolean => {
   if (expect?.verdict === "violated") return withoutNode(expect.property) === name;
+  // A sample tests an invariant in each of its states, but liveness only where a run happens to end.
+  if (method === "simulation" && !["always", "alwaysStep", "sometimes"].includes(kind))
+    return false;
   if (skip?.includes(name) === true) return false;
   return kind === "sometimes" || outOfReach?.includes(name) !== true;
 };

@@ -105,3 +105,8 @@ it.each([
   expect(text).toContain("answered, which no check that ran has decided");
   expect(status).toBe(0);
 });
+
+it("does not take a sample for a decision on liveness", async () => {
+  const source = withScenarios(`a: { ${LOSSY} }, b: { ${SAMPLED}, outOfReach: ["twice"] }`);
+  expect((await check(await modelOf(source))).refused).toMatchObject([{ text: NEVER }]);
+});
