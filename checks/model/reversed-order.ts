@@ -1,6 +1,7 @@
 /** Reverses the sets and maps of a value, to find out whether a function depends on their order. */
 import { isExact } from "../../models/language/merged-votes.ts";
 import type { Outcome } from "../../models/language/protocol.ts";
+import { areEqual } from "../base/collections.ts";
 import { isCompound } from "../base/values.ts";
 import { isHiddenField } from "../results/hidden-fields.ts";
 
@@ -27,26 +28,47 @@ const isCollection = (value: unknown): value is Set<unknown> | Map<unknown, unkn
 const isCertificate = (value: object): boolean =>
   value instanceof Set && (Object.getPrototypeOf(value) !== Set.prototype || isExact(value));
 
-/** Whether a value has a set or map with several members. */
-export const hasOrder = (value: unknown): boolean => {
-  if (!isCompound(value) || isCertificate(value)) return false;
-  return isCollection(value)
-    ? value.size > 1 || [...value].some(hasOrder)
-    : Object.entries(value).some(([name, field]) => !isHiddenField(name) && hasOrder(field));
+/** Lists the sets and maps within a value that have several members. */
+const orderedPartsOf = (value: unknown): readonly object[] => {
+  if (!isCompound(value) || isCertificate(value)) return [];
+  if (!isCollection(value))
+    return Object.entries(value).flatMap(([name, field]) =>
+      isHiddenField(name) ? [] : orderedPartsOf(field),
+    );
+  return [...(value.size > 1 ? [value] : []), ...[...value].flatMap(orderedPartsOf)];
 };
 
-/** Copies a value, with the members of all its sets and maps in the opposite order. */
-export const reversed = <T>(value: T): T => reversedCopy(value) as T;
+/** Copies an input, or a part of it, with some of its sets and maps in the opposite order. */
+export type Reversal = <T>(value: T) => T;
 
-const reversedCopy = (value: unknown): unknown => {
-  if (!hasOrder(value)) return value;
-  if (Array.isArray(value)) return value.map(reversed);
-  if (value instanceof Set) return new Set([...value].map(reversed).toReversed());
-  if (value instanceof Map) return new Map([...value].map(reversed).toReversed() as []);
-  return Object.fromEntries(
-    Object.entries(value as object).map(([name, field]) => [
-      name,
-      isHiddenField(name) ? field : reversed(field),
-    ]),
-  );
+/** Of an input with more sets and maps, only this many are reversed alone. */
+const MAX_SINGLE_REVERSALS = 6;
+
+/**
+ * Lists ways to reorder an input; none if it has no order. The first reverses all sets and maps. Each
+ * other reverses one, since two sets that are compared as lists stay equal if both are reversed.
+ */
+export const reversalsOf = (input: unknown): readonly Reversal[] => {
+  const parts = orderedPartsOf(input);
+  const singles = parts.length > 1 ? parts.slice(0, MAX_SINGLE_REVERSALS) : [];
+  return parts.length === 0
+    ? []
+    : [reversalOf(() => true), ...singles.map((chosen) => reversalOf((part) => part === chosen))];
+};
+
+const reversalOf = (isReversed: (collection: object) => boolean): Reversal => {
+  const copyOf = (value: unknown): unknown => {
+    if (!isCompound(value) || isCertificate(value)) return value;
+    const isRecord = !Array.isArray(value) && !isCollection(value);
+    const parts: readonly unknown[] = isRecord ? Object.values(value) : [...value];
+    const names = isRecord ? Object.keys(value) : [];
+    const copies = parts.map((part, at) => (isHiddenField(names[at] ?? "") ? part : copyOf(part)));
+    if (isCollection(value) && value.size > 1 && isReversed(value)) copies.reverse();
+    else if (areEqual(parts, copies)) return value;
+
+    if (isRecord) return Object.fromEntries(names.map((name, at) => [name, copies[at]]));
+    if (value instanceof Map) return new Map(copies as [unknown, unknown][]);
+    return value instanceof Set ? new Set(copies) : copies;
+  };
+  return <T>(value: T): T => copyOf(value) as T;
 };

@@ -133,7 +133,7 @@ export const storeModelOf = (spec: ReturnType<typeof randomStore>): language.Mod
           main: schema(Vote),
           spare: schema(Vote),
           result: S.NullOr(int(0, 3)),
-        }),
+        }) as Any,
         durable: spec.durable as Any,
         timers: { Next: {}, Read: {} },
         receives: { Vote: { vote: Vote } },

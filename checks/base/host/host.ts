@@ -3,6 +3,7 @@
  * with `browser/host.ts`, so that the playground can run `check`.
  */
 export { isCalledByLibrary, isCalledInRecursion } from "./callers.ts";
+export { isProxy } from "node:util/types";
 export { closedOver, globalScope } from "./closures.ts";
 export { isDate, parseDate } from "./dates.ts";
 export { captureCallee, locateRules, locateWithin } from "./locate.ts";

@@ -54,7 +54,10 @@ it("does not take a property that only a declared bug violates for one that cann
   const model: Model = {
     ...collector,
     vocabulary: { ...collector.vocabulary, roles: { ...roles, voter } },
-    initial: { ...collector.initial, voter: () => [become({ hasVoted: false, said: 0 })] },
+    initial: {
+      ...collector.initial,
+      voter: () => [{ state: { hasVoted: false, said: 0 }, sends: [] }],
+    },
     rules: { ...collector.rules, voter: casting(1) },
     properties: { discreet: always(said, (seen) => !seen.voter.includes(code)) },
   };

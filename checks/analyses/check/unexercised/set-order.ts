@@ -3,17 +3,18 @@
  * them, whereas JavaScript keeps the order of insertion. So a rule that takes `[...received][0]` gets
  * the least member here, and the earliest in real code, where it may differ from node to node.
  *
- * A sample of the search's calls is repeated with all sets and maps reversed.
+ * A sample of the search's calls is repeated with its sets and maps reversed.
  */
 import { equal } from "../../../../models/language/protocol.ts";
 import { groupedBy, range } from "../../../base/collections.ts";
+import { orNull } from "../../../base/values.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { seemsToHaveSideEffects } from "../../../model/functions/syntax/effects-guess.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
 import type { ObserveFunction } from "../../../model/observed.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
-import { effectOf, hasOrder, reversed, unordered } from "../../../model/reversed-order.ts";
+import { effectOf, reversalsOf, unordered } from "../../../model/reversed-order.ts";
 import { callAllInTime } from "../../../model/timed-calls.ts";
 import type { Unexercised } from "../../../results/report.ts";
 import { isUserRule } from "./activity.ts";
@@ -29,13 +30,18 @@ export const orderDependentRules = (
     if (!isUserRule(instance, role, tag) || !mayProbe()) return [];
     const affected = ofRule.flatMap(({ inputOf, run }) => {
       const input = inputOf?.();
-      return input && hasOrder(input) ? [{ run, input, other: reversed(input) }] : [];
+      return reversalsOf(input).map((reverse) => ({ run, input, other: reverse(input) }));
     });
     if (affected.length === 0) return [];
     const differs = callAllInTime(
       name,
       affected,
-      ({ run, input, other }) => !equal(effectOf(run(input)), effectOf(run(other))),
+      // An error that only the other order causes counts as another result.
+      ({ run, input, other }) =>
+        !equal(
+          effectOf(run(input)),
+          orNull(() => effectOf(run(other))),
+        ),
     );
     return differs?.includes(true) ? [{ kind: "set-order", name }] : [];
   });
@@ -67,8 +73,9 @@ export const orderDependentObservations = (
     const stride = Math.ceil(count / STATES);
     return range(Math.min(count, STATES))
       .flatMap((at) => stateAt(Math.max(0, count - 1 - at * stride)) ?? [])
-      .filter(hasOrder)
-      .map((state) => ({ node, state, other: reversed(state) }));
+      .flatMap((state) =>
+        reversalsOf(state).map((reverse) => ({ node, state, other: reverse(state) })),
+      );
   });
 
   const names = new Set(properties.map(({ name }) => declaredName(model, name)));
@@ -85,7 +92,10 @@ export const orderDependentObservations = (
       `property ${name}`,
       calls,
       ({ look, context, state, other }) =>
-        !equal(unordered(look(state, context)), unordered(look(other, context))),
+        !equal(
+          unordered(look(state, context)),
+          orNull(() => unordered(look(other, context))),
+        ),
     );
     return differs?.includes(true) ? [{ kind: "set-order", name }] : [];
   });

@@ -40,6 +40,7 @@ export const runAtMost: typeof node.runAtMost = (_, run) => {
 export const runLimitedIfPossible: typeof node.runLimitedIfPossible = (_, run) => run();
 export const throwLocation: typeof node.throwLocation = locateByStack;
 
+export const isProxy: typeof node.isProxy = () => false;
 export { isDate, parseDate } from "../dates.ts";
 
 export const GRACE_SECONDS = 0;

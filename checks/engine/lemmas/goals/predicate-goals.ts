@@ -164,7 +164,7 @@ export class PredicateGoals {
     const reallyViolates = this.#testOver(inputs);
     const agreesWithNode = (): boolean =>
       sampleTuples(inputs.map(({ values }) => values.length)).every(
-        (tuple) => table.isViolatedBy(tuple) === reallyViolates(readerOfTuple(tuple)),
+        (tuple) => table.isViolatedBy(tuple) || !reallyViolates(readerOfTuple(tuple)),
       );
     if (
       !table.isTooLarge &&

@@ -170,7 +170,13 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
     const source = this.#sources.of(callee);
     if (source === null || source.node.type === "ClassMethod")
       return giveUp(`it calls ${callee.name}, whose source cannot be read`);
-    return this.closureOf(source.node, new GuardedScope(callee, source.variables));
+    const closure = this.closureOf(source.node, new GuardedScope(callee, source.variables));
+    const logged = new GuardedFunction((given) => {
+      const result = closure.call(given);
+      this.run.logCall(callee, given, result);
+      return result;
+    }, closure.arity);
+    return Object.assign(logged, { rest: closure.rest });
   }
 
   #apply(callee: Definite, given: GuardedList): Guarded {

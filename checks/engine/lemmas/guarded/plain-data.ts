@@ -1,5 +1,6 @@
 /** Tells plain data from objects that run code of their own when they are read. */
 import { MergedVotes } from "../../../../models/language/merged-votes.ts";
+import { isProxy } from "../../../base/host/host.ts";
 
 /** The checker freezes a collection by giving it these methods, which throw. */
 const MUTATORS = new Set(["add", "set", "delete", "clear"]);
@@ -8,6 +9,11 @@ const COLLECTIONS = new Set<unknown>([Set.prototype, Map.prototype, MergedVotes.
 
 /** Names an object that is no plain array, set, map or record, as in "a getter"; null if it is plain. */
 export const flawOfData = (value: object): string | null => {
+  // A loader exports through a proxy or by getters, which only return the module's variables.
+  if (Object.hasOwn(value, "__esModule") || Reflect.get(value, Symbol.toStringTag) === "Module")
+    return null;
+  if (isProxy(value)) return "a proxy";
+
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (Array.isArray(value)) {
     if (prototype !== Array.prototype) return instanceText(value);
@@ -23,9 +29,6 @@ export const flawOfData = (value: object): string | null => {
     return isBare ? null : "a set or map with fields of its own";
   }
 
-  // A transpiled module exports by getters, which only return its variables.
-  if (Object.hasOwn(value, "__esModule") || Reflect.get(value, Symbol.toStringTag) === "Module")
-    return null;
   return isPlainPrototype(prototype) ? getterIn(value) : instanceText(value);
 };
 

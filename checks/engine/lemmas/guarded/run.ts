@@ -105,6 +105,12 @@ export class GuardedRun {
     this.values.add(node, this.#frame.outer, this.#frame.path, value);
   }
 
+  /** Records a call of a real function on the current path. */
+  logCall(callee: Function, given: readonly Guarded[], result: Guarded): void {
+    const { outer, path } = this.#frame;
+    this.values.addCall({ callee, given, result, outer, path });
+  }
+
   /** Runs the body of a call. */
   enter<T>(owner: object, body: () => T): T {
     if (this.#frames.length > MAX_DEPTH) giveUp("it recurses too deeply");

@@ -6,6 +6,7 @@
  *     solve such a guard, for a *trial input*; take its neighbours too              trial-input.ts
  *     call the real rule on it, and again with its sets reversed                    real-call.ts
  *     require that the step predicts each result                                    comparison.ts
+ *     call each helper of a few numbers or texts on all of them                     helper-calls.ts
  *
  * For example, a rule looks its quorum up by the epoch. One trial has the last epoch and exactly the
  * quorum that the interpreter has read, and its neighbour has one vote less. If the real quorum is
@@ -17,7 +18,7 @@ import { equal } from "../../../../models/language/protocol.ts";
 import { distinctBy } from "../../../base/collections.ts";
 import { attempt, InvalidModel, OutsideSchema, unlessThrows } from "../../../base/errors.ts";
 import { Random } from "../../../base/random.ts";
-import { effectOf, hasOrder, reversed } from "../../../model/reversed-order.ts";
+import { effectOf, type Reversal, reversalsOf } from "../../../model/reversed-order.ts";
 import { charge, RULE_COST } from "../../memos/work-meter.ts";
 import { OutsideLocalGraphs } from "../graphs/support.ts";
 import { ALWAYS, type Bdd, NEVER } from "../guarded/bdd.ts";
@@ -27,6 +28,7 @@ import type { StepSetting, SymbolicStep } from "../symbolic/steps.ts";
 import type { InterpretedModel } from "../symbolic/symbolic-model.ts";
 import { mispredictionOf, type Trial } from "./comparison.ts";
 import { Disagreement } from "./disagreement.ts";
+import { crossCheckHelpers } from "./helper-calls.ts";
 import { Prediction } from "./prediction.ts";
 import { decodeCall, type EventTrigger, type RealOutcome, realOutcomesOf } from "./real-call.ts";
 import { type InputSpace, TrialInput } from "./trial-input.ts";
@@ -49,6 +51,7 @@ export function* crossCheckSteps({
   for (const { graph } of nodes)
     for (const [at, step] of graph.steps.entries()) {
       if (step.trigger.kind === "start") continue;
+      crossCheckHelpers(step);
       const random = new Random(graph.node.index, at);
       const trials = new StepTrials(graph.setting, step, step.trigger, random);
       yield* trials.run();
@@ -162,20 +165,27 @@ class StepTrials {
       throw new Disagreement({ name: step.name, input: real }, `Node disagrees on ${wrong}`);
     if (outcomes instanceof InvalidModel) return false;
 
-    this.dependsOnOrder ||= missesOtherOrder(trial, outcomes);
+    // Half of the inputs have all their sets reversed, and the others a single one.
+    const { random } = this.#space;
+    const reversals = this.dependsOnOrder ? [] : reversalsOf([real.state, real.event]);
+    const reverse = random.below(2) === 0 ? reversals[0] : random.pick(reversals);
+    this.dependsOnOrder ||= reverse !== undefined && missesOtherOrder(trial, outcomes, reverse);
     return outcomes.length > 0;
   }
 }
 
 /** Whether the rule has another result if its sets are reversed, which no choice of the interpreter gives. */
-const missesOtherOrder = (trial: Trial, outcomes: readonly RealOutcome[]): boolean => {
+const missesOtherOrder = (
+  trial: Trial,
+  outcomes: readonly RealOutcome[],
+  reverse: Reversal,
+): boolean => {
   const { setting, step, real } = trial;
-  if (!hasOrder(real.state) && !hasOrder(real.event)) return false;
-
-  const other = { ...real, state: reversed(real.state), event: reversed(real.event) };
+  const other = { ...real, state: reverse(real.state), event: reverse(real.event) };
   const results = attempt(() => realOutcomesOf(setting, step, other));
-  if (results instanceof InvalidModel || equal(storedEffectOf(outcomes), storedEffectOf(results)))
-    return false;
+  const isSame =
+    !(results instanceof InvalidModel) && equal(storedEffectOf(outcomes), storedEffectOf(results));
+  if (isSame) return false;
 
   // Observations see the sorted sets, so they would contradict a choice that fits the reversed ones.
   return mispredictionOf({ ...trial, setting: { ...setting, summaries: [] } }, results) !== null;

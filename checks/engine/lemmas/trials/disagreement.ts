@@ -4,7 +4,7 @@ import { toJson } from "../../../model/schema/to-json.ts";
 import { OutsideLocalGraphs } from "../graphs/support.ts";
 import type { RealCall } from "./real-call.ts";
 
-/** A rule, such as `replica.Vote`, and what it was called with; null for a node's start. */
+/** A rule, such as `replica.Vote`, and what it was called with; null if no single input is at fault. */
 export interface DisputedCall {
   readonly name: string;
   readonly input: RealCall | null;
@@ -12,12 +12,19 @@ export interface DisputedCall {
 
 /** The real model has contradicted its symbolic graphs, so that they prove nothing. */
 export class Disagreement extends OutsideLocalGraphs {
-  constructor({ name, input }: DisputedCall, difference: string) {
-    const [place = null] = input === null ? [] : locateRules([input.rule]);
+  /** @param source the function to locate; by default the rule. */
+  constructor(
+    { name, input }: DisputedCall,
+    difference: string,
+    source: object | undefined = input?.rule,
+  ) {
+    const [place = null] = source === undefined ? [] : locateRules([source]);
     const given =
       input === null
         ? ""
         : `, for the state ${print(toJson(input.state))} and the event ${print(toJson(input.event))}`;
-    super(`lemmas misread ${name}${place === null ? "" : ` (${place})`}: ${difference}${given}`);
+    super(
+      `lemmas misread ${name}${place === null ? "" : ` (${place})`}: ${difference}${given}; write it in simpler JavaScript`,
+    );
   }
 }

@@ -83,7 +83,12 @@ export class PredicateTrials {
       ...thresholds,
       ...Object.fromEntries(growing.map((column) => [column, count - 1])),
     });
-    return [1, 2, ...(growing.length <= MAX_VALUES_AT_SIZES ? this.#sizes : [])].map(withCount);
+    const sizes = growing.length <= MAX_VALUES_AT_SIZES ? this.#sizes : [];
+    // Equal counts alone would never meet a condition such as "more votes for b than for a".
+    const unequal = (growing.length > 1 ? growing : []).flatMap((column) =>
+      sizes.map((size) => ({ ...withCount(size), [column]: size })),
+    );
+    return [...[1, 2, ...sizes].map(withCount), ...unequal];
   }
 
   /** Finds by bisection where one variable flips a comparison, and returns the input on each side. */

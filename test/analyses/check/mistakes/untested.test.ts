@@ -177,6 +177,12 @@ it("a rule or an observation that depends on the order of a set leaves a pass op
   expect(await refusalsOf(choosing(first, least))).toEqual(only(/^set-order: .* replica.Choose /));
   expect(await refusalsOf(choosing(least, first))).toEqual(only(/^set-order: .* valid /));
   expect(await refusalsOf(choosing(least, least))).toEqual([]);
+
+  const demandsOrder = (got: ReadonlySet<number>): number => {
+    if ([...got].join() === "2,1") throw new Error("out of order");
+    return 1;
+  };
+  expect(await refusalsOf(choosing(demandsOrder, least))).toEqual(only(/^set-order: .*Choose /));
 });
 
 describe("with idle workers", () => {

@@ -5,7 +5,6 @@ import { RunFollower } from "../../../../checks/analyses/check/lemmas/symbolic/f
 import { Dice } from "../../../../checks/analyses/simulate/bulk/dice.ts";
 import { BulkSearch } from "../../../../checks/analyses/simulate/bulk/search.ts";
 import { BulkStage } from "../../../../checks/analyses/simulate/bulk/stage.ts";
-import { range } from "../../../../checks/base/collections.ts";
 import { catchError } from "../../../../checks/base/errors.ts";
 import { TRUE_ATOM } from "../../../../checks/engine/lemmas/local-system.ts";
 import { systemOfCoalition } from "../../../../checks/engine/lemmas/symbolic/coalition-system.ts";
@@ -24,19 +23,10 @@ import { type Pitfall, pitfallModel } from "../symbolic/pitfalls.ts";
 import { checkSymbolically } from "../symbolic/verdicts.ts";
 import { epochs, LAST_EPOCH } from "./epochs.ts";
 
-const WITHOUT_RUNS = { tuning: { randomRuns: false } };
+const WITHOUT_RUNS = { tuning: { randomRuns: false } } as const;
 
 const interpret = (instance: Instance) =>
   resultOf(interpretModel(instance, { observations: [], keepsOwnVotes: false, poll: () => {} }));
-
-/** The interpreter takes a missing field for undefined, so it overlooks what this proxy gives. */
-const quorumsWithDefault = (otherwise: number) => {
-  const table: Record<string, number> = Object.fromEntries(range(LAST_EPOCH).map((at) => [at, 3]));
-  const quorums = new Proxy(table, {
-    get: (target, key) => (typeof key === "string" ? (target[key] ?? otherwise) : undefined),
-  });
-  return (epoch: number): number => quorums[epoch] ?? 3;
-};
 
 /** The interpreter runs the lazy filter at once, and so before `excused` changes. */
 const byKeptIterator = (epoch: number): number => {
@@ -51,11 +41,19 @@ const byKeptIterator = (epoch: number): number => {
 };
 
 describe("a quorum that is too small only in the last epoch", () => {
-  it.each([
-    ["a proxy", quorumsWithDefault(2)],
-    ["an iterator that is kept", byKeptIterator],
-  ])("is not proved safe if it is hidden in %s", async (_, quorumOf) => {
-    const { verdict, skipped } = await checkSymbolically(epochs(quorumOf), WITHOUT_RUNS);
+  it("is not proved safe if a misread helper gives it", async () => {
+    const { verdict, skipped } = await checkSymbolically(epochs(byKeptIterator), WITHOUT_RUNS);
+    expect(verdict).toBe("budget-exceeded");
+    expect(skipped).toMatch(
+      /^lemmas misread replica\.Vote \(.*test\.ts:\d+\): in Node, byKeptIterator\(4\) is 2;/,
+    );
+  });
+
+  it("is not proved safe if a misread rule computes it", async () => {
+    const { verdict, skipped } = await checkSymbolically(
+      epochs(byKeptIterator, true),
+      WITHOUT_RUNS,
+    );
     expect(verdict).toBe("budget-exceeded");
     expect(skipped).toMatch(
       /^lemmas misread replica\.Vote \(.*epochs\.ts:\d+\): Node disagrees on .*, for the state \{epoch: 4, .* and the event \{/,
@@ -70,7 +68,7 @@ describe("a quorum that is too small only in the last epoch", () => {
   });
 
   it("is proved safe once it is 3", async () => {
-    expect(await checkSymbolically(epochs(quorumsWithDefault(3)))).toMatchObject({
+    expect(await checkSymbolically(epochs(() => 3))).toMatchObject({
       verdict: "holds-within-bounds",
     });
   });
@@ -87,6 +85,7 @@ describe("the interpreter refuses, and names the line of,", () => {
   }
   const [subclass, instance, nan] = [new DefaultMap(), new Rules(), [NaN]];
   const patched = Object.assign(new Map<number, number>(), { get: () => 2 });
+  const flags = new Proxy<Record<string, number>>({}, { get: () => 2 });
   const inherited = Object.create({ quorum: 2 }) as object;
   const lazy = {
     get quorum() {
@@ -98,6 +97,7 @@ describe("the interpreter refuses, and names the line of,", () => {
     ["an object of the class DefaultMap", () => subclass.get(0)],
     ["a set or map with fields of its own", () => patched.get(0) ?? 3],
     ["an object with the getter quorum", () => lazy.quorum],
+    ["a proxy", () => flags["quorum"] ?? 3],
     ["NaN", () => (nan.includes(0) ? 3 : 2)],
     ["an object that inherits fields", () => ("quorum" in inherited ? 2 : 3)],
     [
@@ -197,6 +197,18 @@ describe("the order of a set", () => {
 
   it("leaves a proof open if a loop depends on it", async () => {
     expect(await notesOf({ read: lastOfLoop })).toEqual(["collector.Read"]);
+  });
+
+  it("leaves a proof open if a rule throws in another order", async () => {
+    const read: Pitfall["read"] = ({ votes }) => {
+      let last = 0;
+      for (const { value } of votes) {
+        if (value < last) throw new Error("out of order");
+        last = value;
+      }
+      return 0;
+    };
+    expect(await notesOf({ read })).toEqual(["collector.Read"]);
   });
 
   it("does so on listed graphs too", async () => {

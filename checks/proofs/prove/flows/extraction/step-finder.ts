@@ -19,7 +19,8 @@ import {
 import { effectOf, unordered } from "../../../../model/reversed-order.ts";
 import type { Family } from "../../family.ts";
 import { type ModelPart, OutsideFragment } from "../../fragment.ts";
-import { type Arrange, OrderDependence } from "../../order-dependence.ts";
+import type { Reversal } from "../../../../model/reversed-order.ts";
+import { OrderDependence } from "../../order-dependence.ts";
 import { executeSymbolically } from "../../symbolic/evaluator.ts";
 import { giveUp, UnsupportedOperation } from "../../../../model/functions/syntax/unsupported.ts";
 import { Opaque, requirePlain } from "../../symbolic/opaque.ts";
@@ -129,7 +130,7 @@ export class FlowStepFinder {
         const result = this.#execute(path, handler.rule, given);
         const steps = draftsOf(path, result);
 
-        const callNatively = (replay: NativeReplay, arrange: Arrange = (value) => value) => {
+        const callNatively = (replay: NativeReplay, arrange: Reversal = (value) => value) => {
           // JavaScript's reads count too, since they decide in which locations the rule must run.
           const state = resume(watch(arrange(this.#nativeStateOf(from, replay))));
           const nativeFields = eventFieldsOf(
@@ -177,7 +178,10 @@ export class FlowStepFinder {
       requirePlain(result, "observes");
       const seen = runObservationWithKey(() => result, { rule: part.name });
 
-      const observeNatively = (replay: NativeReplay, arrange: Arrange = (value) => value): Seen => {
+      const observeNatively = (
+        replay: NativeReplay,
+        arrange: Reversal = (value) => value,
+      ): Seen => {
         const standing = {
           ...replay.context,
           up,
