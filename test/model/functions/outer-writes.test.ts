@@ -3,6 +3,7 @@ import { match } from "ts-pattern";
 import { expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { mayWriteOutside } from "../../../checks/model/functions/syntax/outer-writes.ts";
+import { writesOnlyItsOwn } from "../../../checks/model/functions/syntax/own-writes.ts";
 import {
   add,
   always,
@@ -16,6 +17,7 @@ import {
 let calls = 0;
 const totals = { calls: 0, byKey: [0] };
 const queue = [1, 2];
+const pools = { free: [1, 2] };
 const bump = (): number => calls++;
 const helpers = { bump };
 const totalsOf = () => totals;
@@ -34,6 +36,16 @@ it.each<[string, () => unknown]>([
   ["a field", () => (totals.byKey[queue[0]!]! += 1)],
   ["a method", () => queue.shift()],
   ["Object.assign", () => Object.assign(totals, { calls: 1 })],
+  ["a template with two slashes", () => `https://store/${calls++}`],
+  ["a template with apostrophes", () => `it's ${calls++}, isn't it`],
+  ["Reflect.set", () => Reflect.set(totals, "calls", 1)],
+  [
+    "a shallow copy",
+    () => {
+      const next = { ...pools };
+      return next.free.pop();
+    },
+  ],
   ["a helper", () => bump()],
   ["a table of helpers", () => helpers.bump()],
   ["the result of a call", () => totalsOf().calls++],
@@ -59,6 +71,43 @@ it("finds none in a function that writes only to its own variables", () => {
     return match(sum).otherwise(() => become({ seen: add(empty, sum), sums }));
   };
   expect(mayWriteOutside(pure)).toBe(false);
+});
+
+const isOwn = (text: string): boolean =>
+  writesOnlyItsOwn({ text, outer: new Set(["count", "stats", "ids"]), modules: new Set() });
+
+it.each([
+  "const context = { stats }; context.stats.n++;",
+  "let pool = []; pool = ids; pool.pop();",
+  "const pool = [ids][0]; pool.pop();",
+  'const pool = ["]", ids].at(1); pool.pop();',
+  "const pool = new Proxy(ids, {}); pool.pop();",
+  "const pool = []; [ids].map((pool) => pool.pop());",
+  "const pool = []; for (const pool of [ids]) pool.pop();",
+  "const pool = []; { const { size = 0, pool } = stats; pool.pop(); }",
+  "const pool = []; stats.pool.pop();",
+  "const all = [stats]; ++all[0].n;",
+  "const all = [stats]; delete all[0].n;",
+  "const all = { stats }; Object.assign(all.stats, { n: 1 });",
+  "count /* one more */ ++;",
+  "count++\nrun()",
+  "stats. /* a field */ n = 1;",
+  "(stats    ).n >>= 1;",
+  "({ n: stats.n } = next);",
+  "for (count of ids);",
+  'ids["pop"]();',
+  "ids.pop.call(ids);",
+])("does not excuse %j", (text) => {
+  expect(isOwn(text)).toBe(false);
+});
+
+it.each([
+  'const next = { ...stats, phase: "done" }; next.n++; delete next.old; return next;',
+  "const seen = new Set(ids); for (const id of ids) if (id >= 1 && id !== 2) seen.add(id);",
+  "const [first = 0] = [...ids].sort(); let sum = 0; sum += first; return ++sum;",
+  "// A primary may assign a slot.\nreturn Object.assign({}, stats, ...add(ids, 1));",
+])("excuses %j", (text) => {
+  expect(isOwn(text)).toBe(true);
 });
 
 const LAST = 40_100;

@@ -10,26 +10,9 @@ import { match, P } from "ts-pattern";
 import * as language from "../../../../models/language/protocol.ts";
 import { closedOver } from "../../../base/host/host.ts";
 import { orNull } from "../../../base/values.ts";
-import { MUTATING_METHODS } from "./natives.ts";
+import { writesOnlyItsOwn } from "./own-writes.ts";
 
 const NAME = /[$\p{ID_Continue}]+/gu;
-const COMMENT_OR_TEXT = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|\/\/.*|\/\*[^]*?\*\//g;
-
-/** Matches a name, or the end of a call, as the start of a path such as `seen[key].count`. */
-const ROOT = String.raw`(?<![$\p{ID_Continue}])([$\p{ID_Continue}]+)|(?<=\))`;
-const STEP = String.raw`(?:\s*\??\.#?[$\p{ID_Continue}]+|\[(?:[^[\]]|\[[^[\]]*\])*\])`;
-const ASSIGNS = String.raw`\s*(?:\+\+|--|(?:[-+*/%&|^]|\*\*|<<|>>>?|&&|\|\||\?\?)?=(?![=>]))`;
-
-/** Each captures the name at which the written place starts, and then a text unless it is that name. */
-const WRITES = [
-  String.raw`(?<!\b(?:const|let|var) )(?:${ROOT})(${STEP}*)${ASSIGNS}`,
-  String.raw`(?:\+\+|--|\bdelete )(?:${ROOT})(${STEP}*)`,
-  String.raw`(?:${ROOT})(${STEP}*?\s*\??\.(?:${MUTATING_METHODS.join("|")})\()`,
-  String.raw`\b(?:assign|defineProperty)\((?:${ROOT})(.)`,
-].map((pattern) => new RegExp(pattern, "gu"));
-
-/** Matches the targets of a destructuring assignment, as in `[a, b] = [b, a]`. */
-const PATTERN = /(?<=[;{}(>,]\s*)(?:\[[^[\]]*\]|\{[^{}]*\})(?=\s*=(?![=>]))/g;
 
 const textOf = (callee: object): string => Function.prototype.toString.call(callee);
 
@@ -72,7 +55,8 @@ const variablesOf = (callee: object): readonly unknown[] | null => {
 
   const names = new Set(text.match(NAME));
   const variables = closedOver(callee, names);
-  if (writesOutside(text.replaceAll(COMMENT_OR_TEXT, '""'), variables)) return null;
+  const modules = new Set(variables.keys().filter((name) => isModule(variables.get(name))));
+  if (!writesOnlyItsOwn({ text, outer: new Set(variables.keys()), modules })) return null;
 
   // Compiled code reaches an import through its module, whose other exports do not matter.
   return [...variables.values()].flatMap((value) =>
@@ -93,18 +77,4 @@ const contentsOf = (value: unknown): readonly unknown[] | null => {
   if (!DATA.has(Object.getPrototypeOf(value))) return null;
   if (value instanceof Set || value instanceof Map) return [...value.keys(), ...value.values()];
   return Object.values(Object.getOwnPropertyDescriptors(value)).flatMap(Object.values);
-};
-
-const writesOutside = (code: string, outer: ReadonlyMap<string, unknown>): boolean => {
-  // A variable that starts as anything but a new object may be another name for an outer object.
-  const isNew = (name: string): boolean =>
-    new RegExp(String.raw`(?<![\w.])${RegExp.escape(name)}\s*=\s*(?:[[{]|new )`).test(code);
-  const isOuter = ([, name, path]: RegExpExecArray): boolean =>
-    name === undefined ? path !== "" : outer.has(name) || (path !== "" && !isNew(name));
-
-  const destructured = code.match(PATTERN)?.join().match(NAME) ?? [];
-  return (
-    destructured.some((name) => outer.has(name)) ||
-    WRITES.some((write) => code.matchAll(write).some(isOuter))
-  );
 };
