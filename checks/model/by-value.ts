@@ -1,7 +1,7 @@
 /**
  * Makes `Set` and `Map` compare members and keys by value. States are decoded afresh from bytes, so
- * object identity has no meaning in a model. It has one in a library or a deep copy, whose own
- * tables are exempt (`identity-tables.ts`).
+ * object identity has no meaning in a model. This holds in libraries too. Only the table of a deep
+ * copy is exempt (`identity-tables.ts`).
  *
  * JavaScript's `union`, `getOrInsert` and the like work on a collection's internal table. They are
  * redefined here through its iterator, `has`, `add` and `set`. So they compare by value too, a
@@ -10,16 +10,16 @@
 // Methods are moved between objects here, and are never called without their receiver.
 /* oxlint-disable typescript/unbound-method */
 import { groupedBy } from "../base/collections.ts";
-import { storedKey } from "./identity-tables.ts";
+import { copyLookups, storedKey } from "./identity-tables.ts";
 
 type Method = (this: Set<unknown>, key: unknown, value?: unknown) => unknown;
 type Methods<Name extends string> = Record<Name, Method>;
 
 /** Wraps a method of `Set` or `Map`, so that an object key finds a stored key of equal value. */
-const byValue = (native: Method, isMapQuery = false): Method =>
-  function method(key, value) {
+const byValue = (native: Method): Method =>
+  function (key, value) {
     const isObject = typeof key === "object" && key !== null;
-    return native.call(this, isObject ? storedKey(this, key, method, isMapQuery) : key, value);
+    return native.call(this, isObject ? storedKey(this, key, value) : key, value);
   };
 
 type Members = Set<unknown>;
@@ -104,8 +104,8 @@ const BY_VALUE = {
   setHas: byValue(sets.has),
   setAdd: byValue(sets.add),
   setDelete: byValue(sets.delete),
-  mapHas: byValue(maps.has, true),
-  mapGet: byValue(maps.get, true),
+  mapHas: byValue(maps.has),
+  mapGet: byValue(maps.get),
   mapSet: byValue(maps.set),
   mapDelete: byValue(maps.delete),
   ...SET_ALGEBRA,
@@ -145,6 +145,9 @@ const HAS_GROUP_BY = "groupBy" in Map;
  * This runs twice for each call of a rule, and a loop over the names would be much slower.
  */
 export const compareByValue = (isOn: boolean): void => {
+  // A call that has thrown leaves its lookups behind.
+  if (copyLookups.length > 0) copyLookups.length = 0;
+
   const methods = isOn ? BY_VALUE : NATIVE;
   sets.has = methods.setHas;
   sets.add = methods.setAdd;

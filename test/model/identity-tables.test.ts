@@ -1,9 +1,9 @@
-/** Sets and maps compare by value in a model, but the tables of libraries and deep copies do not. */
+/** Sets and maps compare by value in a model, which must never silently join two copies. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { check } from "../../checks/index.ts";
 import { callModel } from "../../checks/model/apply.ts";
 import { deepFreeze } from "../../checks/model/freeze.ts";
@@ -46,14 +46,42 @@ const withWorklist: Copy = (root, copies = new Map() as Copies) => {
   return copies.get(root);
 };
 
+const withDrafts: Copy = (node, copies = new Map() as Copies) => ({
+  mirrors: (node as { mirrors: object[] }).mirrors.map((mirror) =>
+    copies.getOrInsertComputed(mirror, () => ({ ...mirror })),
+  ),
+});
+
 const objectsIn = (value: unknown): readonly object[] =>
   isObject(value) ? [value, ...Object.values(value).flatMap(objectsIn)] : [];
 
-describe.each<[string, Copy]>([
-  ["notes a parent first", parentFirst],
-  ["notes a parent last", parentLast],
-  ["has a worklist", withWorklist],
-])("a deep copy that %s", (_, copyOf) => {
+/** Checks a primary that writes to some of its two mirrors, in a copy of its state. */
+const checkMirrors = (copyOf: Copy, written: readonly number[]) => {
+  const Primary = S.Struct({ mirrors: list(S.Struct({ version: S.Literal(0, 1) }), 2) });
+  const { model, observe, rules } = vocabulary({
+    roles: { primary: { state: Primary, requests: { Write: {} } } },
+  });
+  const versions = observe({ primary: ({ mirrors }) => mirrors.map(({ version }) => version) });
+  const primary = rules.primary({
+    Write: (node) => {
+      const next = copyOf(node) as { mirrors: { version: 0 | 1 }[] };
+      for (const at of written) next.mirrors[at]!.version = 1;
+      return become(next);
+    },
+  });
+  return check(
+    model({
+      name: "mirrors",
+      population: () => ({ primary: 1 }),
+      initial: { primary: () => [become({ mirrors: [{ version: 0 }, { version: 0 }] })] },
+      rules: { primary },
+      properties: { same: always(versions, (seen) => new Set(seen.primary[0]).size === 1) },
+      scenarios: { only: {} },
+    }),
+  );
+};
+
+describe("a deep copy that notes a parent first", () => {
   it.each([
     [{ mirrors: [{ isWritten: false }, { isWritten: false }] }],
     [{ left: { count: 0 }, right: { count: 0 } }],
@@ -61,46 +89,50 @@ describe.each<[string, Copy]>([
     [[[0], [0]]],
     [{ left: { log: [{ term: 1 }] }, right: { log: [{ term: 1 }], size: 1 } }],
   ])("keeps the equal parts of %j apart", (value) => {
-    const copy = inModel(() => copyOf(deepFreeze(value)));
+    const copy = inModel(() => parentFirst(deepFreeze(value)));
     expect(copy).toEqual(value);
     expect(new Set(objectsIn(copy)).size).toBe(objectsIn(value).length);
   });
 
   it("does not hide a write that is missing", async () => {
-    const Primary = S.Struct({ mirrors: list(S.Struct({ version: S.Literal(0, 1) }), 2) });
-    const { model, observe, rules } = vocabulary({
-      roles: { primary: { state: Primary, requests: { Write: {} } } },
-    });
-    const versions = observe({ primary: ({ mirrors }) => mirrors.map(({ version }) => version) });
-    const primary = rules.primary({
-      Write: (node) => {
-        const next = copyOf(node) as { mirrors: { version: 0 | 1 }[] };
-        next.mirrors[0]!.version = 1;
-        return become(next);
-      },
-    });
-    const report = await check(
-      model({
-        name: "mirrors",
-        population: () => ({ primary: 1 }),
-        initial: { primary: () => [become({ mirrors: [{ version: 0 }, { version: 0 }] })] },
-        rules: { primary },
-        properties: { same: always(versions, (seen) => new Set(seen.primary[0]).size === 1) },
-        scenarios: { only: {} },
-      }),
-    );
-    expect(report.verdict).toBe("violated");
+    expect((await checkMirrors(parentFirst, [0])).verdict).toBe("violated");
+    expect((await checkMirrors(parentFirst, [0, 1])).verdict).toBe("holds-within-bounds");
+  });
+
+  it("is refused if it does not insert the key that it has missed", () => {
+    const chain = { height: 1, parent: { height: 0 } };
+    const lookUp = () => {
+      const blocks = [{ height: 0 }, chain];
+      const headers = new Map(blocks.map((block) => [block, { height: block.height }]));
+      return headers.has(chain.parent);
+    };
+    expect(() => inModel(lookUp)).toThrow("use a WeakMap");
   });
 });
 
-it("lets a walk over any data visit equal parts", () => {
-  const countIn = (value: unknown, visited = new Set<object>()): number => {
-    if (!isObject(value)) return 1;
-    if (visited.has(value)) return 0;
-    visited.add(value);
-    return Object.values(value).reduce((sum: number, part) => sum + countIn(part, visited), 0);
+describe.each<[string, Copy]>([
+  ["notes a parent last", parentLast],
+  ["has a worklist", withWorklist],
+  ["holds drafts", withDrafts],
+])("a table of copies that %s", (_, copyOf) => {
+  it("is refused if a shared copy changes the result", async () => {
+    expect((await checkMirrors(copyOf, [0])).problem?.message).toContain("use a WeakMap");
+  });
+
+  it("passes if both meanings agree", async () => {
+    expect((await checkMirrors(copyOf, [0, 1])).verdict).toBe("holds-within-bounds");
+  });
+});
+
+it("refuses a draft that is changed before an equal record asks for its own", () => {
+  const records = deepFreeze([{ version: 0 }, { version: 0 }]);
+  const edit = () => {
+    const drafts = new Map() as Copies;
+    const draftOf = (record: object) => drafts.getOrInsertComputed(record, () => ({ ...record }));
+    Reflect.set(draftOf(records[0]!), "version", 1);
+    return records.map(draftOf);
   };
-  expect(inModel(() => countIn({ votes: [{ value: 1 }, { value: 1 }] }))).toBe(2);
+  expect(() => inModel(edit)).toThrow("use a WeakMap");
 });
 
 describe("a model's own table compares by value", () => {
@@ -119,6 +151,37 @@ describe("a model's own table compares by value", () => {
     expect(drafts).toEqual([{ value: 1, count: 1 }]);
   });
 
+  it("if it lists the copies that it has made on demand", () => {
+    const tally = inModel(() => {
+      const table = new Map() as Copies;
+      for (const vote of votes) (table.getOrInsert(vote, { ...vote }) as typeof vote).count++;
+      return [...table.values()];
+    });
+    expect(tally).toEqual([{ value: 1, count: 2 }]);
+  });
+
+  it("if it expects to find a copy under an equal key", () => {
+    const count = inModel(() => {
+      const table = new Map([[votes[0]!, { ...votes[0]! }]]);
+      for (const vote of votes) if (table.has(vote)) table.get(vote)!.count++;
+      return table.get(votes[0]!)!.count;
+    });
+    expect(count).toBe(2);
+  });
+
+  it("if it interns records", () => {
+    const table = new Map() as Copies;
+    const [first, second] = inModel(() =>
+      votes.map((vote) => table.getOrInsert(vote, { ...vote })),
+    );
+    expect(first).toBe(second);
+  });
+
+  it("if it holds a list and the records in it", () => {
+    const batch = [votes[0]!];
+    expect(inModel(() => new Set([batch, ...batch]).has(votes[1]!))).toBe(true);
+  });
+
   it("if a recursion fills it with messages and the messages within them", () => {
     interface Message {
       readonly proofs: readonly Message[];
@@ -130,42 +193,14 @@ describe("a model's own table compares by value", () => {
   });
 });
 
-describe("an installed package", () => {
+it("compares by value in an installed package too", () => {
   const folder = mkdtempSync(join(tmpdir(), "strategos-libraries-"));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const root = join(folder, "node_modules", "lists");
+  mkdirSync(root, { recursive: true });
+  writeFileSync(join(root, "package.json"), '{ "name": "lists" }');
+  writeFileSync(join(root, "index.js"), "module.exports = (items) => [...new Set(items)];");
 
-  interface Library {
-    readonly uniq: (items: readonly object[]) => Set<object>;
-    readonly groups: (items: readonly object[]) => Map<object, object[]>;
-    readonly has: (set: ReadonlySet<object>, item: object) => boolean;
-  }
-  const install = (name: string, peerDependencies: object): Library => {
-    const root = join(folder, "node_modules", name);
-    mkdirSync(root, { recursive: true });
-    writeFileSync(join(root, "package.json"), JSON.stringify({ name, peerDependencies }));
-    writeFileSync(
-      join(root, "index.js"),
-      `exports.uniq = (items) => new Set(items);
-       exports.groups = (items) => Map.groupBy(items, (item) => item);
-       exports.has = (set, item) => set.has(item);`,
-    );
-    return createRequire(import.meta.url)(root) as Library;
-  };
-  const twins = [{ id: 1 }, { id: 1 }];
-
-  it("computes what it does outside a model", () => {
-    const { uniq, groups } = install("@tools/lists", {});
-    expect(inModel(() => [uniq(twins).size, groups(twins).size])).toEqual([2, 2]);
-  });
-
-  it("leaves the model's lookups, and those in a state, by value", () => {
-    const { uniq, has } = install("lookups", {});
-    const seen = deepFreeze(new Set([{ id: 1 }]));
-    expect(inModel(() => [uniq(twins).has({ id: 1 }), has(seen, { id: 1 })])).toEqual([true, true]);
-  });
-
-  it("compares by value if it depends on Strategos", () => {
-    const { uniq } = install("shared-models", { strategos: "*" });
-    expect(inModel(() => uniq(twins).size)).toBe(1);
-  });
+  const uniq = createRequire(import.meta.url)(root) as (items: object[]) => object[];
+  expect(inModel(() => uniq([{ id: 1 }, { id: 1 }]))).toHaveLength(1);
 });

@@ -2,7 +2,6 @@
  * The only module through which the checker reaches Node's APIs. The browser bundle replaces it
  * with `browser/host.ts`, so that the playground can run `check`.
  */
-export { isCalledByLibrary, isCalledInRecursion } from "./callers.ts";
 export { isProxy } from "node:util/types";
 export { closedOver, globalScope } from "./closures.ts";
 export { isDate, parseDate } from "./dates.ts";

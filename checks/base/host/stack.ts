@@ -48,8 +48,6 @@ export interface CallSite {
   getScriptHash(): string;
   getLineNumber(): number | null;
   getColumnNumber(): number | null;
-  getEnclosingLineNumber(): number | null;
-  getEnclosingColumnNumber(): number | null;
 }
 
 /** The `count` nearest callers of `callee`; null while V8 is formatting another stack trace. */

@@ -20,8 +20,6 @@ export const collectGarbage: typeof node.collectGarbage = () => {};
 export const digestOf: typeof node.digestOf = () => "";
 export const fileOf: typeof node.fileOf = () => null;
 export const inheritFile: typeof node.inheritFile = (copy) => copy;
-export const isCalledByLibrary: typeof node.isCalledByLibrary = () => false;
-export const isCalledInRecursion: typeof node.isCalledInRecursion = () => false;
 export const globalScope: typeof node.globalScope = {};
 export const loadParser: typeof node.loadParser = () => () => ({});
 export const loadZ3: typeof node.loadZ3 = () => null;
