@@ -7,14 +7,15 @@
  * built-in reads from `run.compatibility`. Searches always use the latest version.
  *
  * Version 4 has no flag. It only adds choices: aimed faults, and the faults of single messages.
- * Version 5 differs only in consensus tests, so no other world prints it.
+ * Version 5 differs from it only in consensus tests.
  */
 
-export type TokenVersion = 1 | 2 | 3 | 4 | 5;
+export type TokenVersion = 1 | 2 | 3 | 4 | 5 | 6;
 
-/** The version that a search uses in an ordinary world, and for which a seed alone stands. */
-export const WORLD_TOKEN_VERSION: TokenVersion = 4;
-export const CONSENSUS_TOKEN_VERSION: TokenVersion = 5;
+/** The version that a search uses. */
+export const LATEST_TOKEN_VERSION: TokenVersion = 6;
+/** The version for which a seed alone stands. */
+export const SEED_TOKEN_VERSION: TokenVersion = 4;
 
 /** The behaviours of the simulator that depend on the version of the replay token. */
 export interface Compatibility {
@@ -71,6 +72,25 @@ export interface Compatibility {
    * requests for transfers, learners and joint changes.
    */
   readonly hasFullContract: boolean;
+
+  /** Whether `fetch` is undici's, as in Node, rather than an imitation. */
+  readonly hasUndici: boolean;
+  /** Whether default delays alone never cause a violation through a timeout of the platform. */
+  readonly exemptsPlatformTimeouts: boolean;
+  /** Whether `close` of an HTTP server also ends a connection that has sent no request. */
+  readonly closesUnusedConnections: boolean;
+  /** Whether `disconnect` may break an idle connection, and cut the reply of a real server. */
+  readonly breaksIdleConnections: boolean;
+  /** Whether PostgreSQL has `transaction_timeout`, and PL/pgSQL can handle the timeout of a lock. */
+  readonly hasServerTimeouts: boolean;
+  /** Whether `SCAN` of the imitation of Redis returns its keys in several replies. */
+  readonly scansByCursor: boolean;
+  /** Whether a host has its own `TZ`, only strings in `process.env`, and files that deny access. */
+  readonly hasHostEnvironment: boolean;
+  /** Whether each node must serve `clients: "any"` again, and a joint change has several members. */
+  readonly hasStrictProgress: boolean;
+  /** Whether a prolonged run fires each pending timer with `unref` once, however far off it is. */
+  readonly firesDistantTimers: boolean;
 }
 
 export const compatibilityOf = (version: TokenVersion): Compatibility => ({
@@ -90,4 +110,13 @@ export const compatibilityOf = (version: TokenVersion): Compatibility => ({
   ignoresConnectTimeouts: version >= 3,
   advancesClockReadings: version >= 3,
   hasFullContract: version >= 5,
+  hasUndici: version >= 6,
+  exemptsPlatformTimeouts: version >= 6,
+  closesUnusedConnections: version >= 6,
+  breaksIdleConnections: version >= 6,
+  hasServerTimeouts: version >= 6,
+  scansByCursor: version >= 6,
+  hasHostEnvironment: version >= 6,
+  hasStrictProgress: version >= 6,
+  firesDistantTimers: version >= 6,
 });

@@ -16,7 +16,7 @@ import {
   replayStrategy,
   type RunSchedule,
 } from "../kernel/choices.ts";
-import { CONSENSUS_TOKEN_VERSION, WORLD_TOKEN_VERSION } from "../kernel/compatibility.ts";
+import { LATEST_TOKEN_VERSION } from "../kernel/compatibility.ts";
 import { enter } from "../kernel/context.ts";
 import { drive } from "../kernel/driver.ts";
 import { faultsOf } from "../kernel/faults.ts";
@@ -149,7 +149,7 @@ const playUnjudged = async (
   subject: Subject,
   {
     seed,
-    version = contractOf(subject.world) ? CONSENSUS_TOKEN_VERSION : WORLD_TOKEN_VERSION,
+    version = LATEST_TOKEN_VERSION,
     trial = subject.trial,
     past = 0,
     until = 0,

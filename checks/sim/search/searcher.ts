@@ -84,7 +84,7 @@ const MAX_DEPTH = 4;
  * Runs a simulated system once without delays or faults, and derives from the timers that it sets
  * which delays and fault durations to try. The seed is always 1, so that a replay derives the same
  * values as the search did.
- * @param version that of a replayed token, if it is older than the version of a search.
+ * @param version that of a replayed token; by default, the version of a search.
  */
 export const calibrate = async (
   world: World,

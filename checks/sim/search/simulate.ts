@@ -8,7 +8,7 @@ import { UsageError } from "../../base/errors.ts";
 import { cancellationAt } from "../../base/pacer.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { STEP_TIMEOUT } from "../guards/watchdog.ts";
-import { CONSENSUS_TOKEN_VERSION, WORLD_TOKEN_VERSION } from "../kernel/compatibility.ts";
+import { SEED_TOKEN_VERSION, type TokenVersion } from "../kernel/compatibility.ts";
 import { deviationToken, parseReplayToken, tokenOf } from "../kernel/token.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
 import { stopServers } from "../servers/running.ts";
@@ -285,7 +285,7 @@ const replayToken = async (
   stopped: StopCheck,
 ): Promise<SearchResult> => {
   const schedule = parseReplayToken(token);
-  const version = schedule.version < CONSENSUS_TOKEN_VERSION ? WORLD_TOKEN_VERSION : undefined;
+  const version = Math.max(schedule.version, SEED_TOKEN_VERSION) as TokenVersion;
   const { subject, first } = await calibrate(world, settings, stopped, schedule.trial, version);
   const totals = emptyCounts();
   if (first.run.problem === null) totals.found = await checkForLeakedState(subject, first);

@@ -1,0 +1,40 @@
+/** The assumptions about the extent of a world's search. */
+import { grouped, listed } from "../../../base/text.ts";
+import { bound } from "../../../results/caveats.ts";
+import type { WorldFault } from "../../../results/constants.ts";
+import { faultCountText } from "../../../results/faults.ts";
+import type { AmountOf, TextOf, TextsOf, WorldCaveatTable } from "./table.ts";
+
+export const SEARCH_ASSUMPTIONS = {
+  /** Worded outside the simulator: by a user's driver or glue, or by the check of a history or of logs. */
+  external: bound(({ text }: TextOf<"text">) => text),
+  "unread-host": bound(({ host }: TextOf<"host">) => [
+    `${host} follows the model, although none of its lines was read as a step in any run`,
+    "log each step as a JSON object with `on`, or translate its lines with a mapping",
+  ]),
+
+  "unspent-budget": bound((spent: { fault: WorldFault; hosts: string | null; most: number }) => [
+    `no violation needs more than ${faultCountText(spent.fault, spent.most, spent.hosts)}, the most in any run`,
+    "more `runs` or a longer `duration` may reach more",
+  ]),
+  "spent-time": bound(({ made, planned }: AmountOf<"made" | "planned">) => [
+    `no violation needs more than the ${grouped(made)} of ${grouped(planned)} runs for which there was time`,
+    "raise `timeBudget` for the rest",
+  ]),
+  "running-hosts": bound(({ hosts }: TextsOf<"hosts">) => [
+    `nothing fails later in the function of ${listed(hosts, "or")}, which the end of each run has cut off`,
+    "if it is meant to return, raise `duration`",
+  ]),
+  "single-host-sides": bound(() => [
+    "a partition isolates only one host",
+    "to try larger groups, list the budget's `sides`",
+  ]),
+  "sampled-sides": bound(() => "the random runs suffice for partitions that cut off several hosts"),
+  "quiet-set-up": bound(
+    () => "nothing goes wrong during set-up, which `exploreSetUp: true` would check",
+  ),
+  "no-connect-timeout": bound(() => [
+    "no delay ends a host with an uncaught connect timeout of fetch",
+    "to test that, set `delays`",
+  ]),
+} satisfies WorldCaveatTable;
