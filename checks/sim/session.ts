@@ -24,6 +24,7 @@ import { raiseStepLimit, installWatchdog, STEP_TIMEOUT } from "./guards/watchdog
 import { currentIncarnation, trackPromises, within } from "./kernel/context.ts";
 import { catchErrors } from "./kernel/driver.ts";
 import { Patches } from "./kernel/patch.ts";
+import { patchEnvironmentCopies } from "./modules/environment.ts";
 import { assignHostGlobal, NODE_GLOBALS, patchGlobalScope } from "./modules/globals.ts";
 import { hideHints } from "./modules/prototypes.ts";
 import { processWithLoaderOf } from "./modules/registry.ts";
@@ -91,6 +92,7 @@ const install = (): void => {
   // insertions ("hints") from `Function.prototype.toString`.
   hideHints(patches);
   patchSubscriptions(patches);
+  patchEnvironmentCopies(patches);
   protectBuiltIns(patches);
   patches.add(trackPromises());
   keepCatchingErrors(patches);

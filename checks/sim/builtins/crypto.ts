@@ -8,6 +8,7 @@ import { within } from "../kernel/context.ts";
 import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { type RefusalReason, unsupportedFeature } from "../kernel/refusal-reason.ts";
+import { nativeBinding } from "./binding.ts";
 import { deliverFromThreadPool } from "./thread-pool.ts";
 import { validateCallback } from "./errors.ts";
 import { seededBytes } from "./random.ts";
@@ -125,6 +126,14 @@ const patchKeys = (patches: Patches): void => {
   };
   patches.method(crypto, "generateKeySync", generateSeededKey);
   patches.method(crypto, "generateKey", callbackFormOf("generateKey", generateSeededKey));
+
+  // Every `export` of a key ends in this native method, whose third argument names the cipher.
+  const { prototype: handle } = nativeBinding("crypto")["KeyObjectHandle"]!;
+  patches.wrap(handle, "export", (incarnation, real, ...args: unknown[]) => {
+    const exported = real(...args);
+    if (typeof args[2] !== "string") return exported;
+    return incarnation.refuse(unseededFeature("an encrypted export of a key", "export it without a cipher"));
+  });
 
   for (const name of ["DiffieHellman", "DiffieHellmanGroup", "ECDH"] as const) {
     const reason = unseededFeature(`generateKeys of ${name}`, UNSEEDED_ADVICE.key);

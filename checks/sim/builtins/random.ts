@@ -5,7 +5,7 @@
  */
 import crypto from "node:crypto";
 import { within } from "../kernel/context.ts";
-import type { Patches } from "../kernel/patch.ts";
+import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { deliverFromThreadPool } from "./thread-pool.ts";
 import { validateCallback } from "./errors.ts";
@@ -80,6 +80,12 @@ const splitOffCallback = (
   return [(index < 0 ? args : args.slice(0, index)) as number[], args[index] as Done | undefined];
 };
 
+/** What uninitialised memory holds. It is not 0, so that code which relies on that fails. */
+const GARBAGE = 0xa5;
+
+const allocateUnsafely = ({ run }: Incarnation, real: Real, ...args: unknown[]): Buffer =>
+  (real(...args) as Buffer).fill(run.compatibility.hasHostEnvironment ? GARBAGE : 0);
+
 /**
  * Installs the seeded replacements of Node's random functions. Each `within(null, ...)` calls the
  * real function outside of any simulated host, so that invalid arguments throw Node's own errors.
@@ -127,6 +133,8 @@ export const patchRandomness = (patches: Patches): void => {
       ? process.nextTick(respond)
       : deliverFromThreadPool(incarnation, "crypto.randomInt", respond);
   });
+
+  for (const name of ["allocUnsafe", "allocUnsafeSlow"]) patches.wrap(Buffer, name, allocateUnsafely);
 
   patches.method(crypto, "randomUUID", drawUuid);
   if ("randomUUIDv7" in crypto) patches.method(crypto, "randomUUIDv7", drawTimedUuid);

@@ -4,7 +4,7 @@ import { fdOf, modeOf, type FsOptions, pathOf, timeOf } from "./arguments.ts";
 import { systemCall, type CallSequence } from "./call.ts";
 import { Directory } from "./directory.ts";
 import { throwErrno } from "./errno.ts";
-import { type Inode, S_IFMT } from "./inode.ts";
+import { EXECUTE, type Inode, S_IFMT, USER } from "./inode.ts";
 import { type Stats, statsOf } from "./stats.ts";
 import type { System, PathOrFd } from "./system.ts";
 
@@ -29,15 +29,14 @@ export const stat = statOperation("");
 export const fstat = statOperation("f");
 export const lstat = statOperation("l");
 
-const X_OK = 1;
-
 function* access(system: System, file: unknown, mode?: unknown): CallSequence {
   const path = pathOf(file);
   validateInteger(mode ?? 0, "mode", 0, 7);
   yield* systemCall("access", path, "reads", () => {
     const inode = system.inodeOf(path);
+    if (system.isChecked) return system.requireAccess(inode, Number(mode ?? 0));
     const isExecutable = inode instanceof Directory || (inode.mode & 0o111) !== 0;
-    if (Number(mode) & X_OK && !isExecutable) throwErrno("EACCES");
+    if (Number(mode) & EXECUTE && !isExecutable) throwErrno("EACCES");
   });
 }
 
@@ -58,13 +57,13 @@ export function* exists(system: System, file: unknown): CallSequence<boolean> {
 const setAttributeOperation = (
   prefix: Prefix,
   name: string,
-  setterOf: (first: unknown, second: unknown) => (inode: Inode) => void,
+  setterOf: (first: unknown, second: unknown) => (inode: Inode, system: System) => void,
 ) =>
   function* (system: System, file: unknown, first: unknown, second?: unknown): CallSequence {
     const target = targetOf(prefix, file);
     const set = setterOf(first, second);
     yield* systemCall(prefix + name, target, "changes", () =>
-      set(system.beginAttributeChange(target, prefix !== "l")),
+      set(system.beginAttributeChange(target, prefix !== "l"), system),
     );
   };
 
@@ -83,7 +82,9 @@ const chownOperation = (prefix: Prefix) =>
     validateInteger(group, "gid", -1, UNCHANGED);
     const uid = Number(user) >>> 0;
     const gid = Number(group) >>> 0;
-    return (inode) => {
+    return (inode, { isChecked }) => {
+      // Only root may give a file away.
+      if (isChecked && [uid, gid].some((id) => id !== UNCHANGED && id !== USER)) throwErrno("EPERM");
       if (uid !== UNCHANGED) inode.uid = uid;
       if (gid !== UNCHANGED) inode.gid = gid;
     };

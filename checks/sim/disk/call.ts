@@ -23,6 +23,12 @@ export interface SystemCall<T = unknown> {
   readonly effect: "reads" | "changes" | "creates" | "grows" | "closes";
   /** True for an `open` that does not truncate, which a trace does not count as a write. */
   readonly keepsContents?: boolean;
+  /** The flags of an `open`. */
+  readonly flags?: number;
+  /** Whether the call creates a path only if there is none, and so can take a lock. */
+  readonly isExclusive?: boolean;
+  /** Whether the call creates a path, and also succeeds without effect if there is one. */
+  readonly isIdempotent?: boolean;
   readonly perform: () => T;
   /**
    * Runs instead of `perform` if an error is injected. If absent, the call fails without effect.

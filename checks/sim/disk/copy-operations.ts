@@ -12,7 +12,7 @@ import { chmod, lstat, stat, utimes } from "./attribute-operations.ts";
 import { awaitValue, systemCall, type CallSequence, ignoreErrors } from "./call.ts";
 import { Errno, throwErrno } from "./errno.ts";
 import { File } from "./file.ts";
-import type { Inode } from "./inode.ts";
+import { type Inode, READ } from "./inode.ts";
 import { mkdir, readlink, scan, symlink, unlink } from "./name-operations.ts";
 import type { Stats } from "./stats.ts";
 import type { System } from "./system.ts";
@@ -32,6 +32,7 @@ export function* copyFile(
 
   const openDestination = (): readonly [Inode, number] | null => {
     const source = system.inodeOf(target);
+    system.requireAccess(source, READ);
     const isSame =
       source instanceof File && source === catchError(Errno, () => system.inodeOf(dest));
     if (isSame && !(flags & O_EXCL)) return null;

@@ -1,4 +1,5 @@
 /** The functions of `node:fs` that open, read and write files. */
+import { invalidArgType, invalidArgValue } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
 import { validateBoolean, validateInteger } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
 import {
   getVectorArgs,
@@ -43,6 +44,8 @@ function* open(
     `(${typeof rawFlags === "string" ? rawFlags : describeFlags(flags)})`;
   return yield* systemCall("open", path, effect, () => system.open(path, flags, permissions), {
     keepsContents: (flags & FS_CONSTANTS.O_TRUNC) === 0,
+    flags,
+    isExclusive: (flags & FS_CONSTANTS.O_EXCL) !== 0,
     detail,
   });
 }
@@ -149,12 +152,31 @@ export const writev: FsOperation = function* (system, file, buffers, rawPosition
   return views.length === 0 ? 0 : yield* writeBytes(system, fd, Buffer.concat(views), position);
 };
 
+const VIEW = "an instance of Buffer, TypedArray, or DataView";
+
+/** Implements the option `buffer` of `readFile`: a view, or a function that gives one for a size. */
+const copyInto = (buffer: unknown, contents: Buffer): Buffer => {
+  const isFunction = typeof buffer === "function";
+  const name = isFunction ? "options.buffer()" : "options.buffer";
+  const view: unknown = isFunction ? buffer(contents.length) : buffer;
+  if (!ArrayBuffer.isView(view)) throw invalidArgType(name, VIEW, view);
+
+  if (view.byteLength < contents.length) {
+    const reason = `is smaller than the file size of ${contents.length} bytes`;
+    throw invalidArgValue(`${name}.byteLength`, view.byteLength, reason);
+  }
+  const bytes = viewOf(view);
+  return bytes.subarray(0, contents.copy(bytes));
+};
+
 export function* readFile(
   system: System,
   file: unknown,
   rawOptions?: unknown,
 ): CallSequence<Buffer | string> {
-  const { encoding, flag, signal } = optionsOf(rawOptions);
+  const { encoding, flag, signal, buffer } = optionsOf(rawOptions);
+  if (buffer !== undefined && typeof buffer !== "function" && !ArrayBuffer.isView(buffer))
+    throw invalidArgType("options.buffer", `of type function or ${VIEW}`, buffer);
   throwIfAborted(signal);
 
   const readAll = (fd: number): CallSequence<Buffer> => {
@@ -171,7 +193,8 @@ export function* readFile(
     return systemCall("read", fd, "reads", perform, { describeResult: describeFileData });
   };
 
-  const bytes = yield* withFile(system, file, flag ?? "r", undefined, readAll);
+  const contents = yield* withFile(system, file, flag ?? "r", undefined, readAll);
+  const bytes = buffer === undefined ? contents : copyInto(buffer, contents);
   return encoding ? bytes.toString(encoding as BufferEncoding) : bytes;
 }
 

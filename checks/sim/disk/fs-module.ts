@@ -54,7 +54,7 @@ const DESCRIPTOR_OPERATIONS = sortByName({
 });
 
 /**
- * Adds the option `throwIfNoEntry`, which only `statSync` and `lstatSync` have. If it is false, a
+ * Adds the option `throwIfNoEntry`, which `lstatSync` and all forms of `stat` have. If it is false, a
  * missing file gives undefined instead of an error.
  */
 const withThrowIfNoEntry = (stat: FsOperation): FsOperation =>
@@ -67,6 +67,7 @@ const withThrowIfNoEntry = (stat: FsOperation): FsOperation =>
 const CALLBACK_FORMS = Object.entries<FsOperation>({
   ...PATH_OPERATIONS,
   ...DESCRIPTOR_OPERATIONS,
+  stat: withThrowIfNoEntry(attributes.stat),
 });
 
 const SYNC_FORMS = Object.entries<FsOperation>({
@@ -87,6 +88,7 @@ const PROMISE_FORMS = Object.entries<FsOperation>({
   ...PATH_OPERATIONS,
   appendFile: files.appendIterable,
   realpath: names.nativeRealpath,
+  stat: withThrowIfNoEntry(attributes.stat),
   writeFile: files.writeIterable,
 });
 

@@ -6,7 +6,12 @@ export const S_IFDIR = 0o040000;
 export const S_IFLNK = 0o120000;
 
 /** The uid and gid of every simulated process, and so of the files that it creates. */
-const USER = 1000;
+export const USER = 1000;
+
+/** The kinds of access, with the values of `fs.constants.R_OK`, `W_OK` and `X_OK`. */
+export const READ = 4;
+export const WRITE = 2;
+export const EXECUTE = 1;
 
 export abstract class Inode {
   readonly ino: number;
@@ -36,6 +41,11 @@ export abstract class Inode {
 
   get nlink(): number {
     return this.links;
+  }
+
+  /** Whether the owner has all the given kinds of access. A host owns every file. */
+  permits(access: number): boolean {
+    return ((this.mode >> 6) & access) === access;
   }
 
   touch(now: number): void {

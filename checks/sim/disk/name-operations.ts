@@ -37,7 +37,7 @@ export function* mkdir(
     system.mkdir(path, permissions);
     return undefined;
   };
-  return yield* systemCall("mkdir", path, "creates", perform);
+  return yield* systemCall("mkdir", path, "creates", perform, { isExclusive: !recursive, isIdempotent: recursive });
 }
 
 const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
@@ -60,7 +60,7 @@ const twoPathOperation = (
   function* (system: System, from: unknown, to: unknown): CallSequence {
     const target = pathOf(from, fromParameter);
     const dest = pathOf(to, toParameter);
-    yield* systemCall(name, target, "creates", () => system[name](target, dest), { dest });
+    yield* systemCall(name, target, "creates", () => system[name](target, dest), { dest, isExclusive: name !== "rename" });
   };
 
 const rename = twoPathOperation("rename", "oldPath", "newPath");

@@ -35,10 +35,13 @@ const FIRST_INO = 2 ** 31;
 export class RealFiles {
   readonly #folders: ReadonlySet<string>;
   readonly #copies = new Map<string, Inode>();
+  readonly #umask: number;
   #inodeCount = 0;
 
-  constructor(folders: ReadonlySet<string>) {
+  /** @param umask the permissions that the copies lack. */
+  constructor(folders: ReadonlySet<string>, umask: number) {
     this.#folders = folders;
+    this.#umask = umask;
   }
 
   /**
@@ -75,7 +78,7 @@ export class RealFiles {
     const stats = fs.existsSync(path) ? fs.statSync(path) : null;
     if (stats === null || !(stats.isFile() || stats.isDirectory())) return null;
     const ino = FIRST_INO + this.#inodeCount++;
-    const inode = stats.isFile() ? new File(ino, 0o444, EPOCH) : new Directory(ino, 0o555, EPOCH);
+    const inode = stats.isFile() ? new File(ino, 0o666 & ~this.#umask, EPOCH) : new Directory(ino, 0o777 & ~this.#umask, EPOCH);
     inode.links = 1;
     return inode;
   }

@@ -9,7 +9,6 @@ import { withCode } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
 import { withoutStackTraces } from "../../base/errors.ts";
 import { threadPoolPointName } from "../builtins/thread-pool.ts";
 import { AbortError } from "../builtins/errors.ts";
-import { worldCaveatText } from "../kernel/caveats.ts";
 import type { ChoicePoint } from "../kernel/choices.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { type DiskFault, faultsOf } from "../kernel/faults.ts";
@@ -19,38 +18,41 @@ import { Refusal } from "../kernel/incarnation.ts";
 import { TICK } from "../kernel/time.ts";
 import type { SystemCall, CallSequence } from "./call.ts";
 import { type DiskErrorCode, Errno, throwErrno } from "./errno.ts";
+import { type SharedDiskWatch, watchIfShared } from "./sharing.ts";
 import { System } from "./system.ts";
 
 type Result = { readonly error: unknown } | { readonly value: unknown };
 
 export type FsCallback = (error: unknown, value?: unknown) => void;
 
-const NO_INTERLEAVING = { kind: "no-disk-interleaving" } as const;
-
 /** Runs the `fs` operations of one simulated process. */
 export class Runner {
   readonly system: System;
   /** The choice point at which the search picks the latency of each asynchronous call. */
   readonly latencyPoint: ChoicePoint;
-  /** The asynchronous calls that are yet to take effect. */
-  readonly inFlight = new Set<SystemCall>();
+  /** The asynchronous calls that are yet to take effect, with their operations. */
+  readonly inFlight = new Map<SystemCall, AsyncOperation>();
+  readonly #sharing: SharedDiskWatch | null;
+  #syncOperationCount = 0;
   /** The number of the latest step in which this process made a synchronous disk call. */
   #lastSyncStep = -1;
 
   constructor(incarnation: Incarnation) {
     const { run, machine } = incarnation;
     this.system = new System(incarnation);
+    this.#sharing = watchIfShared(this.system);
     this.latencyPoint = run.jitterPoint(`disk ${machine.name}`, [0, ...run.reach.given]);
   }
 
   runSync<T>(calls: CallSequence<T>): T {
+    const operation = ++this.#syncOperationCount;
     for (let next = calls.next(); ;) {
       if (next.done === true) return next.value;
       if ("then" in next.value) {
         const error = new TypeError("Expected a boolean from the filter, but got a promise");
         throw withCode(error, "ERR_INVALID_RETURN_VALUE");
       }
-      next = resume(calls, this.#performSync(next.value));
+      next = resume(calls, this.#performSync(next.value, operation));
     }
   }
 
@@ -76,9 +78,17 @@ export class Runner {
 
   /**
    * Performs a system call, or makes it fail if `fault` is an error.
-   * @param toError builds Node's error from the code of a failed call.
+   * @param operation numbers the synchronous function that makes the call; null if it is asynchronous.
    */
-  perform(call: SystemCall, fault: DiskFault | null, toError = errorOf): Result {
+  perform(call: SystemCall, fault: DiskFault | null, operation: number | null): Result {
+    const noteResult = this.#sharing?.observe(call, operation);
+    const result = this.#attempt(call, fault, operation === null ? errorWithoutStack : errorOf);
+    noteResult?.("value" in result);
+    return result;
+  }
+
+  /** @param toError builds Node's error from the code of a failed call. */
+  #attempt(call: SystemCall, fault: DiskFault | null, toError = errorOf): Result {
     try {
       if (fault === null || "delay" in fault) return { value: call.perform() };
       const code = this.#needsSpace(call) ? fault.code : "EIO";
@@ -109,7 +119,7 @@ export class Runner {
     return !this.system.volume.exists(dest ?? String(target));
   }
 
-  #performSync(call: SystemCall): Result {
+  #performSync(call: SystemCall, operation: number): Result {
     const { incarnation } = this.system;
     const { run, machine } = incarnation;
     const isReadOnly = call.effect === "reads" || call.effect === "closes";
@@ -119,43 +129,55 @@ export class Runner {
     if (!incarnation.isAlive && (isCalledByHost || !isReadOnly))
       throw new Killed(`${machine.name} has crashed`);
     if (!isCalledByHost || (isReadOnly && this.system.isReal(call.target)))
-      return this.perform(call, null);
+      return this.#attempt(call, null);
 
     if (!isReadOnly) faultsOf(run).injectMidStep(incarnation);
-    if (call.effect !== "closes") this.#noteAtomicityAssumptions(call);
+    if (call.effect !== "closes") {
+      this.#offerOverlaps(call);
+      this.#noteRepeatedCall();
+    }
     const fault = this.chooseFault(call);
     if (fault !== null && "delay" in fault) {
       run.assume({ kind: "slow-after-step" }, "pass");
+      this.#sharing?.stall(fault.delay);
       hold(machine, fault.delay, "timers");
     }
 
     run.mixData(call.name);
-    if (run.log === null) return this.perform(call, fault);
+    if (run.log === null) return this.perform(call, fault, operation);
     const label = this.labelOf(call);
     const paths = this.pathsOf(call);
-    const result = this.perform(call, fault);
+    const result = this.perform(call, fault, operation);
     const note = withResult(label, resultText(call, result));
     run.log.addDiskCall({ paths, isChange: hasWritten(call, result) }, note);
     return result;
   }
 
   /**
-   * The simulator runs a step atomically. This records an assumption if, on a real system, a
-   * pending asynchronous call or another process could take effect in the middle of the step.
+   * Node's thread pool does not wait for a step to end. So the search chooses whether each pending
+   * asynchronous call on the same path takes effect before this synchronous one.
    */
-  #noteAtomicityAssumptions(call: SystemCall): void {
-    const { system } = this;
-    const { run, machine } = system.incarnation;
-    for (const { effect, target } of this.inFlight) {
-      const isHarmless = effect === "closes" || (effect === "reads" && call.effect === "reads");
-      if (!isHarmless && system.pathOf(target) === system.pathOf(call.target))
-        run.assume({ kind: "no-disk-overlap" }, "pass");
-    }
+  #offerOverlaps(call: SystemCall): void {
+    const { run, machine } = this.system.incarnation;
+    const resolvedPathsOf = (of: SystemCall): string[] =>
+      this.pathsOf(of).map((path) => this.system.resolve(path));
 
+    for (const [pending, operation] of this.inFlight) {
+      const { effect } = pending;
+      if (effect === "closes" || (effect === "reads" && call.effect === "reads")) continue;
+      const paths = resolvedPathsOf(call);
+      if (!resolvedPathsOf(pending).some((path) => paths.includes(path))) continue;
+
+      if (!run.compatibility.hasHostEnvironment) run.assume({ kind: "no-disk-overlap" }, "pass");
+      else if (run.chooseOtherOrder(`overlap ${machine.name}`)) operation.performEarly();
+    }
+  }
+
+  #noteRepeatedCall(): void {
+    const { run } = this.system.incarnation;
     const isRepeated = this.#lastSyncStep === run.steps;
     this.#lastSyncStep = run.steps;
-    if (!isRepeated || run.passAssumptions.has(worldCaveatText(NO_INTERLEAVING))) return;
-    if (machine.colocated().length > 1) run.assume(NO_INTERLEAVING, "pass");
+    if (isRepeated && this.#sharing !== null) run.assume({ kind: "no-disk-interleaving" }, "pass");
   }
 }
 
@@ -177,6 +199,8 @@ class AsyncOperation extends AsyncResource implements Task {
   readonly #done: FsCallback;
   #call: SystemCall | null = null;
   #fault: DiskFault | null = null;
+  /** The result of the pending call, if it has taken effect before its event. */
+  #earlyResult: Result | null = null;
   /** Describes the latest system call and its result. It is updated only in traced runs. */
   #label = "disk call";
   /**
@@ -206,15 +230,30 @@ class AsyncOperation extends AsyncResource implements Task {
     return this.#label;
   }
 
+  /** Lets the pending call take effect within the current step. Its event still reports the result. */
+  performEarly(): void {
+    const call = this.#call!;
+    const { log } = this.#runner.system.incarnation.run;
+    log?.note(`meanwhile, the thread pool completes ${this.#runner.labelOf(call)}`);
+    this.#earlyResult = this.#perform(call);
+  }
+
+  #perform(call: SystemCall): Result {
+    const { log } = this.#runner.system.incarnation.run;
+    this.#runner.inFlight.delete(call);
+    const paths = log === null ? [] : this.#runner.pathsOf(call);
+    const result = this.#runner.perform(call, this.#fault, null);
+    log?.addDiskCall({ paths, isChange: hasWritten(call, result) });
+    return result;
+  }
+
   run(): void {
     const { run } = this.#runner.system.incarnation;
     const call = this.#call!;
-    this.#runner.inFlight.delete(call);
 
     try {
-      const paths = run.log === null ? [] : this.#runner.pathsOf(call);
-      const result = this.#runner.perform(call, this.#fault, errorWithoutStack);
-      run.log?.addDiskCall({ paths, isChange: hasWritten(call, result) });
+      const result = this.#earlyResult ?? this.#perform(call);
+      this.#earlyResult = null;
       const text = run.log === null ? "" : resultText(call, result);
       if (text !== "") run.log?.note(text);
       this.#label = withResult(this.#label, text);
@@ -252,7 +291,7 @@ class AsyncOperation extends AsyncResource implements Task {
     const fault = runner.chooseFault(value);
     this.#fault = fault;
 
-    runner.inFlight.add(value);
+    runner.inFlight.set(value, this);
     system.incarnation.run.mixData(value.name);
     const event = this.#schedule(fault !== null && "delay" in fault ? fault.delay : latency, this);
     event.latency = { site: point.name, index: point.count };

@@ -1,6 +1,6 @@
 /**
  * The system calls of one process, with the results and error codes of Linux. Each is atomic and
- * takes no time. Permissions are recorded but not enforced, as for root.
+ * takes no time. The process is not root, so permissions can deny it access.
  */
 import { posix } from "node:path";
 import type { Incarnation } from "../kernel/interfaces.ts";
@@ -9,7 +9,7 @@ import { FS_CONSTANTS, isWriting } from "./open-flags.ts";
 import { Directory } from "./directory.ts";
 import { Errno, throwErrno } from "./errno.ts";
 import { File } from "./file.ts";
-import { type Inode, Symlink } from "./inode.ts";
+import { type Inode, READ, Symlink, WRITE } from "./inode.ts";
 import { projectWith, readableFolders, RealFiles } from "./real-files.ts";
 import { type PathPlace, Volume } from "./volume.ts";
 
@@ -34,15 +34,25 @@ interface OpenFile {
   isFull: boolean;
 }
 
+const accessOf = (flags: number): number =>
+  (flags & FS_CONSTANTS.O_WRONLY ? 0 : READ) | (isWriting(flags) || flags & O_TRUNC ? WRITE : 0);
+
 export class System {
   readonly incarnation: Incarnation;
+  /** The permissions that a new file or directory lacks. */
+  umask = UMASK;
+  /** Whether permissions deny access. Replays of older tokens ignore them, as root does. */
+  readonly isChecked: boolean;
   readonly #realFiles: RealFiles;
   /** The table of open files: descriptor `fd` is at index `fd - FIRST_FD`. */
   readonly #openFiles: (OpenFile | undefined)[] = [];
 
   constructor(incarnation: Incarnation) {
     this.incarnation = incarnation;
-    this.#realFiles = new RealFiles(incarnation.extension(readableFolders));
+    this.isChecked = incarnation.run.compatibility.hasHostEnvironment;
+    // `copyFile` keeps the mode of a real file, and the copy must be writable.
+    const realUmask = this.isChecked ? UMASK : 0o222;
+    this.#realFiles = new RealFiles(incarnation.extension(readableFolders), realUmask);
   }
 
   get volume(): Volume {
@@ -70,17 +80,26 @@ export class System {
 
   inodeOf(target: PathOrFd, followsLast = true): Inode {
     if (typeof target === "number") return this.#requireOpen(target).inode;
-    return this.#findRealFile(target) ?? this.volume.find(target, followsLast);
+    return this.#findRealFile(target) ?? this.#find(target, followsLast);
+  }
+
+  /** Fails with `EACCES` unless the inode permits the access, such as `READ | WRITE`. */
+  requireAccess(inode: Inode, access: number): void {
+    if (inode.permits(access)) return;
+    if (this.isChecked) throwErrno("EACCES");
+    this.incarnation.run.assume({ kind: "no-denied-access" });
   }
 
   directoryAt(path: string): Directory {
     const inode = this.inodeOf(path);
-    return inode instanceof Directory ? inode : throwErrno("ENOTDIR");
+    if (!(inode instanceof Directory)) throwErrno("ENOTDIR");
+    this.requireAccess(inode, READ);
+    return inode;
   }
 
   realpath(path: string): string {
     if (this.isReal(path)) return this.resolve(path);
-    const inode = this.volume.find(path);
+    const inode = this.#find(path);
     if (inode instanceof Directory) return inode.path.slice(0, -1) || "/";
     const { directory, name } = this.volume.locate(path, true);
     return directory.path + name;
@@ -96,13 +115,12 @@ export class System {
       this.incarnation.refuse(unsupportedFeature(`the device ${path} is not simulated`));
 
     const real = isWriting(flags) || flags & O_CREAT ? null : this.#findRealFile(path);
-    const inode = real ?? this.#openInode(path, flags, mode);
+    const { inode, isNew } = real ? { inode: real, isNew: false } : this.#openInode(path, flags, mode);
     if (flags & O_DIRECTORY && !(inode instanceof Directory)) throwErrno("ENOTDIR");
     if (inode instanceof Symlink) throwErrno("ELOOP");
-    if (!(inode.mode & (isWriting(flags) ? 0o200 : 0o400)))
-      this.incarnation.run.assume({ kind: "no-denied-access" });
     if (inode instanceof Directory && (isWriting(flags) || flags & (O_CREAT | O_TRUNC)))
       throwErrno("EISDIR");
+    if (!isNew) this.requireAccess(inode, accessOf(flags));
     if (inode instanceof File && flags & O_TRUNC && real === null) this.#resize(inode, 0);
 
     const freeIndex = this.#openFiles.indexOf(undefined);
@@ -201,6 +219,7 @@ export class System {
     if (this.isReal(target)) this.#refuseChange(this.pathOf(target));
     const inode = this.inodeOf(target, followsLast);
     inode.ctime = this.#now();
+    for (const listener of this.volume.onChange) listener(inode);
     return inode;
   }
 
@@ -216,7 +235,7 @@ export class System {
 
     let firstCreated: string | undefined;
     for (const prefix of [...prefixes, path]) {
-      const place = this.volume.locate(prefix);
+      const place = this.volume.locate(prefix, false, false, this.isChecked);
       if (place.inode !== undefined) continue;
       this.#addDirectory(place, mode);
       firstCreated ??= prefix;
@@ -234,7 +253,7 @@ export class System {
 
   link(existing: string, path: string): void {
     if (this.isReal(existing)) this.#refuseChange(existing);
-    const inode = this.volume.find(existing, false);
+    const inode = this.#find(existing, false);
     const place = this.#requireVacantPlace(path, false);
     if (inode instanceof Directory) throwErrno("EPERM");
     this.#add(place, inode);
@@ -243,6 +262,7 @@ export class System {
   unlink(path: string): void {
     const { directory, name, inode, hasSlash } = this.#placeToChange(path);
     if (inode === undefined) throwErrno("ENOENT");
+    if (!hasSlash) this.requireAccess(directory, WRITE);
     if (inode instanceof Directory) throwErrno("EISDIR");
     if (hasSlash) throwErrno("ENOTDIR");
     this.volume.edit([[directory, name, null]], this.#now());
@@ -252,6 +272,7 @@ export class System {
     const { directory, name, inode } = this.#placeToChange(path);
     if (name === "" || name === ".") throwErrno(name === "" ? "EBUSY" : "EINVAL");
     if (inode === undefined) throwErrno("ENOENT");
+    this.requireAccess(directory, WRITE);
     if (!(inode instanceof Directory)) throwErrno("ENOTDIR");
     if (inode.entries.size > 0) throwErrno("ENOTEMPTY");
     this.volume.edit([[directory, name, null]], this.#now());
@@ -270,6 +291,10 @@ export class System {
     if (!isDirectory && (from.hasSlash || to.hasSlash)) throwErrno("ENOTDIR");
     if (isDirectory && moved.contains(to.directory)) throwErrno("EINVAL");
     if (moved === replaced) return;
+    this.requireAccess(from.directory, WRITE);
+    this.requireAccess(to.directory, WRITE);
+    // A directory that gets another parent has its entry `..` rewritten.
+    if (isDirectory && from.directory !== to.directory) this.requireAccess(moved, WRITE);
     if (replaced instanceof Directory) {
       if (!isDirectory) throwErrno("EISDIR");
       if (replaced.entries.size > 0) throwErrno("ENOTEMPTY");
@@ -279,21 +304,25 @@ export class System {
     this.volume.edit([removal, [to.directory, to.name, moved]], this.#now());
   }
 
-  #openInode(path: string, flags: number, mode: number): Inode {
+  #find(path: string, followsLast = true): Inode {
+    return this.volume.find(path, followsLast, this.isChecked);
+  }
+
+  #openInode(path: string, flags: number, mode: number): { inode: Inode; isNew: boolean } {
     const followsLast = !(flags & O_NOFOLLOW);
     if (!(flags & O_CREAT)) {
       if (this.isReal(path)) this.#refuseChange(path);
       if (!this.volume.exists(path)) this.#warnIfInProject(path);
-      return this.volume.find(path, followsLast);
+      return { inode: this.#find(path, followsLast), isNew: false };
     }
 
     const place = this.#placeToChange(path, followsLast && !(flags & O_EXCL));
     if (place.hasSlash) throwErrno("EISDIR");
-    if (place.inode !== undefined) return flags & O_EXCL ? throwErrno("EEXIST") : place.inode;
+    if (place.inode !== undefined) return flags & O_EXCL ? throwErrno("EEXIST") : { inode: place.inode, isNew: false };
 
-    const file = new File(this.volume.nextIno(), mode & 0o7777 & ~UMASK, this.#now());
+    const file = new File(this.volume.nextIno(), mode & 0o7777 & ~this.umask, this.#now());
     this.#add(place, file);
-    return file;
+    return { inode: file, isNew: true };
   }
 
   /** Warns if a host that runs in `/` misses a file that its project has, such as `.env`. */
@@ -328,7 +357,7 @@ export class System {
   #placeToChange(path: string, followsLast = false): PathPlace {
     if (this.isReal(path)) this.#refuseChange(path);
     try {
-      return this.volume.locate(path, followsLast, true);
+      return this.volume.locate(path, followsLast, true, this.isChecked);
     } catch (error) {
       if (error instanceof Errno && this.isReal(posix.dirname(path))) this.#refuseChange(path);
       throw error;
@@ -348,10 +377,11 @@ export class System {
   }
 
   #addDirectory(place: PathPlace, mode: number): void {
-    this.#add(place, new Directory(this.volume.nextIno(), mode & 0o1777 & ~UMASK, this.#now()));
+    this.#add(place, new Directory(this.volume.nextIno(), mode & 0o1777 & ~this.umask, this.#now()));
   }
 
   #add({ directory, name }: PathPlace, inode: Inode): void {
+    this.requireAccess(directory, WRITE);
     this.volume.edit([[directory, name, inode]], this.#now());
   }
 

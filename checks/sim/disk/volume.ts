@@ -5,7 +5,7 @@ import { Directory, type DirectoryEdit } from "./directory.ts";
 import type { Disk } from "./disk.ts";
 import { Errno, throwErrno } from "./errno.ts";
 import { File } from "./file.ts";
-import { type Inode, Symlink } from "./inode.ts";
+import { EXECUTE, type Inode, Symlink } from "./inode.ts";
 import { applyPowerLoss } from "./power-loss.ts";
 
 const MAX_SYMLINKS = 40;
@@ -25,7 +25,7 @@ export class Volume implements Disk, Storage {
   readonly root: Directory;
   readonly cwd: string = "/";
   wasWritten = false;
-  /** These are called after each change of a file's contents or of a directory's entries. */
+  /** These are called after each change of a file, of its attributes, or of a directory's entries. */
   readonly onChange = new Set<(changed: Inode) => void>();
   readonly #run: Run;
   /** The directories that may have unsynced changes, including directories that were removed. */
@@ -100,8 +100,9 @@ export class Volume implements Disk, Storage {
   /**
    * Returns the inode of a path, or throws an `Errno`. Relative paths start at `cwd`.
    */
-  find(path: string, followsLast = true): Inode {
-    const { inode, hasSlash } = this.locate(path, followsLast || path.endsWith("/"));
+  find(path: string, followsLast = true, isChecked = false): Inode {
+    const follows = followsLast || path.endsWith("/");
+    const { inode, hasSlash } = this.locate(path, follows, false, isChecked);
     if (inode === undefined) throwErrno("ENOENT");
     if (hasSlash && !(inode instanceof Directory)) throwErrno("ENOTDIR");
     return inode;
@@ -112,8 +113,9 @@ export class Volume implements Disk, Storage {
    * @param followsLast whether a symbolic link in the last component is followed.
    * @param stopsAtSlash if true, that link is not followed when the path ends in a slash, as when
    * Linux creates a file.
+   * @param isChecked whether each directory on the way must permit a search.
    */
-  locate(path: string, followsLast = false, stopsAtSlash = false): PathPlace {
+  locate(path: string, followsLast = false, stopsAtSlash = false, isChecked = false): PathPlace {
     if (path === "") throwErrno("ENOENT");
     const remaining = reversedComponentsOf(path.startsWith("/") ? path : `${this.cwd}/${path}`);
     let hasSlash = path.endsWith("/");
@@ -122,6 +124,7 @@ export class Volume implements Disk, Storage {
     for (let links = 0; ;) {
       const name = remaining.pop() ?? "";
       const isLast = remaining.length === 0;
+      if (isChecked && name !== "" && !directory.permits(EXECUTE)) throwErrno("EACCES");
       const inode = entryOf(directory, name);
       if (inode !== undefined) this.visit(inode);
       const follows = !isLast || (followsLast && !(stopsAtSlash && hasSlash));

@@ -3,7 +3,7 @@
  * have created despite the patches of `guards.ts`. It is slow, so only some runs are audited.
  */
 import { type AsyncHook, AsyncResource, createHook } from "node:async_hooks";
-import { currentIncarnation, tracesPromises, within } from "../kernel/context.ts";
+import { contextListeners, currentIncarnation, within } from "../kernel/context.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Incarnation, Run } from "../kernel/interfaces.ts";
 import { fakedGlobal, fakeTimersMessage } from "./fake-timers.ts";
@@ -51,7 +51,18 @@ const messageOf = (type: string): string => {
 let hook: AsyncHook | undefined;
 
 /** Stops watching the run in progress. What was found so far is still reported. */
-export const suspendAudit = (): void => void hook?.disable();
+export const suspendAudit = (): void => {
+  hook?.disable();
+  contextListeners.onTracedPromise = null;
+};
+
+/**
+ * Detects a real `import()` by the stack trace of its promise. If the module is already loaded, the
+ * import does no I/O, and so creates no other resource that would reveal it.
+ */
+const reportImport = (incarnation: Incarnation): void => {
+  if (isImporting()) incarnation.report(REAL_IMPORT);
+};
 
 /**
  * Starts watching a run, through `async_hooks`, for real timers and I/O that hosts create and that
@@ -68,11 +79,7 @@ export const audit = (run: Run): (() => void) => {
     const incarnation = currentIncarnation();
     if (incarnation?.run !== run || INERT.has(type) || resource instanceof AsyncResource) return;
 
-    if (type !== "PROMISE") suspects.set(id, { type, resource, incarnation, stack: deepStack() });
-    // Detect a real `import()` by the stack trace of its promise. If the module is already loaded,
-    // the import does no I/O, and so creates no other resource that would reveal it.
-    else if (run.log !== null && tracesPromises(incarnation) && isImporting())
-      incarnation.report(REAL_IMPORT);
+    suspects.set(id, { type, resource, incarnation, stack: deepStack() });
     // Replace the callback of a real `setImmediate` by a no-op. It would run outside the simulated
     // host, where nothing stops it from doing real I/O.
     if (type === "Immediate") Reflect.set(resource, "_onImmediate", () => {});
@@ -81,11 +88,14 @@ export const audit = (run: Run): (() => void) => {
   // Report a host's real timer or I/O handle only when its callback is about to run, or at the end
   // of the run. By then one of the simulator's patched Node functions may have caught the same
   // mistake, with a clearer message.
-  const runHook = createHook({ init, before: (id) => report(suspects.get(id)) }).enable();
+  const before = (id: number): void => report(suspects.get(id));
+  const runHook = createHook({ init, before, trackPromises: false }).enable();
   hook = runHook;
+  contextListeners.onTracedPromise = reportImport;
 
   return () => {
     runHook.disable();
+    if (hook === runHook) suspendAudit();
     report([...suspects.values()].find(isAsynchronous));
 
     for (const { incarnation, name } of run.machines.values()) {

@@ -30,7 +30,7 @@ export const purposeOfAccess = (): "diagnostics" | "import" | "other" => {
 };
 
 /**
- * Whether a module loader is among the nearest callers on the stack. Call it when `async_hooks`
+ * Whether a module loader is among the nearest callers on the stack. Call it when a promise hook
  * announces a new promise, to find out whether the promise belongs to an `import()`.
  */
-export const isImporting = (): boolean => callersOf(8)?.some((file) => LOADER.test(file)) ?? false;
+export const isImporting = (): boolean => callersOf(7)?.some((file) => LOADER.test(file)) ?? false;

@@ -42,6 +42,18 @@ const outsideWakeUps = new WeakMap<object, RunProblem>();
  */
 const stranded = new Set<OwnedPromise>();
 
+export const contextListeners: {
+  /** Is called before code of a simulated process runs, and with null when that code has ended. */
+  onSwitch: ((incarnation: Incarnation | null) => void) | null;
+  /** Is called while a promise is being created that gets a stack trace. */
+  onTracedPromise: ((incarnation: Incarnation) => void) | null;
+} = { onSwitch: null, onTracedPromise: null };
+
+const switchTo = (incarnation: Incarnation | null): void => {
+  current = incarnation;
+  contextListeners.onSwitch?.(incarnation);
+};
+
 /**
  * The simulated process (a host between a start and a crash) whose code is running; null if none
  * is.
@@ -54,11 +66,13 @@ export const currentIncarnation = (): Incarnation | null => current;
  */
 export const within = <T>(incarnation: Incarnation | null, run: () => T): T => {
   const outer = current;
-  current = incarnation;
+  // The simulator's own work on behalf of a host is frequent, and needs no switch.
+  if (incarnation === null) current = null;
+  else switchTo(incarnation);
   try {
     return run();
   } finally {
-    current = outer;
+    switchTo(outer);
   }
 };
 
@@ -67,7 +81,7 @@ export const within = <T>(incarnation: Incarnation | null, run: () => T): T => {
  * `process.nextTick` callbacks and microtasks.
  */
 export const enter = (incarnation: Incarnation | null): void => {
-  current = incarnation;
+  switchTo(incarnation);
   stepping = incarnation;
 };
 
@@ -83,7 +97,7 @@ export const callAsMain = (main: () => void): void => {
 
 export const ownerOf = (promise: OwnedPromise): Incarnation | null => promise[OWNER] ?? null;
 
-/** Where a host has created a promise; null if its run keeps no log. */
+/** Where a host has created a promise; null if its run has taken no stack trace there. */
 export const creationStackOf = (promise: OwnedPromise): Error | null => promise[ORIGIN] ?? null;
 
 /**
@@ -91,13 +105,22 @@ export const creationStackOf = (promise: OwnedPromise): Error | null => promise[
  * take most of a traced run's time. So during a quiet set-up, a process gets only this many.
  */
 const MAX_SET_UP_STACKS = 1_000;
+/** How many promises of a process get a stack trace if the run's log takes only a sample. */
+const MAX_SAMPLED_STACKS = 100;
 
-const createSetUpCount = () => ({ promises: 0 });
+const createStackCount = () => ({ promises: 0 });
 
-/** Whether a traced run takes a stack trace for the next promise of a simulated process. */
-export const tracesPromises = (incarnation: Incarnation): boolean =>
-  !incarnation.run.choices.isQuiet ||
-  incarnation.extension(createSetUpCount).promises < MAX_SET_UP_STACKS;
+/**
+ * Whether a run with a log takes a stack trace for a new promise. A wait for a promise of someone
+ * else always gets one, since it may be a mistake, as is a real `import()` of a loaded module.
+ */
+const takesStack = (incarnation: Incarnation, parent: OwnedPromise | undefined): boolean => {
+  const { log, choices } = incarnation.run;
+  if (parent !== undefined && parent[OWNER] !== incarnation) return true;
+  if (log!.samplesPromises)
+    return incarnation.extension(createStackCount).promises++ < MAX_SAMPLED_STACKS;
+  return !choices.isQuiet || incarnation.extension(createStackCount).promises++ < MAX_SET_UP_STACKS;
+};
 
 /**
  * Starts to record which simulated process creates each promise. Returns a function that stops the
@@ -109,16 +132,16 @@ export const trackPromises = (): (() => void) =>
       if (current === null) return;
       promise[OWNER] = current;
       if (isInMain) promise[OF_MAIN] = true;
-      if (current.run.log !== null && tracesPromises(current)) {
-        if (current.run.choices.isQuiet) current.extension(createSetUpCount).promises++;
+      if (current.run.log !== null && takesStack(current, parent)) {
         promise[ORIGIN] = deepStack();
         current.run.log.notePromise("created", promise[ORIGIN]);
+        contextListeners.onTracedPromise?.(current);
       }
       if (parent !== undefined && parent[OWNER]?.run !== current.run) stranded.add(promise);
     },
     before: (promise: OwnedPromise) => {
       if (stranded.size > 0) stranded.delete(promise);
-      current = promise[OWNER] ?? null;
+      switchTo(promise[OWNER] ?? null);
       isInMain = promise[OF_MAIN] === true;
       if (isInMain && current?.isAlive) current.machine.resumedAt = current.run.now;
       current?.run.log?.notePromise("resumed", promise[ORIGIN]);
@@ -126,7 +149,7 @@ export const trackPromises = (): (() => void) =>
         reportForeignWakeUp(current, promise[ORIGIN] ?? null);
     },
     after: () => {
-      current = stepping;
+      switchTo(stepping);
       isInMain = false;
     },
   }) as () => void;

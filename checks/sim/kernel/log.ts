@@ -120,7 +120,13 @@ export class RunLog {
   promises: Record<"created" | "resumed", Error[][]> | null = null;
   /** Null unless the run is recorded as a counterexample, and its world has a real server. */
   context: RequestContext | null = null;
+  /** Whether only a few promises get a stack trace, which costs far more than a promise. */
+  readonly samplesPromises: boolean;
   #unattributed: Deviation | null = null;
+
+  constructor(samplesPromises = false) {
+    this.samplesPromises = samplesPromises;
+  }
 
   /** Captures the current step and stack trace, for an event that is being scheduled. */
   origin(): Origin {

@@ -1,6 +1,8 @@
 /** The files of popular packages for which the simulator supplies the exports. */
 import { EventEmitter } from "node:events";
+import { basename } from "node:path";
 import { nextTick } from "node:process";
+import { isUserCode, scriptPath } from "../../base/host/stack.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { type Addon, createAddonExports } from "./addons.ts";
 import { GLIBC_VERSION } from "./process.ts";
@@ -33,6 +35,19 @@ const seedBcrypt: NonNullable<Addon["seed"]> = (call, drawSalt) => (name, args) 
   return String(call(name, args)).slice(0, start) + hash.slice(start, end);
 };
 
+type Targets = readonly { readonly target?: string }[];
+
+interface ThreadOptions {
+  readonly filename?: string;
+  readonly workerData?: { readonly targets?: Targets; readonly pipelines?: readonly Targets[] };
+}
+
+/** The files that pino would run on its worker thread. */
+const workerFilesOf = ({ filename, workerData }: ThreadOptions): readonly string[] => {
+  const targets = [workerData?.targets ?? [], ...(workerData?.pipelines ?? [])].flat();
+  return [filename, ...targets.map(({ target }) => target)].map((file = "") => scriptPath(file));
+};
+
 /**
  * Stands in for the stream through which pino sends its lines to a transport on a worker thread.
  * The lines become the host's output.
@@ -43,9 +58,11 @@ const adaptThreadStream: Adapter = (incarnation) =>
     writable = true;
     closed = false;
 
-    constructor() {
+    constructor(options: ThreadOptions = {}) {
       super();
       incarnation.run.assume({ kind: "pino-transports" });
+      for (const file of workerFilesOf(options).filter(isUserCode))
+        incarnation.run.assume({ kind: "own-transport", name: basename(file) });
       nextTick(() => this.emit("ready"));
     }
 

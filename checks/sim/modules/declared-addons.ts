@@ -24,6 +24,16 @@ export const declareAddons = (
   declared.set(machine, { names: names as string[], folder: dirname(file) });
 };
 
+/** Matches the add-ons whose packages do the same work in JavaScript if they fail to load. */
+const ACCELERATOR =
+  /\/node_modules\/@?(bufferutil|utf-8-validate|msgpackr-extract|cbor-extract|cpu-features|ssh2|sse4_crc32)\//;
+
+const noteMissingAddon = ({ run }: Incarnation, file: string, caller: string | null): void => {
+  const accelerator = ACCELERATOR.exec(file)?.[1];
+  if (accelerator !== undefined) run.assume({ kind: "missing-accelerator", name: accelerator });
+  else run.assume({ kind: "missing-addon", name: caller ?? basename(file) });
+};
+
 /**
  * Returns the module for a `.node` file that the host has declared, and otherwise `refusal` with
  * advice. A binary is often in a package of its own, so the package that loads it counts too.
@@ -42,7 +52,7 @@ export const compileAddon = (
       resolve(folder, entry) === file,
   );
   if (name === undefined) {
-    incarnation.run.assume({ kind: "missing-addon", name: caller ?? basename(file) });
+    noteMissingAddon(incarnation, file, caller);
     const allow = `if it only computes, give the host the option addons: ["${caller ?? file}"]`;
     return new Unloadable(`${refusal.problem}: ${allow}; ${replacementAdvice(file)}`, refusal.code);
   }

@@ -1,6 +1,7 @@
 /** The simulated `node:os`. It describes a small Linux machine that is named after the host. */
-import type { Incarnation } from "../kernel/interfaces.ts";
+import type { Incarnation, Machine } from "../kernel/interfaces.ts";
 import { addressOf, LOOPBACK } from "../net/addresses.ts";
+import { environmentOf } from "./environment.ts";
 import { PLATFORM } from "./process.ts";
 
 const GIB = 2 ** 30;
@@ -27,7 +28,19 @@ const networkInterface = (address: string): object => ({
   cidr: `${address}/8`,
 });
 
-export const osModule = ({ machine }: Incarnation): object => ({
+export const osModule = (incarnation: Incarnation): object => {
+  const { machine, run } = incarnation;
+  if (!run.compatibility.hasHostEnvironment) return describeMachine(machine);
+
+  const env = environmentOf(incarnation);
+  return {
+    ...describeMachine(machine),
+    homedir: () => env["HOME"] ?? HOME,
+    tmpdir: () => (env["TMPDIR"] || env["TMP"] || env["TEMP"] || "/tmp").replace(/(?<=.)\/$/, ""),
+  };
+};
+
+const describeMachine = (machine: Machine): object => ({
   EOL: "\n",
   arch: () => PLATFORM.arch,
   availableParallelism: () => CORES,

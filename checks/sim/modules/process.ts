@@ -10,10 +10,13 @@ import { parseEnv } from "node:util";
 import { OLDEST_NODE } from "../../base/oldest-node.ts";
 import { createOutputStream } from "../builtins/console.ts";
 import { replacementAdvice } from "../builtins/refusing.ts";
+import { modeOf } from "../disk/arguments.ts";
 import { fsModule } from "../disk/fs-module.ts";
+import { runnerOf } from "../disk/runner.ts";
 import { setExitStatus } from "../kernel/late-failures.ts";
 import { kill, Killed } from "../kernel/lifecycle.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { environmentOf } from "./environment.ts";
 import { createLoadError, tryReportLoadError, Unloadable } from "./load-error.ts";
 import { refusingModule } from "./stand-ins.ts";
 
@@ -38,6 +41,9 @@ const REFUSED = refusingModule(
   `abort addUncaughtExceptionCaptureCallback execve setUncaughtExceptionCaptureCallback setegid
   seteuid setgid setgroups setuid`,
 );
+
+/** The private bindings that old packages probe only for constants and tests of types. */
+const PUBLIC_BINDINGS = ["buffer", "config", "constants", "util", "uv"];
 
 // oxlint-disable-next-line unbound-method
 const { nextTick, ref, unref } = realProcess;
@@ -101,7 +107,13 @@ class HostProcess extends EventEmitter {
   sourceMapsEnabled = false;
   ref = ref;
   unref = unref;
-  umask = () => 0o022;
+  umask = (mask?: unknown): number => {
+    const { system } = runnerOf(this.#incarnation);
+    const { umask } = system;
+    if (mask !== undefined && this.#incarnation.run.compatibility.hasHostEnvironment)
+      system.umask = modeOf(mask) & 0o777;
+    return umask;
+  };
   /** The real `hrtime` and `uptime` are patched during a search, so they return virtual time. */
   hrtime = realProcess.hrtime;
   uptime = () => realProcess.uptime();
@@ -182,7 +194,7 @@ class HostProcess extends EventEmitter {
   constructor(incarnation: Incarnation) {
     super();
     this.#incarnation = incarnation;
-    this.env = { ...incarnation.machine.env };
+    this.env = environmentOf(incarnation);
     incarnation.run.extension(processEnvironments).push(this.env);
     this.pid = pidOf(incarnation);
     Object.assign(this, REFUSED);
@@ -225,7 +237,9 @@ class HostProcess extends EventEmitter {
   /** Fails like a missing module, since packages often try native code and then fall back. */
   #failToLoad(loader: string, target: unknown): never {
     const name = posix.basename(String(target));
-    this.#incarnation.run.assume({ kind: "missing-binding", loader, name });
+    if (loader === "binding" && PUBLIC_BINDINGS.includes(name))
+      this.#incarnation.run.assume({ kind: "missing-public-binding", name });
+    else this.#incarnation.run.assume({ kind: "missing-binding", loader, name });
 
     const problem = `process.${loader} is not simulated: ${replacementAdvice("process", loader)}`;
     throw createLoadError(this.#incarnation, new Unloadable(problem, "ERR_ACCESS_DENIED"));

@@ -70,9 +70,9 @@ export interface Subject {
 
 /**
  * How closely a run is observed. `plain` is fastest, `audited` watches for uses of real resources,
- * and `traced` is audited and also keeps the log that a trace needs.
+ * `logged` also keeps a log, and `traced` adds the stack trace of every promise, as a trace needs.
  */
-export type RunMode = "plain" | "audited" | "traced";
+export type RunMode = "plain" | "audited" | "logged" | "traced";
 
 export interface RunResult {
   readonly run: Run;
@@ -158,7 +158,7 @@ const playUnjudged = async (
   mode: RunMode = "plain",
 ): Promise<RunResult> => {
   const { world, settings, menus, explained, stopped, restores = "all" } = subject;
-  const log = mode === "traced" ? new RunLog() : null;
+  const log = mode === "logged" || mode === "traced" ? new RunLog(mode === "logged") : null;
   const strategy = strategyOf(() => run);
   const { delays, reach } = menus;
   const run: Run = new KernelRun({ seed, strategy, delays, reach, version, log, search: settings });

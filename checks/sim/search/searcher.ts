@@ -96,7 +96,7 @@ export const calibrate = async (
   const menus = { delays: [], outages: [] };
   const schedule = { seed: 1, ...(version && { version }) };
   const playFirst = () =>
-    play({ world, settings, menus, stopped, trial }, schedule, () => FAULT_FREE, "traced");
+    play({ world, settings, menus, stopped, trial }, schedule, () => FAULT_FREE, "logged");
   const first = await withControlRun(() => playInProjectFolders(playFirst));
 
   const { run, stage } = first;
@@ -174,7 +174,7 @@ export class WorldSearcher {
     const schedule = { ...first.schedule, seed: settings.seed, deviations: [] };
     const isWhole = first.property === null || settings.failures === 1;
     const traced =
-      settings.seed === 1 && isWhole ? first : await rerun(subject, schedule, "traced");
+      settings.seed === 1 && isWhole ? first : await rerun(subject, schedule, "logged");
     // The first run ended at its failure, and so may lack some kinds of marks.
     if (!isWhole) subject = { ...subject, menus: withMarks(subject.menus, traced.run) };
     const explored = await explore(subject, [], Math.max(1, settings.deviations ?? 1));

@@ -10,6 +10,7 @@ import { Application, type AppStage } from "../app/application.ts";
 import type { App, AppOptions } from "../app/options.ts";
 import { addService } from "../app/service.ts";
 import { createDisk } from "../disk/contents.ts";
+import { setTimeZone } from "../builtins/time-zone.ts";
 import { ProjectVolume } from "../disk/project-volume.ts";
 import { Volume } from "../disk/volume.ts";
 import { currentIncarnation } from "../kernel/context.ts";
@@ -322,6 +323,7 @@ export class Stage {
   /** Adds a host that runs the user's code, but does not start it. */
   #addMachine(name: string, options: HostOptions, run: (incarnation: Incarnation) => unknown) {
     const main = (incarnation: Incarnation): unknown => {
+      setTimeZone(incarnation, options.env?.["TZ"]);
       this.logs.watch(incarnation);
       if (options.supervised === true) this.#supervise(incarnation);
       return run(incarnation);

@@ -369,7 +369,7 @@ export interface HostOptions {
   readonly cwd?: string;
   /** When the host first starts, in ms. Default: 0. */
   readonly start?: number;
-  /** The contents of `process.env`. */
+  /** The contents of `process.env`. `TZ` sets the time zone of this host. */
   readonly env?: Readonly<Record<string, string>>;
   /**
    * Modules to replace in this host, as in `{ "@sendgrid/mail": { send: async () => {} } }`. A key
