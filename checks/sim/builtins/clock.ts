@@ -3,9 +3,10 @@
  * the virtual clocks of the calling host. Outside hosts they read the real clocks.
  */
 /// <reference lib="esnext.temporal" />
+import buffer from "node:buffer";
 import process from "node:process";
 import { currentIncarnation } from "../kernel/context.ts";
-import type { Patches } from "../kernel/patch.ts";
+import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 
 /** The milliseconds since a host's process started, measured by the host's monotonic clock. */
@@ -14,7 +15,10 @@ export const uptimeOf = ({ machine, started }: Incarnation): number =>
 
 const nanosecondsOf = ({ machine }: Incarnation): number => Math.round(machine.monotonic() * 1e6);
 
-const hrtime = (incarnation: Incarnation, [seconds, nanoseconds]: [number, number] = [0, 0]) => {
+const hrtime = (incarnation: Incarnation, real: Real, since?: [number, number]) => {
+  // The real function throws Node's errors for an invalid argument.
+  if (since !== undefined) real(since);
+  const [seconds, nanoseconds] = since ?? [0, 0];
   const elapsed = nanosecondsOf(incarnation) - seconds * 1e9 - nanoseconds;
   const wholeSeconds = Math.floor(elapsed / 1e9);
   return [wholeSeconds, elapsed - wholeSeconds * 1e9];
@@ -24,9 +28,10 @@ export const patchClocks = (patches: Patches): void => {
   patchDate(patches);
   patchTemporal(patches, globalThis);
   patchFormats(patches);
+  patchTimeStamps(patches);
   patches.method(process, "uptime", (incarnation) => uptimeOf(incarnation) / 1000);
   patches.method(process.hrtime, "bigint", (incarnation) => BigInt(nanosecondsOf(incarnation)));
-  patches.method(process, "hrtime", hrtime);
+  patches.wrap(process, "hrtime", hrtime);
 };
 
 const patchDate = (patches: Patches): void => {
@@ -42,6 +47,37 @@ const patchDate = (patches: Patches): void => {
   });
   patches.set(Date.prototype, "constructor", date);
   patches.set(globalThis, "Date", date);
+};
+
+/** For each event, the time at which a process has first read its `timeStamp`. */
+const createEventTimes = (): WeakMap<object, number> => new WeakMap();
+
+/** Node's constructors of `File` and `Event` read the real clock through functions of their own. */
+const patchTimeStamps = (patches: Patches): void => {
+  const file = new Proxy(buffer.File, {
+    construct: (target, args, newTarget) => {
+      const incarnation = currentIncarnation();
+      const [parts, name, options] = args;
+      if (incarnation === null || args.length < 2 || options?.lastModified !== undefined)
+        return Reflect.construct(target, args, newTarget);
+      const { type, endings } = options ?? {};
+      const dated = { type, endings, lastModified: incarnation.machine.wall() };
+      return Reflect.construct(target, [parts, name, dated], newTarget);
+    },
+  });
+  patches.set(buffer.File.prototype, "constructor", file);
+  for (const target of [globalThis, buffer]) patches.set(target, "File", file);
+
+  const real = Object.getOwnPropertyDescriptor(Event.prototype, "timeStamp");
+  patches.accessor(Event.prototype, "timeStamp", {
+    get(this: Event) {
+      const incarnation = currentIncarnation();
+      if (incarnation === null) return real?.get?.call(this);
+      const times = incarnation.extension(createEventTimes);
+      if (!times.has(this)) times.set(this, uptimeOf(incarnation));
+      return times.get(this);
+    },
+  });
 };
 
 /** Patches the `Temporal.Now` of a realm, whose own classes the results then have. */

@@ -8,7 +8,6 @@ import { within } from "../kernel/context.ts";
 import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { type RefusalReason, unsupportedFeature } from "../kernel/refusal-reason.ts";
-import { nativeBinding } from "./binding.ts";
 import { deliverFromThreadPool } from "./thread-pool.ts";
 import { validateCallback } from "./errors.ts";
 import { seededBytes } from "./random.ts";
@@ -56,10 +55,11 @@ const callbackFormOf =
   (incarnation: Incarnation, ...args: unknown[]): void => {
     const done = args.pop() as Done;
     validateCallback(done);
+    const noError = name === "checkPrime" ? undefined : null;
 
     try {
       const result = compute(incarnation, ...args);
-      deliverFromThreadPool(incarnation, `crypto.${name}`, () => done(null, result));
+      deliverFromThreadPool(incarnation, `crypto.${name}`, () => done(noError, result));
     } catch (error) {
       if (isArgumentError(error)) throw error;
       deliverFromThreadPool(incarnation, `crypto.${name}`, () => done(error));
@@ -117,6 +117,10 @@ const patchSignatures = (patches: Patches): void => {
   });
 };
 
+/** Node does not export the class of private keys. */
+const privateKeyPrototype = (): object =>
+  Object.getPrototypeOf(crypto.generateKeyPairSync("x25519").privateKey);
+
 const patchKeys = (patches: Patches): void => {
   const generate = unpatched("generateKeySync");
   const generateSeededKey: Compute = (incarnation, ...args) => {
@@ -127,11 +131,9 @@ const patchKeys = (patches: Patches): void => {
   patches.method(crypto, "generateKeySync", generateSeededKey);
   patches.method(crypto, "generateKey", callbackFormOf("generateKey", generateSeededKey));
 
-  // Every `export` of a key ends in this native method, whose third argument names the cipher.
-  const { prototype: handle } = nativeBinding("crypto")["KeyObjectHandle"]!;
-  patches.wrap(handle, "export", (incarnation, real, ...args: unknown[]) => {
-    const exported = real(...args);
-    if (typeof args[2] !== "string") return exported;
+  patches.wrap(privateKeyPrototype(), "export", (incarnation, real, options?: { cipher?: string }) => {
+    const exported = real(options);
+    if (!options?.cipher) return exported;
     return incarnation.refuse(unseededFeature("an encrypted export of a key", "export it without a cipher"));
   });
 

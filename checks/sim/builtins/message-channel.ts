@@ -3,6 +3,7 @@
  * messages on the real event loop, which the simulator does not control.
  */
 import threads from "node:worker_threads";
+import { withCode } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
 import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
@@ -104,6 +105,8 @@ class Port extends EventTarget {
   }
 
   postMessage(value: unknown, options: Transfer = []): void {
+    if (arguments.length === 0)
+      throw withCode(new TypeError("Not enough arguments to MessagePort.postMessage"), "ERR_MISSING_ARGS");
     const transfer = Symbol.iterator in options ? [...options] : [...(options.transfer ?? [])];
     if (transfer.some((item) => item instanceof Port))
       this.#incarnation.refuse(unsupportedFeature("transferring a MessagePort is not simulated"));

@@ -1,88 +1,11 @@
-/**
- * Makes `performance` and `node:perf_hooks` use virtual time in hosts. Each simulated process has
- * its own timeline of marks and measures.
- */
-import hooks, { performance, PerformanceObserver } from "node:perf_hooks";
-import { currentIncarnation } from "../kernel/context.ts";
+/** Makes `performance` and `node:perf_hooks` use virtual time in hosts. */
+import hooks, { performance, PerformanceObserver, type RecordableHistogram } from "node:perf_hooks";
+import { currentIncarnation, within } from "../kernel/context.ts";
 import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { uptimeOf } from "./clock.ts";
-
-type EntryType = "mark" | "measure";
-
-class Entry {
-  readonly name: string;
-  readonly entryType: EntryType;
-  readonly startTime: number;
-  readonly duration: number;
-  readonly detail: unknown;
-
-  constructor(name: unknown, type: EntryType, start: number, end: number, detail: unknown) {
-    this.name = String(name);
-    this.entryType = type;
-    this.startTime = start;
-    this.duration = end - start;
-    this.detail = structuredClone(detail ?? null);
-  }
-
-  toJSON(): object {
-    return Object.fromEntries(Object.entries(this));
-  }
-}
-
-/** The start or end of a `performance.measure`: a time in ms, or the name of a mark. */
-type Moment = number | string | undefined;
-
-interface Span {
-  readonly start?: Moment;
-  readonly end?: Moment;
-  readonly duration?: number;
-  readonly detail?: unknown;
-}
-
-const createTimeline = (): Set<Entry> => new Set();
-
-const entriesOf = (incarnation: Incarnation, name?: string, type?: string): Entry[] =>
-  [...incarnation.extension(createTimeline)].filter(
-    (entry) => entry.name === (name ?? entry.name) && entry.entryType === (type ?? entry.entryType),
-  );
-
-const sortedEntries = (incarnation: Incarnation, name?: string, type?: string): Entry[] =>
-  entriesOf(incarnation, name, type).toSorted((left, right) => left.startTime - right.startTime);
-
-const clearMethodFor = (type: string) => (incarnation: Incarnation, name?: string) => {
-  for (const entry of entriesOf(incarnation, name, type))
-    incarnation.extension(createTimeline).delete(entry);
-};
-
-const timeOf = (incarnation: Incarnation, moment: Moment): number | undefined => {
-  if (typeof moment !== "string") return moment;
-  const mark = entriesOf(incarnation, moment, "mark").at(-1);
-  if (mark !== undefined) return mark.startTime;
-  throw new DOMException(`The "${moment}" performance mark has not been set`, "SyntaxError");
-};
-
-const record = (incarnation: Incarnation, entry: Entry): Entry => {
-  incarnation.extension(createTimeline).add(entry);
-  return entry;
-};
-
-const mark = (incarnation: Incarnation, name: string, options?: Partial<Entry>): Entry => {
-  const time = options?.startTime ?? uptimeOf(incarnation);
-  return record(incarnation, new Entry(name, "mark", time, time, options?.detail));
-};
-
-const measure = (incarnation: Incarnation, name: string, from?: Span | string, to?: string) => {
-  const span: Span = typeof from === "object" ? { end: to, ...from } : { start: from, end: to };
-  const { duration, detail } = span;
-  const start = timeOf(incarnation, span.start);
-  const isByDuration = start !== undefined && duration !== undefined;
-  const end =
-    timeOf(incarnation, span.end) ?? (isByDuration ? start + duration : uptimeOf(incarnation));
-  const startTime = start ?? end - (duration ?? end);
-  return record(incarnation, new Entry(name, "measure", startTime, end, detail));
-};
+import { MILESTONES, patchUserTiming } from "./user-timing.ts";
 
 type Usage = { readonly idle: number };
 
@@ -93,8 +16,41 @@ const utilization = (incarnation: Incarnation, usage?: Usage, earlier?: Usage): 
   return { idle, active: 0, utilization: 0 };
 };
 
-const createEmptyDelayHistogram = (): object =>
-  Object.assign(hooks.createHistogram(), { enable: () => true, disable: () => true });
+const createNodeTiming = (incarnation: Incarnation): object => ({
+  name: "node",
+  entryType: "node",
+  startTime: 0,
+  get duration() {
+    return uptimeOf(incarnation);
+  },
+  get idleTime() {
+    return uptimeOf(incarnation);
+  },
+  ...Object.fromEntries(MILESTONES),
+});
+
+/** The real function only validates the options: its histogram is never enabled. */
+const createEmptyDelayHistogram = (_: Incarnation, real: Real, options?: object): object => {
+  within(null, () => real(options));
+  let isEnabled = false;
+  const toggleTo = (value: boolean) => (): boolean => {
+    const hasChanged = isEnabled !== value;
+    isEnabled = value;
+    return hasChanged;
+  };
+  const [enable, disable] = [toggleTo(true), toggleTo(false)];
+  return Object.assign(hooks.createHistogram(), { enable, disable, [Symbol.dispose]: disable });
+};
+
+/** For each histogram, the time of a process's latest call of `recordDelta`. */
+const createDeltaStarts = (): WeakMap<object, number> => new WeakMap();
+
+function recordDelta(this: RecordableHistogram, incarnation: Incarnation): void {
+  const starts = incarnation.extension(createDeltaStarts);
+  const [start, now] = [starts.get(this), uptimeOf(incarnation)];
+  starts.set(this, now);
+  if (start !== undefined) this.record(Math.max(1, Math.round((now - start) * 1e6)));
+}
 
 /**
  * Replaces `PerformanceObserver.observe`. Observing `gc`, as metrics libraries do, is accepted and
@@ -121,6 +77,10 @@ const createWindowHistogram = (
     ? real(options)
     : incarnation.refuse(unsupportedFeature("a histogram with a chunkDuration is not simulated"));
 
+/** Node does not export the class of histograms. The narrow range keeps this instance small. */
+const histogramPrototype = (): object =>
+  Object.getPrototypeOf(hooks.createHistogram({ highest: 2, figures: 1 }));
+
 export const patchPerformance = (patches: Patches): void => {
   const { timeOrigin } = performance;
   patches.accessor(performance, "timeOrigin", {
@@ -128,16 +88,12 @@ export const patchPerformance = (patches: Patches): void => {
   });
   patches.method(performance, "now", uptimeOf);
 
-  patches.method(performance, "mark", mark);
-  patches.method(performance, "measure", measure);
-  patches.method(performance, "clearMarks", clearMethodFor("mark"));
-  patches.method(performance, "clearMeasures", clearMethodFor("measure"));
-  patches.method(performance, "getEntries", (incarnation) => sortedEntries(incarnation));
-  patches.method(performance, "getEntriesByName", sortedEntries);
-  patches.method(performance, "getEntriesByType", (incarnation, type: string) =>
-    sortedEntries(incarnation, undefined, type),
-  );
+  patchUserTiming(patches);
 
+  const { nodeTiming } = performance;
+  patches.accessor(performance, "nodeTiming", {
+    get: () => currentIncarnation()?.extension(createNodeTiming) ?? nodeTiming,
+  });
   patches.method(performance, "markResourceTiming", () => {});
   for (const target of [performance, hooks]) {
     patches.method(target, "eventLoopUtilization", utilization);
@@ -145,6 +101,7 @@ export const patchPerformance = (patches: Patches): void => {
   }
   if ("createSlidingWindowHistogram" in hooks)
     patches.wrap(hooks, "createSlidingWindowHistogram", createWindowHistogram);
-  patches.method(hooks, "monitorEventLoopDelay", createEmptyDelayHistogram);
+  patches.wrap(hooks, "monitorEventLoopDelay", createEmptyDelayHistogram);
+  patches.method(histogramPrototype(), "recordDelta", recordDelta);
   patches.method(PerformanceObserver.prototype, "observe", observe);
 };

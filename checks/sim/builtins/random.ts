@@ -136,7 +136,10 @@ export const patchRandomness = (patches: Patches): void => {
 
   for (const name of ["allocUnsafe", "allocUnsafeSlow"]) patches.wrap(Buffer, name, allocateUnsafely);
 
-  patches.method(crypto, "randomUUID", drawUuid);
+  patches.wrap(crypto, "randomUUID", (incarnation, real, options?: unknown) => {
+    if (options !== undefined) within(null, () => real(options));
+    return drawUuid(incarnation);
+  });
   if ("randomUUIDv7" in crypto) patches.method(crypto, "randomUUIDv7", drawTimedUuid);
   patches.method(crypto.webcrypto, "randomUUID", drawUuid);
   patches.wrap(crypto.webcrypto, "getRandomValues", (incarnation, real, ...args: [Bytes]) => {

@@ -21,7 +21,8 @@ const statOperation = (prefix: Prefix) =>
   function* (system: System, file: unknown, options?: unknown): CallSequence<Stats> {
     const target = targetOf(prefix, file);
     const isBigInt = (options as FsOptions | null | undefined)?.["bigint"] === true;
-    const perform = (): Stats => statsOf(system.inodeOf(target, prefix !== "l"), isBigInt);
+    const { hasHostEnvironment } = system.incarnation.run.compatibility;
+    const perform = (): Stats => statsOf(system.inodeOf(target, prefix !== "l"), isBigInt, !hasHostEnvironment);
     return yield* systemCall(`${prefix}stat`, target, "reads", perform);
   };
 

@@ -7,6 +7,7 @@ import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { fchmod, fchown, fstat, futimes } from "./attribute-operations.ts";
 import type { FsOperation, CallSequence } from "./call.ts";
 import * as files from "./file-operations.ts";
+import { asAsyncForm } from "./form-options.ts";
 import type { FsCallback, Runner } from "./runner.ts";
 import { STREAM_OPTIONS, type FileStreamClasses } from "./file-streams.ts";
 
@@ -46,7 +47,7 @@ const METHODS: Readonly<
   chmod: ["fchmod", fchmod, 1],
   chown: ["fchown", fchown, 2],
   utimes: ["futimes", futimes, 2],
-  stat: ["fstat", fstat, 1],
+  stat: ["fstat", asAsyncForm("fstat", fstat), 1],
   truncate: ["ftruncate", files.ftruncate, 0],
   sync: ["fsync", files.fsync, 0],
   datasync: ["fdatasync", files.fdatasync, 0],

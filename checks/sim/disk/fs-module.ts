@@ -12,13 +12,13 @@ import {
 } from "@jsonjoy.com/fs-node/lib/readWriteArgs.js";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { FS_CONSTANTS } from "./open-flags.ts";
-import type { FsOptions } from "./arguments.ts";
 import * as attributes from "./attribute-operations.ts";
-import { type FsOperation, ignoreErrors } from "./call.ts";
+import type { FsOperation } from "./call.ts";
 import { copyFile, cp } from "./copy-operations.ts";
 import { FileHandle } from "./file-handle.ts";
 import { type FileStreamClasses, createFileStreamClasses } from "./file-streams.ts";
 import * as files from "./file-operations.ts";
+import { asAsyncForm, asSyncForm } from "./form-options.ts";
 import * as names from "./name-operations.ts";
 import { type FsCallback, type Runner, runnerOf } from "./runner.ts";
 import { Dirent, Stats } from "./stats.ts";
@@ -53,42 +53,27 @@ const DESCRIPTOR_OPERATIONS = sortByName({
   ...files.DESCRIPTOR_CONTENTS,
 });
 
-/**
- * Adds the option `throwIfNoEntry`, which `lstatSync` and all forms of `stat` have. If it is false, a
- * missing file gives undefined instead of an error.
- */
-const withThrowIfNoEntry = (stat: FsOperation): FsOperation =>
-  function* (system, path, options) {
-    const allowsMissing = (options as FsOptions | null | undefined)?.["throwIfNoEntry"] === false;
-    const calls = stat(system, path, options);
-    return (yield* ignoreErrors(allowsMissing ? ["ENOENT", "ENOTDIR"] : [], calls)) ?? undefined;
-  };
+const asyncFormsOf = (operations: Operations) =>
+  Object.entries(operations).map(([name, operation]) => [name, asAsyncForm(name, operation)] as const);
 
-const CALLBACK_FORMS = Object.entries<FsOperation>({
-  ...PATH_OPERATIONS,
-  ...DESCRIPTOR_OPERATIONS,
-  stat: withThrowIfNoEntry(attributes.stat),
-});
+const CALLBACK_FORMS = asyncFormsOf({ ...PATH_OPERATIONS, ...DESCRIPTOR_OPERATIONS });
 
 const SYNC_FORMS = Object.entries<FsOperation>({
   ...PATH_OPERATIONS,
   ...DESCRIPTOR_OPERATIONS,
   exists: attributes.exists,
-  lstat: withThrowIfNoEntry(attributes.lstat),
-  stat: withThrowIfNoEntry(attributes.stat),
   read: (system, fd, buffer, ...rest) =>
     files.read(system, fd, getReadSyncArgs(rest.length + 2, buffer, ...rest)),
   write: (system, fd, data, ...rest) => {
     const [, buffer, offset, length, position] = getWriteSyncArgs(fd as number, data, ...rest);
     return files.write(system, fd, { buffer, offset, length, position });
   },
-}).map(([name, operation]) => [`${name}Sync`, operation] as const);
+}).map(([name, operation]) => [`${name}Sync`, asSyncForm(name, operation)] as const);
 
-const PROMISE_FORMS = Object.entries<FsOperation>({
+const PROMISE_FORMS = asyncFormsOf({
   ...PATH_OPERATIONS,
   appendFile: files.appendIterable,
   realpath: names.nativeRealpath,
-  stat: withThrowIfNoEntry(attributes.stat),
   writeFile: files.writeIterable,
 });
 

@@ -14,7 +14,7 @@ import {
 } from "./arguments.ts";
 import { lstat } from "./attribute-operations.ts";
 import { systemCall, type FsOperation, type CallSequence, ignoreErrors } from "./call.ts";
-import type { Directory } from "./directory.ts";
+import { Directory } from "./directory.ts";
 import { type FsCallback, type Runner, runnerOf } from "./runner.ts";
 import { Dirent } from "./stats.ts";
 import type { System } from "./system.ts";
@@ -121,10 +121,17 @@ export function* scan(system: System, path: string, encoding: Encoding): CallSeq
   return yield* systemCall("scandir", path, "reads", perform, { describeResult: describeEntries });
 }
 
-/** Extends a directory listing by the entries of all its subdirectories, breadth first. */
-function* appendDescendants(system: System, entries: Dirent[], encoding: Encoding): CallSequence {
-  for (const entry of entries)
-    if (entry.isDirectory()) entries.push(...(yield* scan(system, pathOfEntry(entry), encoding)));
+/**
+ * Extends a directory listing by the entries of all its subdirectories, breadth first.
+ * @param followsLinks whether a symbolic link to a directory counts as a subdirectory.
+ */
+function* appendDescendants(system: System, entries: Dirent[], encoding: Encoding, followsLinks = false): CallSequence {
+  for (const entry of entries) {
+    const path = pathOfEntry(entry);
+    const isLink = followsLinks && entry.isSymbolicLink();
+    if (isLink ? system.volume.lookUp(path) instanceof Directory : entry.isDirectory())
+      entries.push(...(yield* scan(system, path, encoding)));
+  }
 }
 
 const pathOfEntry = ({ parentPath, name }: Dirent): string =>
@@ -134,7 +141,8 @@ const readdir: FsOperation = function* (system, file, options) {
   const path = pathOf(file);
   const { encoding, recursive, withFileTypes } = optionsOf(options);
   const entries = yield* scan(system, path, encoding);
-  if (recursive) yield* appendDescendants(system, entries, encoding);
+  const followsLinks = !withFileTypes && system.incarnation.run.compatibility.hasHostEnvironment;
+  if (recursive) yield* appendDescendants(system, entries, encoding, followsLinks);
 
   if (withFileTypes) return entries;
   if (!recursive) return entries.map(({ name }) => name);

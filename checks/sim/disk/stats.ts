@@ -63,10 +63,10 @@ export class Stats extends FileTypeTests {
   mtimeMs: number;
   ctimeMs: number;
   birthtimeMs: number;
-  atime: Date;
-  mtime: Date;
-  ctime: Date;
-  birthtime: Date;
+  declare atime: Date;
+  declare mtime: Date;
+  declare ctime: Date;
+  declare birthtime: Date;
 
   constructor(inode: Inode) {
     super();
@@ -82,13 +82,22 @@ export class Stats extends FileTypeTests {
     this.mtimeMs = inode.mtime;
     this.ctimeMs = inode.ctime;
     this.birthtimeMs = inode.birthtime;
-    this.atime = new Date(Math.round(inode.atime));
-    this.mtime = new Date(Math.round(inode.mtime));
-    this.ctime = new Date(Math.round(inode.ctime));
-    this.birthtime = new Date(Math.round(inode.birthtime));
   }
 
   static {
+    // As in Node, a date becomes an own property only when it is first used, so a copy lacks it.
+    for (const time of TIMES)
+      Object.defineProperty(this.prototype, time, {
+        get(this: Stats) {
+          return (this[time] = new Date(Math.round(Number(this[`${time}Ms`]))));
+        },
+        set(this: Stats, value: Date) {
+          Object.defineProperty(this, time, { value, writable: true, enumerable: true, configurable: true });
+        },
+        enumerable: true,
+        configurable: true,
+      });
+
     for (const time of TIMES)
       Object.defineProperty(this.prototype, `${time}Instant`, {
         get(this: Stats) {
@@ -106,9 +115,13 @@ export class Stats extends FileTypeTests {
   }
 }
 
-/** Builds the result of `stat`. With `isBigInt`, numbers are bigints, and times are also in ns. */
-export const statsOf = (inode: Inode, isBigInt: boolean): Stats => {
+/**
+ * Builds the result of `stat`. With `isBigInt`, numbers are bigints, and times are also in ns.
+ * @param hasOwnDates true for the replay of an older token, whose dates are not lazy.
+ */
+export const statsOf = (inode: Inode, isBigInt: boolean, hasOwnDates: boolean): Stats => {
   const stats = new Stats(inode);
+  if (hasOwnDates) for (const time of TIMES) Reflect.get(stats, time);
   if (!isBigInt) return stats;
 
   for (const [key, value] of Object.entries(stats))

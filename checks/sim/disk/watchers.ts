@@ -5,7 +5,7 @@
 import { addAbortListener, EventEmitter, once } from "node:events";
 import { AbortError } from "../builtins/errors.ts";
 import { pathOf } from "./arguments.ts";
-import { stat } from "./attribute-operations.ts";
+import { systemCall } from "./call.ts";
 import { Directory } from "./directory.ts";
 import type { Inode } from "./inode.ts";
 import type { Runner } from "./runner.ts";
@@ -70,7 +70,10 @@ const unwatchFile = ({ system }: Runner, file: unknown): void => {
 
 const watch = (runner: Runner, file: unknown, options?: WatchOptions): Watcher => {
   // Unlike `watchFile`, this throws if the file is missing.
-  runner.runSync(stat(runner.system, file));
+  const { system } = runner;
+  const path = pathOf(file);
+  const name = system.incarnation.run.compatibility.hasHostEnvironment ? "watch" : "stat";
+  runner.runSync(systemCall(name, path, "reads", () => system.inodeOf(path)));
   const watcher = startWatcher(runner, file, options?.recursive ? Infinity : 1);
   if (options?.signal) addAbortListener(options.signal, () => watcher.close());
   return watcher;

@@ -11,6 +11,7 @@ import { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
 import timers from "node:timers";
 import promises from "node:timers/promises";
+import v8 from "node:v8";
 import { cached, getOrCreate } from "../../base/collections.ts";
 import { fsModule, fsPromises } from "../disk/fs-module.ts";
 import { within } from "../kernel/context.ts";
@@ -89,7 +90,7 @@ const FACADES: Readonly<Record<string, CreateFacade>> = {
   v8: () => ({
     ...pickRealExports("v8", "DefaultDeserializer DefaultSerializer deserialize serialize"),
     getHeapSpaceStatistics: () => [],
-    getHeapStatistics: () => ({ ...HEAP }),
+    getHeapStatistics: () => ({ ...emptyHeapStatistics(), ...HEAP }),
     startupSnapshot: { isBuildingSnapshot: () => false },
   }),
   // Hosts do not get the functions of `vm` that create contexts, since code in a new context would
@@ -99,7 +100,7 @@ const FACADES: Readonly<Record<string, CreateFacade>> = {
     ...MAIN_THREAD,
     ...pickRealExports(
       "worker_threads",
-      "isMarkedAsUntransferable markAsUncloneable markAsUntransferable",
+      "isMarkedAsUntransferable markAsUncloneable markAsUntransferable receiveMessageOnPort",
     ),
     locks: createLocks(),
     BroadcastChannel,
@@ -122,14 +123,18 @@ const FACADES: Readonly<Record<string, CreateFacade>> = {
 
 /** A host always appears to be the main thread, even if the search runs in a worker thread. */
 const MAIN_THREAD = {
+  isInternalThread: false,
   isMainThread: true,
   parentPort: null,
+  resourceLimits: Object.freeze({}),
   threadId: 0,
   threadName: "",
   workerData: null,
 };
 /** The sizes of a host's heap, which metrics and health checks read, in bytes. */
 const HEAP = { used_heap_size: 2 ** 24, total_heap_size: 2 ** 25, heap_size_limit: 2 ** 31 };
+const emptyHeapStatistics = (): object =>
+  Object.fromEntries(Object.keys(v8.getHeapStatistics()).map((name) => [name, 0]));
 const CLUSTER = { isMaster: true, isPrimary: true, isWorker: false, worker: undefined };
 
 const NAMES = new Map<string, string>();

@@ -1,4 +1,5 @@
 /** The simulated `node:os`. It describes a small Linux machine that is named after the host. */
+import { encodeName, type Encoding } from "../disk/arguments.ts";
 import type { Incarnation, Machine } from "../kernel/interfaces.ts";
 import { addressOf, LOOPBACK } from "../net/addresses.ts";
 import { environmentOf } from "./environment.ts";
@@ -33,11 +34,15 @@ export const osModule = (incarnation: Incarnation): object => {
   if (!run.compatibility.hasHostEnvironment) return describeMachine(machine);
 
   const env = environmentOf(incarnation);
-  return {
+  const os = {
     ...describeMachine(machine),
     homedir: () => env["HOME"] ?? HOME,
     tmpdir: () => (env["TMPDIR"] || env["TMP"] || env["TEMP"] || "/tmp").replace(/(?<=.)\/$/, ""),
   };
+  // As in Node, a function that is used as text or as a number gives its result.
+  for (const value of Object.values(os))
+    if (typeof value === "function") Object.assign(value, { [Symbol.toPrimitive]: () => value() });
+  return os;
 };
 
 const describeMachine = (machine: Machine): object => ({
@@ -63,12 +68,12 @@ const describeMachine = (machine: Machine): object => ({
   totalmem: () => 4 * GIB,
   type: () => KERNEL.type,
   uptime: () => machine.monotonic() / 1000,
-  userInfo: () => ({
+  userInfo: (options?: { encoding?: Encoding }) => ({
     uid: PLATFORM.uid,
     gid: PLATFORM.uid,
-    username: "node",
-    homedir: HOME,
-    shell: "/bin/sh",
+    username: encodeName("node", options?.encoding),
+    homedir: encodeName(HOME, options?.encoding),
+    shell: encodeName("/bin/sh", options?.encoding),
   }),
   version: () => KERNEL.version,
 });

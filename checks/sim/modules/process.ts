@@ -7,6 +7,8 @@ import { posix } from "node:path";
 import realProcess from "node:process";
 import { Readable } from "node:stream";
 import { parseEnv } from "node:util";
+import { invalidArgType } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
+import { validateInteger } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
 import { OLDEST_NODE } from "../../base/oldest-node.ts";
 import { createOutputStream } from "../builtins/console.ts";
 import { replacementAdvice } from "../builtins/refusing.ts";
@@ -65,6 +67,7 @@ class HostProcess extends EventEmitter {
   argv = ["/usr/bin/node", "/main.js"];
   argv0 = "node";
   config = { variables: {} };
+  debugPort = 9229;
   env: Record<string, string | undefined>;
   execArgv = [];
   execPath = "/usr/bin/node";
@@ -93,6 +96,7 @@ class HostProcess extends EventEmitter {
   getegid = uid;
   geteuid = uid;
   getgid = uid;
+  getgroups = () => [uid()];
   getuid = uid;
   hasUncaughtExceptionCaptureCallback = () => false;
   memoryUsage = Object.assign(() => ({ ...MEMORY, external: 0, arrayBuffers: 0 }), {
@@ -160,6 +164,7 @@ class HostProcess extends EventEmitter {
    * processes of one computer, so they can see each other's pids.
    */
   kill = (pid: number | string, signal: number | string = "SIGTERM"): true => {
+    if (!Number.isInteger(Number(pid))) throw invalidArgType("pid", "of type number", pid);
     const hosts = this.#incarnation.machine.colocated();
     const exists = hosts.some(
       ({ incarnation }) => incarnation && pidOf(incarnation) === Number(pid),
@@ -172,6 +177,11 @@ class HostProcess extends EventEmitter {
   };
 
   emitWarning = (warning: string | Error, type?: unknown, code?: unknown): void => {
+    if (typeof warning !== "string" && !(warning instanceof Error))
+      throw invalidArgType("warning", "of type string or an instance of Error", warning);
+    if (typeof type === "number" || typeof type === "boolean")
+      throw invalidArgType("type", "of type string", type);
+
     const options: Record<string, unknown> =
       typeof type === "object" ? { ...type } : { type, code };
     const error = typeof warning === "string" ? new Error(warning) : warning;
@@ -228,6 +238,8 @@ class HostProcess extends EventEmitter {
       return this.#exitCode;
     },
     set(this: HostProcess, code: number | string | undefined) {
+      const number = typeof code === "string" && code !== "" ? Number(code) : code;
+      validateInteger(Number.isNaN(number) ? code : (number ?? 0), "code");
       this.#exitCode = code;
       if (this.#incarnation.isAlive) setExitStatus(this.#incarnation, Number(code));
     },

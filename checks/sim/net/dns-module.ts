@@ -1,6 +1,9 @@
 /** The simulated `node:dns`. It resolves the name of each host of the world to one IPv4 address. */
+import { ADDRCONFIG, ALL, V4MAPPED } from "node:dns";
 import { isIP } from "node:net";
 import { promisify } from "node:util";
+import { invalidArgValue } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
+import { validateOneOf } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
 import { deliverFromThreadPool } from "../builtins/thread-pool.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { unsupportedFeature } from "../kernel/refusal-reason.ts";
@@ -9,6 +12,8 @@ import { nodeError, hostNotFoundError } from "./errors.ts";
 
 interface Options {
   readonly all?: boolean;
+  readonly hints?: number;
+  readonly order?: string;
   readonly ttl?: boolean;
   readonly family?: number | string;
 }
@@ -18,8 +23,11 @@ type Query = (incarnation: Incarnation, name: string, options?: unknown) => unkn
 type Callback = (error: unknown, ...results: unknown[]) => void;
 
 const lookup: Query = ({ run }, name, options) => {
-  const { all, family }: Options =
+  const { all, family, order, hints = 0 }: Options =
     typeof options === "number" ? { family: options } : (options ?? {});
+  validateOneOf(family ?? 0, "options.family", [0, 4, 6, "IPv4", "IPv6"]);
+  validateOneOf(order ?? "verbatim", "options.order", ["verbatim", "ipv4first", "ipv6first"]);
+  if (hints & ~(ADDRCONFIG | ALL | V4MAPPED)) throw invalidArgValue("hints", hints);
   const found = resolveHostName(run, name);
   const needsV6 = (family === 6 || family === "IPv6") && isIP(name) === 0;
   if (found === null || (needsV6 && found !== LOOPBACK)) return hostNotFoundError(name);

@@ -3,8 +3,9 @@
  * the names of `PRELUDE`, and an empty folder `dir`. Its output is its value or its error, as text.
  */
 import { join } from "node:path";
+import { simulate, world } from "../../../checks/sim.ts";
+import { LATEST_TOKEN_VERSION } from "../../../checks/sim/kernel/compatibility.ts";
 import { runNode } from "../../support/processes.ts";
-import { faultFreeReport } from "../../support/worlds.ts";
 import { project } from "../modules/project.ts";
 
 const MODULES = "crypto fs os path perf_hooks timers tty util v8 vm worker_threads zlib";
@@ -15,6 +16,9 @@ const PRELUDE = `
   const { once } = require("events");
   const { text } = require("stream/consumers");
   const sleep = require("timers/promises").setTimeout;
+  /** Node throws if it collects an open handle. */
+  const handles = [];
+  const opened = async (...args) => (handles.push(await fsp.open(...args)), handles.at(-1));
   const aborted = () => AbortSignal.abort();
   const failure = (error) => ["fails", error.name, error.code, error.syscall].filter(Boolean).join(" ");
 
@@ -27,7 +31,7 @@ const PRELUDE = `
   /** Calls a function with a callback, and tells an error that it throws from one that it passes. */
   const called = (target, name, ...args) => new Promise((resolve) => {
     try {
-      target[name](...args, (error, ...results) => resolve(error instanceof Error ? failure(error) : [error, ...results]));
+      target[name](...args, (error, ...results) => resolve(error instanceof Error ? failure(error) : [error, results[0], results[1]]));
     } catch (error) {
       resolve("at once " + failure(error));
     }
@@ -89,9 +93,12 @@ export const REFUSED = "the host refuses";
 
 export const outputInHost = async (module: string, index: number): Promise<string> => {
   let output = "the program never ends";
-  const { problem, reason } = await faultFreeReport(async (host) => {
-    output = await (await host.import(module)).run(index);
-  });
+  const program = world((w) =>
+    w.host("a", async (host) => {
+      output = await (await host.import(module)).run(index);
+    }),
+  );
+  const { problem, reason } = await simulate(program, { replay: `v${LATEST_TOKEN_VERSION}; 1` });
   if (problem === null) return reason ?? output;
   return /not simulated|draws real random/.test(problem.message) ? REFUSED : problem.message;
 };

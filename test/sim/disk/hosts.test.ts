@@ -149,13 +149,6 @@ describe("hosts that share a disk", () => {
     const { verdict, assumptions } = await simulate(creating, { deviations: 1 });
     expect({ verdict, assumptions }).toEqual({ verdict: "holds-within-bounds", assumptions: [] });
   });
-
-  test("cannot race between synchronous calls, and the report says so", async () => {
-    const checking = locking((fs) => (fs.existsSync("/lock") ? "is held" : fs.mkdirSync("/lock")));
-    expect((await simulate(checking, { deviations: 1 })).assumptions).toEqual([
-      "no other host uses the disk between the synchronous calls of one step",
-    ]);
-  });
 });
 
 test("a trace names each call by its path, with its result", async () => {

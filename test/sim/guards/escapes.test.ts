@@ -210,3 +210,20 @@ describe("a pending promise from outside the world is a problem", () => {
     expect(problem?.message).toContain("a awaits something that the simulator does not control");
   });
 });
+
+it.each([
+  ["a built-in", () => import("node:path")],
+  ["a loaded file", () => import("../../support/worlds.ts")],
+])("a search refuses import() of %s after thousands of promises", async (_, load) => {
+  await load();
+  const late = world((w) =>
+    w.host("a", async () => {
+      for (let count = 0; count < 2_000; count++) await Promise.resolve();
+      await load();
+    }),
+  );
+  expect((await simulate(late, { runs: 1 })).problem).toMatchObject({
+    message: expect.stringContaining("import() in"),
+    source: expect.stringMatching(/escapes.test.ts:\d+$/),
+  });
+});

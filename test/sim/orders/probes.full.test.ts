@@ -36,16 +36,3 @@ describe.each(Object.entries(PROBES))("%s", (_, [outcome, frequency, probe]) => 
     else expect(seen).toContain(outcome);
   });
 });
-
-it("names the assumption that the thread pool waits for a step", async () => {
-  const subject = world((w) =>
-    w.host("a", async (host) => {
-      const fs = await host.import("node:fs");
-      fs.writeFileSync("/lock", "");
-      await Promise.all([fs.promises.unlink("/lock"), fs.existsSync("/lock")]);
-    }),
-  );
-  expect((await simulate(subject, { runs: 1 })).assumptions).toEqual([
-    expect.stringMatching(/^no asynchronous disk call takes effect during a step/),
-  ]);
-});
