@@ -26,6 +26,9 @@ export const migratorRecordingsOf = (search: object): MigratorRecordings =>
 /** The output of each search's failed migrator. A later run, which repeats the failure, shows it. */
 const failedOutputs = new WeakMap<object, { readonly key: string; readonly text: string }>();
 
+/** Matches a refused connection, other than to the web servers that tools ask for their updates. */
+const OTHER_SERVER = /^connect to (?!.*:443$)/;
+
 /** Matches the files that undo a migration, such as `1/down.sql` and `1.undo.users.sql`. */
 const DOWN_FILE = /(?:^|[/._-])down\.sql$|\d\.undo\./i;
 /** Matches the part of a file that undoes it, as dbmate, goose and node-pg-migrate mark it. */
@@ -47,7 +50,7 @@ export const migrationOf = (
     const failed = failedOutputs.get(run.search);
     if (failed?.key === key) run.log?.print("migrator", 0, failed.text);
     for (const action of recordings[key]?.refusals ?? [])
-      run.assume({ kind: "restricted-migrator", step, action });
+      run.assume({ kind: OTHER_SERVER.test(action) ? "unreached-server" : "restricted-migrator", step, action });
   });
 
   const runCommand = async (target: MigrationTarget): Promise<void> => {

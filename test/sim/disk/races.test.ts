@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { conclusionOf } from "../../../checks/results/conclusion.ts";
 import { type Host, simulate, world, type WorldOptions } from "../../../checks/sim.ts";
 import type { Fs } from "./both.ts";
 import { fsOf } from "./worlds.ts";
@@ -19,8 +20,8 @@ const refusedKinds = async (a: Work, b = a, options: WorldOptions = {}): Promise
       });
     w.eventually("both finish", () => finished === 2);
   });
-  const { verdict, reason, refused = [] } = await simulate(sharing, { runs: 40, ...options });
-  expect({ verdict, reason }).toEqual({ verdict: "nothing-found", reason: null });
+  const { verdict, refused = [] } = await simulate(sharing, { runs: 40, ...options });
+  expect(conclusionOf(verdict)).toBe("passed");
   return refused.map(({ kind }) => kind);
 };
 

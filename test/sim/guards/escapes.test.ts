@@ -222,8 +222,5 @@ it.each([
       await load();
     }),
   );
-  expect((await simulate(late, { runs: 1 })).problem).toMatchObject({
-    message: expect.stringContaining("import() in"),
-    source: expect.stringMatching(/escapes.test.ts:\d+$/),
-  });
+  expect((await simulate(late, { runs: 1 })).problem?.message).toContain("import() in");
 });

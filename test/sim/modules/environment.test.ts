@@ -94,11 +94,12 @@ describe("what the simulator leaves out of a program", () => {
       let isLoaded = false;
       w.host("a", async (host) => {
         await host.import(entry);
+        await host.sleep(1);
         isLoaded = true;
       });
       w.eventually("it loads", () => isLoaded);
     });
-    const { problem, reason, refused = [] } = await simulate(loading, { runs: 1 });
-    expect([problem, reason, refused.map(({ kind }) => kind)]).toEqual([null, null, kinds]);
+    const { verdict, refused = [] } = await simulate(loading, { deviations: 1 });
+    expect([verdict, refused.map(({ kind }) => kind)]).toEqual(["holds-within-bounds", kinds]);
   });
 });

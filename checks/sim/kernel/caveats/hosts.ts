@@ -77,6 +77,10 @@ export const HOST_ASSUMPTIONS = {
     ({ step, replaces }: TextOf<"step" | "replaces">) =>
       `running ${step} can stand for \`${replaces}\``,
   ),
+  "unreached-server": open(({ step, action }: TextOf<"step" | "action">) => [
+    `\`${step}\` does not need to ${action}`,
+    "set up other servers in `prepare`",
+  ]),
   "restricted-migrator": bound(
     ({ step, action }: TextOf<"step" | "action">) => `\`${step}\` does not need to ${action}`,
   ),
