@@ -50,7 +50,11 @@ export const migrationOf = (
     const failed = failedOutputs.get(run.search);
     if (failed?.key === key) run.log?.print("migrator", 0, failed.text);
     for (const action of recordings[key]?.refusals ?? [])
-      run.assume({ kind: OTHER_SERVER.test(action) ? "unreached-server" : "restricted-migrator", step, action });
+      run.assume({
+        kind: OTHER_SERVER.test(action) ? "unreached-server" : "restricted-migrator",
+        step,
+        action,
+      });
   });
 
   const runCommand = async (target: MigrationTarget): Promise<void> => {

@@ -131,11 +131,17 @@ const patchKeys = (patches: Patches): void => {
   patches.method(crypto, "generateKeySync", generateSeededKey);
   patches.method(crypto, "generateKey", callbackFormOf("generateKey", generateSeededKey));
 
-  patches.wrap(privateKeyPrototype(), "export", (incarnation, real, options?: { cipher?: string }) => {
-    const exported = real(options);
-    if (!options?.cipher) return exported;
-    return incarnation.refuse(unseededFeature("an encrypted export of a key", "export it without a cipher"));
-  });
+  patches.wrap(
+    privateKeyPrototype(),
+    "export",
+    (incarnation, real, options?: { cipher?: string }) => {
+      const exported = real(options);
+      if (!options?.cipher) return exported;
+      return incarnation.refuse(
+        unseededFeature("an encrypted export of a key", "export it without a cipher"),
+      );
+    },
+  );
 
   for (const name of ["DiffieHellman", "DiffieHellmanGroup", "ECDH"] as const) {
     const reason = unseededFeature(`generateKeys of ${name}`, UNSEEDED_ADVICE.key);

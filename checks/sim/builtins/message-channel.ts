@@ -106,7 +106,10 @@ class Port extends EventTarget {
 
   postMessage(value: unknown, options: Transfer = []): void {
     if (arguments.length === 0)
-      throw withCode(new TypeError("Not enough arguments to MessagePort.postMessage"), "ERR_MISSING_ARGS");
+      throw withCode(
+        new TypeError("Not enough arguments to MessagePort.postMessage"),
+        "ERR_MISSING_ARGS",
+      );
     const transfer = Symbol.iterator in options ? [...options] : [...(options.transfer ?? [])];
     if (transfer.some((item) => item instanceof Port))
       this.#incarnation.refuse(unsupportedFeature("transferring a MessagePort is not simulated"));

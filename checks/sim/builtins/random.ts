@@ -134,7 +134,8 @@ export const patchRandomness = (patches: Patches): void => {
       : deliverFromThreadPool(incarnation, "crypto.randomInt", respond);
   });
 
-  for (const name of ["allocUnsafe", "allocUnsafeSlow"]) patches.wrap(Buffer, name, allocateUnsafely);
+  for (const name of ["allocUnsafe", "allocUnsafeSlow"])
+    patches.wrap(Buffer, name, allocateUnsafely);
 
   patches.wrap(crypto, "randomUUID", (incarnation, real, options?: unknown) => {
     if (options !== undefined) within(null, () => real(options));

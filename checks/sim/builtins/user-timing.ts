@@ -59,7 +59,10 @@ const createMarkTimes = (): Map<string, number> => new Map();
 
 const entriesOf = (incarnation: Incarnation, name?: string, type?: string): Entry[] =>
   [...incarnation.extension(createTimeline)]
-    .filter((entry) => entry.name === (name ?? entry.name) && entry.entryType === (type ?? entry.entryType))
+    .filter(
+      (entry) =>
+        entry.name === (name ?? entry.name) && entry.entryType === (type ?? entry.entryType),
+    )
     .toSorted((left, right) => left.startTime - right.startTime);
 
 const clear = (incarnation: Incarnation, name: string | undefined, type: string): void => {
@@ -92,7 +95,8 @@ const record = (incarnation: Incarnation, entry: Entry): Entry => {
 /** Constructs a real mark, which validates the arguments. Its default time is virtual. */
 const createMark = (incarnation: Incarnation, args: unknown[], newTarget: Function): Entry => {
   const [name, options] = args;
-  const isValid = args.length > 0 && (options === undefined || options === null || isCompound(options));
+  const isValid =
+    args.length > 0 && (options === undefined || options === null || isCompound(options));
   const { startTime, detail }: { startTime?: unknown; detail?: unknown } = Object(options);
   const timed = [name, { startTime: startTime ?? uptimeOf(incarnation), detail }];
   const mark: Entry = Reflect.construct(PerformanceMark, isValid ? timed : args, newTarget);

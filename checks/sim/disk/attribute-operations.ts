@@ -22,7 +22,8 @@ const statOperation = (prefix: Prefix) =>
     const target = targetOf(prefix, file);
     const isBigInt = (options as FsOptions | null | undefined)?.["bigint"] === true;
     const { hasHostEnvironment } = system.incarnation.run.compatibility;
-    const perform = (): Stats => statsOf(system.inodeOf(target, prefix !== "l"), isBigInt, !hasHostEnvironment);
+    const perform = (): Stats =>
+      statsOf(system.inodeOf(target, prefix !== "l"), isBigInt, !hasHostEnvironment);
     return yield* systemCall(`${prefix}stat`, target, "reads", perform);
   };
 
@@ -85,7 +86,8 @@ const chownOperation = (prefix: Prefix) =>
     const gid = Number(group) >>> 0;
     return (inode, { isChecked }) => {
       // Only root may give a file away.
-      if (isChecked && [uid, gid].some((id) => id !== UNCHANGED && id !== USER)) throwErrno("EPERM");
+      if (isChecked && [uid, gid].some((id) => id !== UNCHANGED && id !== USER))
+        throwErrno("EPERM");
       if (uid !== UNCHANGED) inode.uid = uid;
       if (gid !== UNCHANGED) inode.gid = gid;
     };

@@ -46,14 +46,22 @@ const validateCounts = (options: unknown, least: number, ...names: readonly stri
     validateInteger(fieldsOf(options)[name] ?? least, `options.${name}`, least, 2 ** 32 - 1);
 };
 
-const CP_FLAGS = ["dereference", "errorOnExist", "force", "preserveTimestamps", "recursive", "verbatimSymlinks"];
+const CP_FLAGS = [
+  "dereference",
+  "errorOnExist",
+  "force",
+  "preserveTimestamps",
+  "recursive",
+  "verbatimSymlinks",
+];
 
 const VALIDATORS: Readonly<Record<string, (args: readonly unknown[]) => void>> = {
   cp: (args) => {
     const options = fieldsOf(args[2]);
     for (const name of CP_FLAGS) validateBoolean(options[name] ?? false, `options.${name}`);
     if (!options["dereference"] || !options["verbatimSymlinks"]) return;
-    const message = 'Option "dereference" cannot be used in combination with option "verbatimSymlinks"';
+    const message =
+      'Option "dereference" cannot be used in combination with option "verbatimSymlinks"';
     throw withCode(new TypeError(message), "ERR_INCOMPATIBLE_OPTION_PAIR");
   },
   opendir: (args) => validateCounts(args[1], 1, "bufferSize"),
@@ -61,7 +69,11 @@ const VALIDATORS: Readonly<Record<string, (args: readonly unknown[]) => void>> =
   symlink: (args) => {
     const type = args[2] ?? "file";
     if (type !== "dir" && type !== "file" && type !== "junction")
-      throw invalidArgValue("type", type, "must be one of: 'dir', 'file', 'junction', null, undefined");
+      throw invalidArgValue(
+        "type",
+        type,
+        "must be one of: 'dir', 'file', 'junction', null, undefined",
+      );
   },
 };
 
@@ -79,7 +91,10 @@ const orPlain = (plain: FsOperation, complete: FsOperation): FsOperation =>
   complete === plain
     ? plain
     : (system, ...args) =>
-        (system.incarnation.run.compatibility.hasHostEnvironment ? complete : plain)(system, ...args);
+        (system.incarnation.run.compatibility.hasHostEnvironment ? complete : plain)(
+          system,
+          ...args,
+        );
 
 /** Completes an operation for its synchronous form, which cannot be aborted. */
 export const asSyncForm = (name: string, operation: FsOperation): FsOperation => {

@@ -54,7 +54,9 @@ const DESCRIPTOR_OPERATIONS = sortByName({
 });
 
 const asyncFormsOf = (operations: Operations) =>
-  Object.entries(operations).map(([name, operation]) => [name, asAsyncForm(name, operation)] as const);
+  Object.entries(operations).map(
+    ([name, operation]) => [name, asAsyncForm(name, operation)] as const,
+  );
 
 const CALLBACK_FORMS = asyncFormsOf({ ...PATH_OPERATIONS, ...DESCRIPTOR_OPERATIONS });
 

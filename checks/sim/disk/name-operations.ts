@@ -37,7 +37,10 @@ export function* mkdir(
     system.mkdir(path, permissions);
     return undefined;
   };
-  return yield* systemCall("mkdir", path, "creates", perform, { isExclusive: !recursive, isIdempotent: recursive });
+  return yield* systemCall("mkdir", path, "creates", perform, {
+    isExclusive: !recursive,
+    isIdempotent: recursive,
+  });
 }
 
 const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
@@ -60,7 +63,10 @@ const twoPathOperation = (
   function* (system: System, from: unknown, to: unknown): CallSequence {
     const target = pathOf(from, fromParameter);
     const dest = pathOf(to, toParameter);
-    yield* systemCall(name, target, "creates", () => system[name](target, dest), { dest, isExclusive: name !== "rename" });
+    yield* systemCall(name, target, "creates", () => system[name](target, dest), {
+      dest,
+      isExclusive: name !== "rename",
+    });
   };
 
 const rename = twoPathOperation("rename", "oldPath", "newPath");
@@ -125,7 +131,12 @@ export function* scan(system: System, path: string, encoding: Encoding): CallSeq
  * Extends a directory listing by the entries of all its subdirectories, breadth first.
  * @param followsLinks whether a symbolic link to a directory counts as a subdirectory.
  */
-function* appendDescendants(system: System, entries: Dirent[], encoding: Encoding, followsLinks = false): CallSequence {
+function* appendDescendants(
+  system: System,
+  entries: Dirent[],
+  encoding: Encoding,
+  followsLinks = false,
+): CallSequence {
   for (const entry of entries) {
     const path = pathOfEntry(entry);
     const isLink = followsLinks && entry.isSymbolicLink();

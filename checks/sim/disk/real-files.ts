@@ -78,7 +78,9 @@ export class RealFiles {
     const stats = fs.existsSync(path) ? fs.statSync(path) : null;
     if (stats === null || !(stats.isFile() || stats.isDirectory())) return null;
     const ino = FIRST_INO + this.#inodeCount++;
-    const inode = stats.isFile() ? new File(ino, 0o666 & ~this.#umask, EPOCH) : new Directory(ino, 0o777 & ~this.#umask, EPOCH);
+    const inode = stats.isFile()
+      ? new File(ino, 0o666 & ~this.#umask, EPOCH)
+      : new Directory(ino, 0o777 & ~this.#umask, EPOCH);
     inode.links = 1;
     return inode;
   }

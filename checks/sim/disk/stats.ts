@@ -89,10 +89,16 @@ export class Stats extends FileTypeTests {
     for (const time of TIMES)
       Object.defineProperty(this.prototype, time, {
         get(this: Stats) {
-          return (this[time] = new Date(Math.round(Number(this[`${time}Ms`]))));
+          const ms: unknown = this[`${time}Ms`];
+          return (this[time] = new Date(Math.round(Number(ms))));
         },
         set(this: Stats, value: Date) {
-          Object.defineProperty(this, time, { value, writable: true, enumerable: true, configurable: true });
+          Object.defineProperty(this, time, {
+            value,
+            writable: true,
+            enumerable: true,
+            configurable: true,
+          });
         },
         enumerable: true,
         configurable: true,

@@ -115,7 +115,9 @@ export class System {
       this.incarnation.refuse(unsupportedFeature(`the device ${path} is not simulated`));
 
     const real = isWriting(flags) || flags & O_CREAT ? null : this.#findRealFile(path);
-    const { inode, isNew } = real ? { inode: real, isNew: false } : this.#openInode(path, flags, mode);
+    const { inode, isNew } = real
+      ? { inode: real, isNew: false }
+      : this.#openInode(path, flags, mode);
     if (flags & O_DIRECTORY && !(inode instanceof Directory)) throwErrno("ENOTDIR");
     if (inode instanceof Symlink) throwErrno("ELOOP");
     if (inode instanceof Directory && (isWriting(flags) || flags & (O_CREAT | O_TRUNC)))
@@ -318,7 +320,8 @@ export class System {
 
     const place = this.#placeToChange(path, followsLast && !(flags & O_EXCL));
     if (place.hasSlash) throwErrno("EISDIR");
-    if (place.inode !== undefined) return flags & O_EXCL ? throwErrno("EEXIST") : { inode: place.inode, isNew: false };
+    if (place.inode !== undefined)
+      return flags & O_EXCL ? throwErrno("EEXIST") : { inode: place.inode, isNew: false };
 
     const file = new File(this.volume.nextIno(), mode & 0o7777 & ~this.umask, this.#now());
     this.#add(place, file);
@@ -377,7 +380,10 @@ export class System {
   }
 
   #addDirectory(place: PathPlace, mode: number): void {
-    this.#add(place, new Directory(this.volume.nextIno(), mode & 0o1777 & ~this.umask, this.#now()));
+    this.#add(
+      place,
+      new Directory(this.volume.nextIno(), mode & 0o1777 & ~this.umask, this.#now()),
+    );
   }
 
   #add({ directory, name }: PathPlace, inode: Inode): void {

@@ -73,7 +73,11 @@ export const createNodeModule = ({ run }: Incarnation, loader: Loader): object =
     syncBuiltinESMExports: ignoreHook,
   };
 
-  const hookable = [[facade, "_load"], [facade.prototype, "require"], [facade.prototype, "_compile"]] as const;
+  const hookable = [
+    [facade, "_load"],
+    [facade.prototype, "require"],
+    [facade.prototype, "_compile"],
+  ] as const;
   for (const [target, key] of hookable) {
     onAssignment(target, key, ignoreHook);
     // A hook that `Object.defineProperty` installs replaces the setter, and has no known author.

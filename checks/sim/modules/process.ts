@@ -45,7 +45,7 @@ const REFUSED = refusingModule(
 );
 
 /** The private bindings that old packages probe only for constants and tests of types. */
-const PUBLIC_BINDINGS = ["buffer", "config", "constants", "util", "uv"];
+const PUBLIC_BINDINGS = new Set(["buffer", "config", "constants", "util", "uv"]);
 
 // oxlint-disable-next-line unbound-method
 const { nextTick, ref, unref } = realProcess;
@@ -249,7 +249,7 @@ class HostProcess extends EventEmitter {
   /** Fails like a missing module, since packages often try native code and then fall back. */
   #failToLoad(loader: string, target: unknown): never {
     const name = posix.basename(String(target));
-    if (loader === "binding" && PUBLIC_BINDINGS.includes(name))
+    if (loader === "binding" && PUBLIC_BINDINGS.has(name))
       this.#incarnation.run.assume({ kind: "missing-public-binding", name });
     else this.#incarnation.run.assume({ kind: "missing-binding", loader, name });
 

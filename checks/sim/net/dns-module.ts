@@ -23,8 +23,12 @@ type Query = (incarnation: Incarnation, name: string, options?: unknown) => unkn
 type Callback = (error: unknown, ...results: unknown[]) => void;
 
 const lookup: Query = ({ run }, name, options) => {
-  const { all, family, order, hints = 0 }: Options =
-    typeof options === "number" ? { family: options } : (options ?? {});
+  const {
+    all,
+    family,
+    order,
+    hints = 0,
+  }: Options = typeof options === "number" ? { family: options } : (options ?? {});
   validateOneOf(family ?? 0, "options.family", [0, 4, 6, "IPv4", "IPv6"]);
   validateOneOf(order ?? "verbatim", "options.order", ["verbatim", "ipv4first", "ipv6first"]);
   if (hints & ~(ADDRCONFIG | ALL | V4MAPPED)) throw invalidArgValue("hints", hints);

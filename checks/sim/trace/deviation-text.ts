@@ -69,7 +69,10 @@ export const traitsOf = (deviation: Deviation) => {
     reset: ["choice", `${host} closes a connection with unread data, which resets it`],
     window: ["choice", `a connection of ${host} has small buffers, so its writes stall`],
     port: ["choice", `${host} reads a message port before its other I/O`],
-    overlap: ["choice", `an asynchronous disk call of ${host} takes effect in the middle of a step`],
+    overlap: [
+      "choice",
+      `an asynchronous disk call of ${host} takes effect in the middle of a step`,
+    ],
     size: ["choice", `${host} reads a file only up to the size that it had before`],
     unsynced: ["choice", `after the power loss, ${fileText(rest)} ${fate}`],
     write: ["choice", `a write of ${host} to its full disk succeeds in part`],

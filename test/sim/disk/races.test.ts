@@ -52,7 +52,11 @@ describe("synchronous calls on a shared disk leave the verdict open", () => {
     ["a test and then mkdir", (fs) => fs.existsSync("/lock") || fs.mkdirSync("/lock")],
     ["an increment", increment],
     ["an increment beside a blind write", increment, (fs, name) => replace(fs, name, "0")],
-    ["an increment beside an asynchronous write", increment, (fs) => fs.promises.writeFile("/count", "0")],
+    [
+      "an increment beside an asynchronous write",
+      increment,
+      (fs) => fs.promises.writeFile("/count", "0"),
+    ],
     [
       "an increment under two names of the file",
       increment,
@@ -68,7 +72,14 @@ describe("synchronous calls on a shared disk leave the verdict open", () => {
     [
       "the theft of a lock",
       (fs) => succeeds(() => fs.mkdirSync("/lock")) || fs.rmdirSync("/lock"),
-      (fs) => fs.promises.mkdir("/lock").then(() => fs.promises.rmdir("/lock"), () => {}).catch(() => {}),
+      (fs) =>
+        fs.promises
+          .mkdir("/lock")
+          .then(
+            () => fs.promises.rmdir("/lock"),
+            () => {},
+          )
+          .catch(() => {}),
     ],
     [
       "a test for the other's flag",
@@ -98,17 +109,25 @@ describe("synchronous calls on a shared disk leave the verdict open", () => {
 
   test("if a slow write could land after that of another host", async () => {
     const write: Work = (fs, name) => replace(fs, name, name);
-    expect(await refusedKinds(write, write, { faults: { slowDisk: 1 } })).toEqual(["overtaken-write"]);
+    expect(await refusedKinds(write, write, { faults: { slowDisk: 1 } })).toEqual([
+      "overtaken-write",
+    ]);
   });
 });
 
 describe("synchronous calls on a shared disk pass", () => {
   test.each<[string, Work, Work?]>([
     ["an exclusive create", (fs) => succeeds(() => fs.writeFileSync("/lock", "", { flag: "wx" }))],
-    ["a recursive mkdir after a test", (fs) => fs.existsSync("/d") || fs.mkdirSync("/d", { recursive: true })],
+    [
+      "a recursive mkdir after a test",
+      (fs) => fs.existsSync("/d") || fs.mkdirSync("/d", { recursive: true }),
+    ],
     ["a forced removal", (fs) => fs.rmSync("/count", { force: true })],
     ["appends", (fs, name) => fs.appendFileSync("/log", name)],
-    ["files of their own", (fs, name) => fs.existsSync(`/${name}`) || fs.writeFileSync(`/${name}`, "")],
+    [
+      "files of their own",
+      (fs, name) => fs.existsSync(`/${name}`) || fs.writeFileSync(`/${name}`, ""),
+    ],
     ["one writer and a reader", increment, (fs) => fs.readFileSync("/count")],
     [
       "an increment under a lock",

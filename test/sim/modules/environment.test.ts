@@ -58,7 +58,10 @@ test("the copy of a real file is writable", async () => {
       fs.copyFileSync(__filename, "/copy");
       fs.appendFileSync("/copy", "more");`,
   });
-  expect(await reportOf((host) => host.import(entry))).toMatchObject({ reason: null, problem: null });
+  expect(await reportOf((host) => host.import(entry))).toMatchObject({
+    reason: null,
+    problem: null,
+  });
 });
 
 describe("what the simulator leaves out of a program", () => {
@@ -79,10 +82,17 @@ describe("what the simulator leaves out of a program", () => {
     ["a private binding", { "main.cjs": probe(`process.binding("fs")`) }, ["missing-binding"]],
     ["a binding of constants", { "main.cjs": probe(`process.binding("constants")`) }, []],
     ["a hook", { "main.cjs": hook }, ["ignored-hooks"]],
-    ["a registered hook", { "main.cjs": `require("module").registerHooks({});` }, ["ignored-hooks"]],
+    [
+      "a registered hook",
+      { "main.cjs": `require("module").registerHooks({});` },
+      ["ignored-hooks"],
+    ],
     [
       "the hook of a tracing agent",
-      { "main.cjs": `require("require-in-the-middle");`, "node_modules/require-in-the-middle/index.js": hook },
+      {
+        "main.cjs": `require("require-in-the-middle");`,
+        "node_modules/require-in-the-middle/index.js": hook,
+      },
       [],
     ],
     ["a loader of TypeScript", { "main.cjs": `require("module").register("ts-node/esm");` }, []],
