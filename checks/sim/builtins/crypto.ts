@@ -6,7 +6,7 @@
 import crypto, { type KeyObject } from "node:crypto";
 import { within } from "../kernel/context.ts";
 import type { Patches, Real } from "../kernel/patch.ts";
-import type { Incarnation } from "../kernel/interfaces.ts";
+import type { Incarnation, Machine, Run } from "../kernel/interfaces.ts";
 import { type RefusalReason, unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { deliverFromThreadPool } from "./thread-pool.ts";
 import { validateCallback } from "./errors.ts";
@@ -96,6 +96,11 @@ export const patchCrypto = (patches: Patches): void => {
   patchKeys(patches);
 };
 
+const createSigningHosts = () => new Set<Machine>();
+
+/** The hosts that have computed or verified a signature or an HMAC. */
+export const signingHostsOf = (run: Run): Set<Machine> => run.extension(createSigningHosts);
+
 const patchSignatures = (patches: Patches): void => {
   const realSign = unpatched("sign");
   const sign: Compute = (incarnation, ...args) => {
@@ -106,15 +111,23 @@ const patchSignatures = (patches: Patches): void => {
 
   for (const [name, compute] of Object.entries({ sign, verify: unpatched("verify") }))
     patches.method(crypto, name, (incarnation, ...args: unknown[]) => {
+      signingHostsOf(incarnation.run).add(incarnation.machine);
       const form = typeof args.at(-1) === "function" ? callbackFormOf(name, compute) : compute;
       return form(incarnation, ...args);
     });
 
   patches.wrap(crypto.Sign.prototype, "sign", (incarnation, real, ...args: unknown[]) => {
+    signingHostsOf(incarnation.run).add(incarnation.machine);
     const signature = real(...args);
     assertRepeatable(incarnation, args[0]);
     return signature;
   });
+
+  for (const [type, method] of Object.entries({ Hmac: "digest", Verify: "verify" }))
+    patches.wrap(Reflect.get(crypto, type).prototype, method, ({ run, machine }, real, ...args) => {
+      signingHostsOf(run).add(machine);
+      return real(...args);
+    });
 };
 
 /** Node does not export the class of private keys. */

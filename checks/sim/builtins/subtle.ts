@@ -7,7 +7,7 @@ import { webcrypto } from "node:crypto";
 import { within } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
-import { UNSEEDED_ADVICE, unseededFeature } from "./crypto.ts";
+import { signingHostsOf, UNSEEDED_ADVICE, unseededFeature } from "./crypto.ts";
 import { computeOnThreadPool } from "./thread-pool.ts";
 import { seededBytes } from "./random.ts";
 import { callSubtle } from "./subtle-thread.ts";
@@ -52,6 +52,8 @@ export const patchSubtle = (patches: Patches): void => {
     if (method !== "constructor")
       patches.method(prototype, method, (incarnation, ...args: unknown[]) => {
         assertRepeatable(incarnation, method, args);
+        if (method === "sign" || method === "verify")
+          signingHostsOf(incarnation.run).add(incarnation.machine);
         const computeResult = (): unknown => compute(incarnation, method, args);
         // Real Node completes `importKey` without its thread pool, so the simulated call skips the
         // simulated thread pool too.

@@ -25,6 +25,8 @@ export interface ClientCommand {
   /** The indices at which the command is in the agreed log. */
   readonly indices: number[];
   acknowledged?: { readonly node: string; readonly at: number };
+  /** Called when the command enters the agreed log. */
+  onCommit?: (() => void) | undefined;
 }
 
 const MAX_TEXT = 80;
@@ -115,6 +117,7 @@ export class AgreedLog {
     if (proposal === undefined) return;
 
     proposal.indices.push(index);
+    proposal.onCommit?.();
     if (proposal.isAfterFaults && proposal.start >= this.#recoveryStart)
       this.recoveryIndex = Math.min(this.recoveryIndex, index);
     this.#checkAcknowledgements(proposal, `${deed} at index ${index}`);

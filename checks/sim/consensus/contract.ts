@@ -14,7 +14,7 @@ import { currentIncarnation, within } from "../kernel/context.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { Run } from "../kernel/interfaces.ts";
 import { kill, raise } from "../kernel/lifecycle.ts";
-import { tally } from "../kernel/marks.ts";
+import { marksOf, tally } from "../kernel/marks.ts";
 import type {
   AgreedEntry,
   ConsensusState,
@@ -33,14 +33,15 @@ import {
 } from "./coverage.ts";
 import { Exchanges } from "./exchanges.ts";
 import { Leaders } from "./leaders.ts";
-import { Liars, liarsIn } from "./lies/liars.ts";
+import { Liars, liarsIn, RECEIVED_LIE } from "./lies/liars.ts";
 import { IDEAL_SIGNATURE, idealSignatures } from "./lies/signatures.ts";
 import { MemberChanges } from "./membership.ts";
+import { NodeService } from "./node-service.ts";
 import type { ConsensusNode } from "./options.ts";
 import { programStarter } from "./program/replica.ts";
 import { ClusterRecovery } from "./progress.ts";
 import { LogReads } from "./reads.ts";
-import type { CalledReplica } from "./requests.ts";
+import { type CalledReplica, isDefectError } from "./requests.ts";
 import { ServedRequests } from "./served.ts";
 import type { ContractSettings } from "./settings.ts";
 import { SlowCalls } from "./slow-calls.ts";
@@ -85,6 +86,7 @@ export class ContractRun implements ConsensusState {
   readonly #liars: Liars;
   readonly #transport: NodeTransport;
   readonly #clients: LogClients;
+  readonly #service: NodeService;
   readonly #recovery: ClusterRecovery;
   readonly #checksProgress: boolean;
   readonly #running = new Set<RunningNode>();
@@ -114,13 +116,16 @@ export class ContractRun implements ConsensusState {
       this.#run.blamesEndlessStep = (host) =>
         this.nodes.some(({ name, heardAt }) => name === host && heardAt.size > 0);
 
-    const ledgers = { log: this.#log, reads: this.#reads, members: this.#members };
+    const served = new ServedRequests(this.#run, usualMarks);
+    const service = new NodeService(this.#run, settings, served, this.nodes, this.#members.initial);
+    this.#service = service;
+    const ledgers = { log: this.#log, reads: this.#reads, members: this.#members, service };
     this.#recovery = new ClusterRecovery(this.#run, settings, {
       ...ledgers,
       nodes: this.nodes,
       leaders: this.#leaders,
       exchanges: this.#exchanges,
-      served: new ServedRequests(this.#run, usualMarks),
+      served,
     });
     this.#clients = new LogClients(this.#run, settings, { ...ledgers, recovery: this.#recovery });
 
@@ -184,7 +189,7 @@ export class ContractRun implements ConsensusState {
       }
     }
     if (this.#settings.exclusiveLeader) this.#leaders.checkExclusion(this.nodes);
-    if (this.#run.uncaught !== null) this.#excuseByzantine(this.#run.uncaught.host);
+    if (this.#run.uncaught !== null) this.#excuseByzantine(this.#run.uncaught);
 
     this.#clients.readAtRivals();
     this.#recovery.advance();
@@ -206,15 +211,24 @@ export class ContractRun implements ConsensusState {
    * An uncaught error only stops a Byzantine node. Correct code may assert that nobody else acts under
    * its identity, or that others quote it faithfully, and twins and liars break that by design.
    */
-  #excuseByzantine(host: string): void {
+  #excuseByzantine({ host, error }: NonNullable<Run["uncaught"]>): void {
     const node = this.nodes.find(({ name, isByzantine }) => isByzantine && name === host);
     // Before its first message, it has seen nothing that a correct node would not see.
     if (node === undefined || node.heardAt.size === 0) return;
 
-    const isLiar = liarsIn(this.#settings).includes(node.id);
     this.#run.uncaught = null;
-    this.#run.assume({ kind: isLiar ? "failed-liar" : "failed-twin" }, "pass");
+    this.#run.assume({ kind: this.#excuseFor(node, error) }, "pass");
     kill(node.machine, "exit", "ends with an uncaught error");
+  }
+
+  /** Before the first lie, a liar has an excuse only for a deliberate error about its twin. */
+  #excuseFor({ id }: ObservedNode, error: unknown) {
+    if (!liarsIn(this.#settings).includes(id)) return "failed-twin";
+    if (marksOf(this.#run).counts.has(RECEIVED_LIE)) return "failed-liar";
+
+    const hasTwin = this.nodes.some(({ name }) => name === `${id}-twin`);
+    const isDeliberate = !isDefectError(error) || Object(error).name === "AssertionError";
+    return hasTwin && isDeliberate ? "failed-liar" : "broken-liar";
   }
 
   finish(isBaseline: boolean): void {
@@ -226,6 +240,7 @@ export class ContractRun implements ConsensusState {
     else if (this.#checksProgress && properties.violated === null) this.#recovery.recordSuccess();
 
     this.#liars.finish();
+    this.#service.finish();
     assumeSettings(this.#run, this.#settings, this.nodes);
     if (
       !this.#violations.isChecked(LINEARIZABLE_READS) ||

@@ -8,9 +8,11 @@ import { GOROUTINE_STALL, MEMBERSHIP_REQUEST } from "../kernel/marks.ts";
 import type { ObservedNode, SearchCoverage } from "../world/consensus-state.ts";
 import type { Properties } from "../world/properties.ts";
 import { ENCODED_FIELD, RECEIVED_LIE, VISIBLE_INTEGER } from "./lies/liars.ts";
+import { hasOwnSignatures } from "./lies/own-signatures.ts";
 import { IDEAL_SIGNATURE } from "./lies/signatures.ts";
+import { followerTally } from "./node-service.ts";
 import { outageTalliesOf } from "./outage.ts";
-import { CHANGE_IN_OUTAGE, confirmedTally } from "./served.ts";
+import { CHANGE_IN_OUTAGE, confirmedTally, JOINT_CHANGE } from "./served.ts";
 import type { ContractSettings } from "./settings.ts";
 import { SENT_SNAPSHOT } from "./state-machine.ts";
 import { ELECTION_SAFETY, EXCLUSIVE_LEADER } from "./violations.ts";
@@ -87,7 +89,7 @@ export const assumeSettings = (
 /** Records the assumptions that follow from the operations of a node that has started. */
 export const assumeOperations = (
   run: Run,
-  { contract, progress, atMostOnce, retries }: ContractSettings,
+  { contract, progress, atMostOnce, retries, start }: ContractSettings,
   { name }: ObservedNode,
   offersReads: boolean,
 ): void => {
@@ -98,8 +100,9 @@ export const assumeOperations = (
   const { budgets } = faultsOf(run);
   if (progress !== "none" && !run.compatibility.hasFullContract)
     run.assume({ kind: "unanswered-reads" }, "pass");
-  if (!budgets.covers("clockDrift", name) || !budgets.covers("clockJump", name))
-    run.assume({ kind: "steady-clocks" }, "pass");
+  const isProgram = start === undefined;
+  if (!budgets.covers("clockDrift", name) || !(isProgram || budgets.covers("clockJump", name)))
+    run.assume({ kind: "steady-clocks", isProgram }, "pass");
 };
 
 /** The optional features of a replicated log, by the kind of mark that shows their use. */
@@ -128,6 +131,7 @@ export const untestedAssumptions = (
 ): WorldAssumption[] => [
   ...(settings.progress === "none" ? [] : untestedOutages(marks)),
   ...(settings.contract === "log" ? untestedFeatures(marks) : []),
+  ...untestedFollowers(settings, marks),
   ...(settings.liars > 0 ? untestedLies(marks) : []),
   ...(settings.goroutines && !marks.has(GOROUTINE_STALL) ? [{ kind: "no-stalls" } as const] : []),
   ...(marks.has("restore") && !marks.has(SENT_SNAPSHOT)
@@ -152,8 +156,13 @@ const untestedLies = (marks: Marks): WorldAssumption[] => [
   ...(marks.has(VISIBLE_INTEGER) && !marks.has(ENCODED_FIELD)
     ? []
     : [{ kind: "opaque-messages" } as const]),
-  ...(marks.has(IDEAL_SIGNATURE) ? [] : [{ kind: "real-signatures" } as const]),
+  ...untestedSignatures(marks),
 ];
+
+const untestedSignatures = (marks: Marks): WorldAssumption[] => {
+  if (hasOwnSignatures(marks)) return [{ kind: "real-signatures" }];
+  return marks.has(IDEAL_SIGNATURE) ? [] : [{ kind: "unsigned-messages" }];
+};
 
 const untestedOutages = (marks: Marks): WorldAssumption[] => {
   const unseen = LASTING_FAULTS.filter((fault) => !marks.has(outageTalliesOf(fault).all));
@@ -168,11 +177,23 @@ const untestedFeatures = (marks: Marks): WorldAssumption[] => {
   const advanced = nonEmptyTexts([
     !marks.has("transfer") && "transfers of leadership",
     hasChanges && !marks.has(confirmedTally("addLearner")) && "learners",
-    hasChanges && !marks.has(confirmedTally("changeMembers")) && "joint changes",
+    hasChanges && !marks.has(JOINT_CHANGE) && "joint changes",
   ]);
   return [common, advanced]
     .filter((features) => features.length > 0)
     .map((features) => ({ kind: "untested-features", features }));
+};
+
+const untestedFollowers = (
+  { contract, clients, progress }: ContractSettings,
+  marks: Marks,
+): WorldAssumption[] => {
+  if (contract !== "log" || clients !== "any" || progress !== "all") return [];
+  const requests = nonEmptyTexts([
+    !marks.has(followerTally("command")) && "commands",
+    marks.has("read") && !marks.has(followerTally("read")) && "reads",
+  ]);
+  return requests.length === 0 ? [] : [{ kind: "idle-followers", requests }];
 };
 
 const untestedChanges = (

@@ -2,21 +2,32 @@
  * The membership changes that clients request after the faults, as an operator replaces a node: they
  * remove the voters that are lost, or else a follower, and then add a spare node. Each change leaves a
  * quorum, whether or not the earlier ones have taken effect.
+ *
+ * Half of the runs request all of that in one joint change. If the leader refuses it, and progress does
+ * not require it, the single changes follow.
  */
 import { range } from "../../base/collections.ts";
 import { Random } from "../../base/random.ts";
+import { listed } from "../../base/text.ts";
 import type { Run } from "../kernel/interfaces.ts";
 import { tally } from "../kernel/marks.ts";
 import type { ObservedNode } from "../world/consensus-state.ts";
 import { isLeading, type Leaders } from "./leaders.ts";
 import {
   additionOf,
+  isJointChange,
   learnerAdditionOf,
   type MemberChange,
   type MemberChanges,
   removalOf,
 } from "./membership.ts";
-import { CHANGE_IN_OUTAGE, confirmedTally, removalTally, type ServedRequests } from "./served.ts";
+import {
+  CHANGE_IN_OUTAGE,
+  confirmedTally,
+  JOINT_CHANGE,
+  removalTally,
+  type ServedRequests,
+} from "./served.ts";
 
 interface Cluster {
   readonly nodes: readonly ObservedNode[];
@@ -25,11 +36,18 @@ interface Cluster {
   readonly served: ServedRequests;
 }
 
+/** A change that a client requests, and what to call if it is confirmed, or refused by a leader. */
+export interface ChangeRequest {
+  readonly change: MemberChange;
+  readonly onConfirmed?: () => void;
+  readonly onRefused?: () => void;
+}
+
 interface Step {
   readonly change: MemberChange;
   readonly since: number;
   /** Whether progress requires the change. Otherwise it is only awaited for a short time. */
-  readonly isRequired: boolean;
+  isRequired: boolean;
   /** Whether an earlier request may have made the change already. */
   readonly mayBeMade: boolean;
   /** The most voters that the configuration may have before the change. */
@@ -44,6 +62,8 @@ const USUAL_MINIMUM = 3;
 /** Keeps the choice of joint changes independent of the seed's other uses. */
 const JOINT_STREAM = 11;
 
+const shrinkageOf = ({ added, removed }: MemberChange): number => removed.length - added.length;
+
 export class FinalChanges {
   readonly #run: Run;
   readonly #cluster: Cluster;
@@ -53,7 +73,7 @@ export class FinalChanges {
   readonly #prefersJoint: boolean;
   /** The voters whose removal clients request. */
   readonly #leaving: readonly string[];
-  readonly #planned: MemberChange[];
+  #planned: MemberChange[];
   #step: Step | null = null;
 
   /** @param lost the identities that count against the tolerance. */
@@ -67,9 +87,10 @@ export class FinalChanges {
     this.#prefersJoint =
       !cluster.served.isCalibration && new Random(run.seed, JOINT_STREAM).next() < 0.5;
     this.#leaving = this.#chooseLeaving();
-    this.#planned = [...this.#leaving.map(removalOf), ...this.#additions()].filter((change) =>
+    const singles = [...this.#leaving.map(removalOf), ...this.#additions()].filter((change) =>
       this.#offered(change),
     );
+    this.#planned = [...this.#joint(singles), ...singles];
   }
 
   /** The time at which the current change was first due. */
@@ -79,34 +100,55 @@ export class FinalChanges {
 
   /** Describes the current change, as in `the removal of n2`. */
   get text(): string {
-    const { added, removed } = this.#step!.change;
-    return added.length > 0 ? `the addition of ${added[0]}` : `the removal of ${removed[0]}`;
+    const { change } = this.#step!;
+    const parts = listed([
+      ...change.added.map((id) => `the addition of ${id}`),
+      ...change.removed.map((id) => `the removal of ${id}`),
+    ]);
+    return isJointChange(change) ? `${parts} in one joint change` : parts;
   }
 
   /** Goes on to the next change if the current one is over. Returns whether any is left. */
   advance(): boolean {
     if (this.#step !== null && this.#awaits(this.#step)) return true;
+    if (this.#step?.isConfirmed && isJointChange(this.#step.change)) this.#planned = [];
 
     const change = this.#planned.shift();
     if (change !== undefined) this.#step = this.#begin(change);
     return change !== undefined;
   }
 
-  /** The request that a client should make now, and what to call if it is confirmed. */
-  next(random: Random): { readonly change: MemberChange; readonly onConfirmed: () => void } {
+  /** The request that a client should make now. */
+  next(random: Random): ChangeRequest {
     const step = this.#step!;
-    const { members } = this.#cluster;
+    const { members, served } = this.#cluster;
     const joining = step.change.added.find((id) => !members.isCertainMember(id));
     // Some libraries make a node a voter only if it is a learner.
     if (joining !== undefined && members.operations.has("addLearner") && random.next() < 0.5)
-      return { change: learnerAdditionOf(joining), onConfirmed: () => {} };
+      return { change: learnerAdditionOf(joining) };
 
     const onConfirmed = (): void => {
       step.isConfirmed = true;
-      if (step.change.removed.length > 0) tally(this.#run, removalTally(step.size));
+      if (shrinkageOf(step.change) > 0) tally(this.#run, removalTally(step.size));
       if (step.isRequired && this.#hasOutage) tally(this.#run, CHANGE_IN_OUTAGE);
     };
-    return { change: this.#offered(step.change)!, onConfirmed };
+    // A library may refuse all joint changes, or any addition while a lost node still votes.
+    const onRefused = (): void => {
+      if (isJointChange(step.change) && (!served.has(JOINT_CHANGE) || this.#lost.size > 0))
+        step.isRequired = false;
+    };
+    return { change: this.#offered(step.change)!, onConfirmed, onRefused };
+  }
+
+  /** The joint change that makes all the single ones at once, if this run requests it. */
+  #joint(singles: readonly MemberChange[]): readonly MemberChange[] {
+    const isOffered = this.#cluster.members.operations.has("changeMembers");
+    const isWanted = this.#run.compatibility.hasStrictProgress && this.#prefersJoint;
+    if (!isOffered || !isWanted || singles.length < 2) return [];
+
+    const added = singles.flatMap((change) => change.added);
+    const removed = singles.flatMap((change) => change.removed);
+    return [{ operation: "changeMembers", added, removed }];
   }
 
   #chooseLeaving(): readonly string[] {
@@ -163,20 +205,26 @@ export class FinalChanges {
   #begin(change: MemberChange): Step {
     const { members, served, leaders } = this.#cluster;
     const { ids, voters, initial } = members;
-    const [leaving] = change.removed;
+    const shrinkage = shrinkageOf(change);
+    const remaining = voters.length - shrinkage;
     const mayShrink =
-      voters.length > Math.min(USUAL_MINIMUM, initial.length) ||
-      range(voters.length + 1).some((size) => served.has(removalTally(size)));
+      shrinkage <= 0 ||
+      remaining >= Math.min(USUAL_MINIMUM, initial.length) ||
+      range(remaining + 2).some((size) => served.has(removalTally(size)));
     // A library may refuse to remove its leader, and without a status any running node may lead.
-    const mayLead = leaving !== undefined && !this.#lost.has(leaving) && leaders.latest === null;
+    const mayLead = change.removed.some((id) => !this.#lost.has(id)) && leaders.latest === null;
 
     return {
       change,
       since: this.#run.now,
       isRequired:
         this.#isServed(change) &&
-        (leaving === undefined ? !this.#keepsLostVoter : mayShrink && !mayLead),
-      mayBeMade: change.added.some((id) => members.mayVote(id)),
+        (change.added.length === 0 || !this.#keepsLostVoter) &&
+        mayShrink &&
+        !mayLead,
+      mayBeMade:
+        change.added.some((id) => members.mayVote(id)) ||
+        change.removed.some((id) => members.wasDismissed(id)),
       size: ids.filter((id) => members.mayVote(id) && !members.isRemoved(id)).length,
       isConfirmed: false,
     };

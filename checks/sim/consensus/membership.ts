@@ -32,6 +32,10 @@ export const removalOf = (id: string): MemberChange => ({
   removed: [id],
 });
 
+/** A change of one member needs no joint configuration, whichever operation requests it. */
+export const isJointChange = ({ added, removed }: MemberChange): boolean =>
+  added.length + removed.length > 1;
+
 export class MemberChanges {
   /** All identities, those of spare nodes included. */
   readonly ids: readonly string[];

@@ -1,7 +1,8 @@
 /**
  * The liveness of the contract. Once the faults are over, the cluster gets these goals in turn, and
  * has the time `settle` for each:
- * 1. Its members apply a new command, and it answers a read.
+ * 1. Its members apply a new command, and it answers a read. With `clients: "any"`, each voter serves
+ *    its own clients (`node-service.ts`).
  * 2. It does so again after a minority is lost for good (`outage.ts`).
  * 3. It confirms membership changes (`final-changes.ts`), and then commits again.
  *
@@ -18,6 +19,7 @@ import type { Exchanges } from "./exchanges.ts";
 import { FinalChanges } from "./final-changes.ts";
 import { isLeading, type Leaders } from "./leaders.ts";
 import type { MemberChanges } from "./membership.ts";
+import type { NodeService } from "./node-service.ts";
 import { LastingOutage } from "./outage.ts";
 import type { LogReads } from "./reads.ts";
 import type { ServedRequests } from "./served.ts";
@@ -45,6 +47,7 @@ interface Cluster {
   readonly members: MemberChanges;
   readonly exchanges: Exchanges;
   readonly served: ServedRequests;
+  readonly service: NodeService;
 }
 
 export class ClusterRecovery {
@@ -153,6 +156,7 @@ export class ClusterRecovery {
     this.#phase = phase;
     this.waitingSince = this.#run.now;
     this.#cluster.log.awaitNewCommand();
+    this.#cluster.service.awaitAgain();
   }
 
   /**
@@ -289,10 +293,12 @@ export class ClusterRecovery {
       return electionStall(nodes, required, lasted >= STABLE_TIMEOUTS * electionTimeout);
     }
     const needsRead = this.#run.compatibility.hasFullContract && this.#cluster.served.has("read");
+    const voters = leader?.status.voters ?? members.voters;
     return (
       logStall(log, required) ??
       votersStall(leader, required) ??
-      (needsRead && !reads.hasNewRead ? "no read is answered" : null)
+      (needsRead && !reads.hasNewRead ? "no read is answered" : null) ??
+      this.#cluster.service.stall(required.filter(({ id }) => voters.includes(id)))
     );
   }
 }

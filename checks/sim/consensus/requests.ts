@@ -15,7 +15,7 @@ const DEFECTS = new Set([
 const FETCH_FAILURES = new Set(["fetch failed", "terminated"]);
 
 /** Whether an error shows a defect, and not a refusal such as "not the leader". */
-const isDefect = (error: unknown): boolean => {
+export const isDefectError = (error: unknown): boolean => {
   const { name, message } = Object(error) as Error;
   return DEFECTS.has(name) && !FETCH_FAILURES.has(message);
 };
@@ -52,7 +52,7 @@ export const performRequest = (
   };
   const fail = (error: unknown): void => {
     if (!process.isAlive) return;
-    if (isDefect(error)) return raise(process, error, false);
+    if (isDefectError(error)) return raise(process, error, false);
     process.run.assume({ kind: "refusing-errors", operation: name }, "pass");
     onRefusal(error);
   };

@@ -9,6 +9,8 @@ import type { MemberChange } from "./membership.ts";
 /** The tally of the confirmed changes by one operation. */
 export const confirmedTally = (operation: MemberChange["operation"]) =>
   `confirmed ${operation}` as const;
+/** The tally of the confirmed changes of at least two members. */
+export const JOINT_CHANGE = "joint change";
 /** The tally of the confirmed removals from a configuration of at most this many voters. */
 export const removalTally = (voters: number) => `removal from ${voters}` as const;
 /** The tally of the required changes that were confirmed during a lasting outage. */

@@ -126,7 +126,7 @@ export class NodeTransport {
     if (to !== machine) source.hasSent = true;
     const sent = copyData(message);
     const hop = this.#exchanges.send(machine.name, to.name, sent);
-    this.#liars.notice(source, sent);
+    this.#liars.noticeSent(source, sent);
     const lies = this.#liars.chooseLies(source, target, sent);
 
     const deliver = (receiver: Incarnation | null): void => {

@@ -14,13 +14,20 @@ import { mark, MEMBERSHIP_REQUEST, tally } from "../kernel/marks.ts";
 import type { ObservedNode } from "../world/consensus-state.ts";
 import type { AgreedLog } from "./agreed-log.ts";
 import { NO_LEADER, unreadTally } from "./coverage.ts";
+import type { ChangeRequest } from "./final-changes.ts";
 import { isLeading } from "./leaders.ts";
-import type { MemberChange, MemberChanges, MemberOperations } from "./membership.ts";
+import {
+  isJointChange,
+  type MemberChange,
+  type MemberChanges,
+  type MemberOperations,
+} from "./membership.ts";
+import type { ClientService, NodeService } from "./node-service.ts";
 import type { Replica } from "./options.ts";
 import type { ClusterRecovery } from "./progress.ts";
 import type { LogReads } from "./reads.ts";
 import { type CalledReplica, performRequest } from "./requests.ts";
-import { confirmedTally } from "./served.ts";
+import { confirmedTally, JOINT_CHANGE } from "./served.ts";
 import type { ContractSettings } from "./settings.ts";
 
 /** A node from the moment that its `start` has returned until it crashes. */
@@ -75,6 +82,7 @@ interface Ledgers {
   readonly reads: LogReads;
   readonly members: MemberChanges;
   readonly recovery: ClusterRecovery;
+  readonly service: NodeService;
 }
 
 export class LogClients {
@@ -196,13 +204,28 @@ export class LogClients {
       this.#transfer(running, random.pick(recovery.freshVictims));
     if (isDue(Math.max(share, 1 / nodes) * rates.retry) && retries) this.#retry(running, random);
     const final = isDue(share) ? recovery.nextChange(random) : null;
-    if (final !== null) this.#requestChange(running, final.change, final.onConfirmed);
+    if (final !== null) this.#requestChange(running, final);
+    this.#askForService(running);
+  }
+
+  /** Asks a node for what progress needs of it, so that it does not depend on the chance of a request. */
+  #askForService(running: RunningNode): void {
+    const { node, process, replica } = running;
+    const isDue = (service: ClientService): boolean =>
+      process.isAlive && this.#ledgers.service.isDue(node, service, areFaultsOver(this.#run));
+    if (replica.propose && (isDue("command") || isDue("acknowledgement")))
+      this.#proposeNew(running);
+    if (replica.read && isDue("read")) this.#read(running);
   }
 
   #proposeNew(running: RunningNode): void {
-    const command = this.#ledgers.log.newCommand(areFaultsOver(this.#run));
+    const { log, service } = this.#ledgers;
+    const isAfterFaults = areFaultsOver(this.#run);
+    const command = log.newCommand(isAfterFaults);
+    const give = service.begin(running.node, isAfterFaults);
+    log.proposals.get(command)!.onCommit = () => give("command");
     for (const [other, commands] of this.#relays) if (other !== running) commands.push(command);
-    this.#propose(running, command);
+    this.#propose(running, command, "proposes", () => give("acknowledgement"));
   }
 
   #retry(running: RunningNode, random: Random): void {
@@ -211,12 +234,20 @@ export class LogClients {
     );
     // Most retries follow soon, but some come after a snapshot has replaced the first entry.
     const age = Math.floor((unanswered.length + 1) ** random.next());
-    const command = unanswered.at(-age)?.command;
-    if (command !== undefined && running.replica.propose)
-      this.#propose(running, command, "retries");
+    const proposal = unanswered.at(-age);
+    if (proposal === undefined || !running.replica.propose) return;
+
+    // A commit no longer shows which node has served the command.
+    proposal.onCommit = undefined;
+    this.#propose(running, proposal.command, "retries");
   }
 
-  #propose(running: RunningNode, command: string, verb = "proposes"): void {
+  #propose(
+    running: RunningNode,
+    command: string,
+    verb = "proposes",
+    onReply = (): void => {},
+  ): void {
     const { node, process, proposed } = running;
     proposed.add(command);
     process.note(`a client ${verb} ${command}`);
@@ -225,12 +256,14 @@ export class LogClients {
       mark(process, "acknowledgement");
       process.note(`acknowledges ${command}`);
       this.#ledgers.log.acknowledge(node, command);
+      onReply();
     });
   }
 
   #read(running: RunningNode): void {
     const { node, process, replica } = running;
     const request = { start: this.#ledgers.log.tick(), isAfterFaults: areFaultsOver(this.#run) };
+    const give = this.#ledgers.service.begin(node, request.isAfterFaults);
     process.note("a client begins a read");
 
     this.#request(
@@ -238,9 +271,10 @@ export class LogClients {
       "read",
       () => replica.read!(),
       (result) => {
-        if (result === null || typeof result === "string" || Array.isArray(result))
+        if (result === null || typeof result === "string" || Array.isArray(result)) {
           this.#ledgers.reads.add(node, request, result);
-        else if (result !== undefined)
+          give("read");
+        } else if (result !== undefined)
           process.report(
             `read: expected the applied commands or the last command, actual ${describeInput(result)}`,
           );
@@ -266,14 +300,14 @@ export class LogClients {
     const change = process.isAlive ? this.#ledgers.members.draw(random, operations) : null;
     if (change === null) return;
 
-    this.#requestChange(running, change);
+    this.#requestChange(running, { change });
     // A command right behind the change is decided while the nodes differ in their configurations.
     if (hasFullContract && replica.propose && process.isAlive && random.next() < 0.5)
       this.#proposeNew(running);
   }
 
-  #requestChange(running: RunningNode, change: MemberChange, onConfirmed = (): void => {}): void {
-    const { process } = running;
+  #requestChange(running: RunningNode, { change, onConfirmed, onRefused }: ChangeRequest): void {
+    const { node, process } = running;
     const { members } = this.#ledgers;
     const { operation, added, removed } = change;
     if (!process.isAlive) return;
@@ -282,11 +316,16 @@ export class LogClients {
     mark(process, MEMBERSHIP_REQUEST, `is asked to ${changeText(change, "add", "remove")}`);
     const args =
       operation === "changeMembers" ? [[...added], [...removed]] : [...added, ...removed];
-    this.#submit(running, operation, args, () => {
+    const onCommit = (): void => {
       mark(process, "membership", `has ${changeText(change, "added", "removed")}`);
       tally(this.#run, confirmedTally(operation));
+      if (isJointChange(change)) tally(this.#run, JOINT_CHANGE);
       members.confirm(change);
-      onConfirmed();
+      onConfirmed?.();
+    };
+    // A follower's refusal may only mean that it does not lead.
+    this.#submit(running, operation, args, onCommit, () => {
+      if (node.status.isLeader !== false) onRefused?.();
     });
   }
 
@@ -296,16 +335,18 @@ export class LogClients {
     name: "propose" | MemberChange["operation"],
     args: readonly unknown[],
     onCommit: () => void,
+    onRefusal = (): void => {},
   ): void {
     // A `true` that is returned at once means "accepted" in most libraries, and not "committed".
     const onResult = (result: unknown, isDirect: boolean): void => {
+      if (result === false || (!isDirect && result !== true)) onRefusal();
       if (isDirect) return;
       if (result === true) onCommit();
       else if (result || result === 0) tally(this.#run, unreadTally(name));
     };
     const { replica } = running;
     const perform = (): unknown => replica[name] && Reflect.apply(replica[name], replica, args);
-    this.#request(running, name, perform, onResult);
+    this.#request(running, name, perform, onResult, onRefusal);
   }
 
   #request(
@@ -313,11 +354,13 @@ export class LogClients {
     name: keyof Replica,
     operation: () => unknown,
     onResult: (result: unknown, isDirect: boolean) => void = () => {},
+    onRefusal = (): void => {},
   ): void {
     if (process.isAlive)
       performRequest(process, name, operation, onResult, (error) => {
         this.#refusals.set(name, error);
         node.refusal = { operation: name, error, at: this.#run.now };
+        onRefusal();
       });
   }
 }

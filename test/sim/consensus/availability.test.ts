@@ -36,7 +36,7 @@ describe("with no option", () => {
     const { property, reason, schedule } = await searchPrimary(same, MAJORITY);
 
     expect(property).toBe("progress");
-    expect(schedule!.token).toMatch(/^v5; \d+; lasting outage #1=\w+ \w+$/);
+    expect(schedule!.token).toMatch(/^v6; \d+; lasting outage #1=\w+ \w+$/);
     expect(reason).toMatch(
       /n1 is (down|cut off); n2 waits for a leader, and hears from nobody; n3/,
     );

@@ -16,6 +16,7 @@ import type { ContractSettings } from "../settings.ts";
 import { drawEdits } from "./draw.ts";
 import { LiarKnowledge } from "./knowledge.ts";
 import { editsText, type Lie, lieOf } from "./lie.ts";
+import { OwnSignatures } from "./own-signatures.ts";
 
 /** The tally of the lies that a correct node has received. */
 export const RECEIVED_LIE = "received lie";
@@ -45,6 +46,7 @@ export class Liars {
   readonly #ids: readonly string[];
   readonly #timeout: number;
   readonly #knowledge = new LiarKnowledge();
+  readonly #signatures: OwnSignatures;
   /** The number of lies for each link and period. */
   readonly #told = new Map<string, { count: number }>();
   /** The message about which the search is choosing. */
@@ -52,6 +54,7 @@ export class Liars {
 
   constructor(run: Run, settings: ContractSettings) {
     this.#run = run;
+    this.#signatures = new OwnSignatures(run);
     this.#ids = liarsIn(settings);
     this.#timeout = settings.electionTimeout;
   }
@@ -60,6 +63,12 @@ export class Liars {
   notice({ isByzantine }: ObservedNode, message: unknown): void {
     if (isByzantine && this.#ids.length > 0 && this.#run.choices.isOpen)
       this.#knowledge.learn(message);
+  }
+
+  /** Records a true message that a node sends. */
+  noticeSent(sender: ObservedNode, message: unknown): void {
+    this.notice(sender, message);
+    if (this.#ids.length > 0) this.#signatures.notice(sender, message);
   }
 
   /** Returns the changed copies that precede a message. */
@@ -87,6 +96,7 @@ export class Liars {
 
   /** Call it at the end of a run. */
   finish(): void {
+    this.#signatures.finish();
     if (this.#knowledge.hasSeenInteger) tally(this.#run, VISIBLE_INTEGER);
     if (this.#knowledge.hasSeenEncodedField) tally(this.#run, ENCODED_FIELD);
   }

@@ -13,14 +13,22 @@ export const CONSENSUS_ASSUMPTIONS = {
     "random lies rarely find a fork that needs a fitted certificate, so also check a model of the design",
   ]),
   "failed-liar": bound(() => "a liar may stop with an uncaught error, as one did"),
+  "broken-liar": open(() => [
+    "the uncaught error that stopped a liar before any lie is no bug of the code",
+    "to check that, also search without `liars`",
+  ]),
   "opaque-messages": open(() => [
     "no violation needs a lie inside encoded data, though the liars' messages show no number, or have binary fields of varying length",
     "lies see only into objects and JSON, so send that data as JSON",
   ]),
-  "real-signatures": bound(() => [
-    "the messages need no signatures, since no node has called node.verify",
+  "real-signatures": open(() => [
+    "no violation needs a lie with a valid signature, though the nodes sign or verify by themselves",
     "a real signature rejects every lie, so replace it with node.sign and node.verify",
   ]),
+  "unsigned-messages": bound(
+    () =>
+      "the messages need no signatures, since they show none and no node has called node.verify",
+  ),
   "failed-twin": open(() => [
     "the uncaught errors that stopped twins come from their shared identity",
     "to check that, also search without `twins`",
@@ -35,6 +43,10 @@ export const CONSENSUS_ASSUMPTIONS = {
     isChecked ? "a node that lags need not catch up" : "the cluster need not recover from faults",
   ),
   "unanswered-reads": bound(() => "progress needs no answer to a read"),
+  "idle-followers": bound(
+    ({ requests }: TextsOf<"requests">) =>
+      `a follower need not serve ${listed(requests, "or")}, since none was seen to do so without faults`,
+  ),
   "uncertain-members": bound(
     () =>
       "a node need not catch up once its removal is requested, or until its addition is confirmed, and an interrupted change need not succeed later",
@@ -84,14 +96,14 @@ export const CONSENSUS_ASSUMPTIONS = {
     "no write to the store fails",
     "to test that, allow the fault `diskError`",
   ]),
-  "steady-clocks": bound(() => [
+  "steady-clocks": bound(({ isProgram }: { isProgram: boolean }) => [
     "no read relies on a clock",
-    "to test a lease, allow the faults `clockDrift` and `clockJump`",
+    `to test a lease, allow the ${isProgram ? "fault `clockDrift`" : "faults `clockDrift` and `clockJump`"}`,
   ]),
-  "monotonic-program": bound(
-    () =>
-      "the program does not rely on the wall clock, since `clockJump` does not reach a stepped program",
-  ),
+  "monotonic-program": open(() => [
+    "the program does not rely on the wall clock, since `clockJump` does not reach a stepped program",
+    "remove that fault",
+  ]),
   "uninterrupted-goroutines": bound(() => [
     "no goroutine is interrupted between two statements, except before a lock and after a select",
     "to find data races, use Go's race detector",

@@ -31,6 +31,13 @@ describe("correct code", () => {
     expect(assumptions).toContain("a liar may stop with an uncaught error, as one did");
   });
 
+  it("is open if a defect stops the liar before any lie", async () => {
+    const receive: Glue["receive"] = (message, { id }) =>
+      id === "n1" && message.height > 3 ? message.absent.field : message;
+    const { refused } = await simulate(ibft({ receive }), FEW);
+    expect(refused?.map(({ kind }) => kind)).toEqual(["broken-liar"]);
+  });
+
   it("has one host for a liar with `twins: 0`", async () => {
     const { hosts, verdict } = await simulate(ibft({}, { twins: 0 }), FEW);
     expect([verdict, hosts]).toEqual(["nothing-found", ["n1", "n2", "n3", "n4"]]);
@@ -107,15 +114,15 @@ describe("a search that tests too little", () => {
     expect(refused?.map(({ kind }) => kind)).toEqual(["opaque-messages"]);
   });
 
-  it("says so if the code has signatures of its own", async () => {
+  it("is open if the code has signatures of its own", async () => {
     const node: Glue["node"] = ({ id }) => ({
       sign: (content) => `${id}/${content.length}`,
       verify: (signer, content, signature) => signature === `${signer}/${content.length}`,
     });
-    const { assumptions } = await simulate(ibft({ node }), {
+    const { refused } = await simulate(ibft({ node }), {
       runs: 2,
       properties: ["only proposed commands"],
     });
-    expect(assumptions.join()).toContain("a real signature rejects every lie");
+    expect(refused?.map(({ kind }) => kind)).toEqual(["real-signatures"]);
   });
 });

@@ -27,11 +27,11 @@ describe("a node of a program", () => {
     expect(verdict !== "nothing-found" || refused !== undefined).toBe(true);
   });
 
-  it("is told in its pass that it has no wall clock", async () => {
-    const { assumptions } = await searchProgram(primary(), {
+  it("is open if its test allows jumps of the wall clock, which it lacks", async () => {
+    const { refused } = await searchProgram(primary(), {
       faults: { ...FAULTLESS.faults, clockJump: 1 },
     });
-    expect(assumptions).toContainEqual(expect.stringMatching(/`clockJump` does not reach/));
+    expect(refused?.map(({ kind }) => kind)).toContain("monotonic-program");
   });
 
   it("has its reason for a refusal quoted", async () => {

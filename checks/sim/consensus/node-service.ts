@@ -1,0 +1,120 @@
+/**
+ * With `clients: "any"`, the user has said that followers serve clients. So after the faults, each
+ * voter must again give every service that followers give in the fault-free run. A node that does not
+ * give it there, such as a witness, is exempt.
+ */
+import type { Run } from "../kernel/interfaces.ts";
+import { marksOf, MEMBERSHIP_REQUEST, tally } from "../kernel/marks.ts";
+import type { ObservedNode } from "../world/consensus-state.ts";
+import type { ServedRequests } from "./served.ts";
+import type { ContractSettings } from "./settings.ts";
+
+/** The services of a node, each with the words for its lack. */
+const LACKS = {
+  command: "gets no command of its clients committed",
+  acknowledgement: "acknowledges no command",
+  read: "answers no read",
+};
+export type ClientService = keyof typeof LACKS;
+const SERVICES: readonly ClientService[] = ["command", "acknowledgement", "read"];
+
+/** The tally which says that followers give a service in the fault-free run. */
+export const followerTally = (service: ClientService) => `${service} at follower` as const;
+const nodeTally = (service: ClientService, id: string) => `${service} at ${id}` as const;
+
+export class NodeService {
+  readonly #run: Run;
+  readonly #served: ServedRequests;
+  readonly #isChecked: boolean;
+  readonly #nodes: readonly ObservedNode[];
+  readonly #initialIds: readonly string[];
+  /** The services given for requests that began after the faults, and after any `awaitAgain`. */
+  #given = new Set<string>();
+
+  constructor(
+    run: Run,
+    { clients, progress }: ContractSettings,
+    served: ServedRequests,
+    nodes: readonly ObservedNode[],
+    initialIds: readonly string[],
+  ) {
+    this.#run = run;
+    this.#served = served;
+    this.#isChecked =
+      run.compatibility.hasStrictProgress && clients === "any" && progress === "all";
+    this.#nodes = nodes;
+    this.#initialIds = initialIds;
+  }
+
+  /** Forgets the services so far, and the requests that are under way. */
+  awaitAgain(): void {
+    this.#given = new Set();
+  }
+
+  /** Notes a new request to a node. Returns the function to call for each service that it gets. */
+  begin(node: ObservedNode, isAfterFaults: boolean): (service: ClientService) => void {
+    if (!this.#isChecked || node.isByzantine) return () => {};
+
+    const given = isAfterFaults ? this.#given : null;
+    const { isLeader, term } = node.status;
+    return (service) => {
+      given?.add(nodeTally(service, node.id));
+      if (!this.#served.isCalibration) return;
+
+      tally(this.#run, nodeTally(service, node.id));
+      const hasFollowed =
+        isLeader === false && node.status.isLeader === false && node.status.term === term;
+      if (hasFollowed || (isLeader === undefined && this.#isGivenWithoutHandover(service)))
+        tally(this.#run, followerTally(service));
+    };
+  }
+
+  /**
+   * Whether a client should ask a node for a service now, since the node owes it. The fault-free run
+   * asks each node until it has served, and so finds out what the nodes offer.
+   */
+  isDue(node: ObservedNode, service: ClientService, isAfterFaults: boolean): boolean {
+    if (!this.#isChecked || node.isByzantine) return false;
+    const isUnknown =
+      this.#served.isCalibration &&
+      this.#initialIds.includes(node.id) &&
+      !this.#served.has(nodeTally(service, node.id));
+    return isUnknown || (isAfterFaults && node.outage === null && this.#owes(node, service));
+  }
+
+  /** Names a service that one of these voters owes; null if there is none. */
+  stall(voters: readonly ObservedNode[]): string | null {
+    for (const node of this.#isChecked ? voters : []) {
+      const owed = SERVICES.find((service) => this.#owes(node, service));
+      if (owed !== undefined) return `${node.name} ${LACKS[owed]}`;
+    }
+    return null;
+  }
+
+  /** Repeats the tallies of the fault-free run, since the report of a replay has only its own run's. */
+  finish(): void {
+    for (const kind of SERVICES.map(followerTally))
+      if (this.#served.has(kind)) tally(this.#run, kind);
+  }
+
+  /** A spare node owes what all initial members give. */
+  #owes({ id }: ObservedNode, service: ClientService): boolean {
+    const name = nodeTally(service, id);
+    if (this.#given.has(name) || !this.#served.has(followerTally(service))) return false;
+    return this.#served.has(name) || this.#isGivenByAll(service);
+  }
+
+  #isGivenByAll(service: ClientService): boolean {
+    return this.#nodes.every(
+      ({ id, isByzantine }) =>
+        isByzantine || !this.#initialIds.includes(id) || this.#served.has(nodeTally(service, id)),
+    );
+  }
+
+  /** Without a status, followers have served if all nodes have, and no client has moved the lead. */
+  #isGivenWithoutHandover(service: ClientService): boolean {
+    const { counts } = marksOf(this.#run);
+    const mayHaveMoved = counts.has("transfer") || counts.has(MEMBERSHIP_REQUEST);
+    return !mayHaveMoved && this.#isGivenByAll(service);
+  }
+}
