@@ -1,4 +1,10 @@
-/** The caveats of a pass of `linearize` or `transactions`, each with its class and its words. */
+/**
+ * The caveats of a pass of `linearize` or `transactions`, each with its class and its words.
+ *
+ * A `bound` is only what the user has stated: by an option, by the format of the file, or by the
+ * choice of the data type. If a default leaves out a comparison whose data is in the history, the
+ * comparison is made, and a difference is `open` until the user states the option.
+ */
 import { listed } from "../base/text.ts";
 import { acceptableKindsOf, refusalsUnlessAccepted } from "./accepts-option.ts";
 import { bound, type Caveat, type CaveatKind, open, vacuous } from "./caveats.ts";
@@ -63,7 +69,6 @@ const OF_CALLS = {
     `the replicas' ${reads} differ`,
     "give the replicas more time to converge before the final reads",
   ]),
-  "unchecked-increments": bound(() => ["increments returned the right values"]),
 
   "initial-total": bound((total: string) => [`the initial total is ${total}`]),
   "uncompared-total": open((total: string) => [
@@ -80,10 +85,18 @@ const OF_CALLS = {
   "uncompared-balances": open((reason: string) => [
     "the balances match the transfers (only their total was checked)",
     `the balances were not compared with the transfers, since ${reason}`,
-    "to check only the total, give that with --initial",
+    "give the balances with --initial, or only the total to check no more than that",
   ]),
-  "unknown-transfers": bound(() => [
+  "stale-balances": open((difference: string) => [
+    "a read that does not match the transfers is only stale",
+    `${difference}, so a transfer is lost or the read is stale`,
+    "mark a final read, or give only the total with --initial",
+  ]),
+  "unread-transfers": bound(() => ["the transfers after the last read are not lost"]),
+  "unknown-transfers": open(() => [
     "one choice of the transfers of unknown outcome explains all accounts",
+    "too many transfers have an unknown outcome to find a choice that explains all accounts",
+    "record fewer such transfers, or give only the total with --initial",
   ]),
 
   retention: open(() => [
@@ -91,12 +104,26 @@ const OF_CALLS = {
     "polls left out committed messages, which were lost or discarded",
     "turn the log's retention off",
   ]),
-  "lagging-offsets": bound(() => ["a list that lacks a committed offset only lags"]),
+  "lagging-offsets": open(() => [
+    "a list that lacks a committed offset only lags",
+    "the last list of a node lacks a committed offset, which may be lost",
+    "list the committed offsets again once the nodes have converged",
+  ]),
   "next-offset": bound(() => ["a list may give the offset after the committed one"]),
 } satisfies Table;
 
 const OF_TRANSACTIONS = {
   "skipped-calls": bound((calls: string) => [`skipping ${calls} hides no anomaly`]),
+  "unchecked-calls": open((calls: string) => [
+    `skipping ${calls} hides no anomaly`,
+    `it has ${calls} outside of transactions, which the check skips`,
+    "record each read and write as a step of a transaction",
+  ]),
+  "unstated-level": open((level: string) => [
+    `the database does not promise ${level}`,
+    `it violates ${level}, and no level was stated`,
+    "name the level that the database promises with --consistency (in code, `level` or `levels`)",
+  ]),
   "unread-appends": open(() => [
     "the appends that nobody read can be ordered",
     "no valid order was found for the appends that nobody read",

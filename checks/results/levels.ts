@@ -44,6 +44,9 @@ const STRENGTHS = {
  */
 export type Level = keyof typeof STRENGTHS;
 
+/** The level that is checked if the user states none. */
+export const DEFAULT_LEVEL: Level = "serializable";
+
 /** All isolation levels, each after the weaker ones that it implies. */
 export const LEVELS = Object.keys(STRENGTHS) as readonly Level[];
 

@@ -80,7 +80,7 @@ describe("linearize", () => {
     ];
     write(folder, "failed.jsonl", ...failed);
     const skipped = "linearizable (register, 1 call of 1 client, 1 ambiguous response skipped)";
-    expect((await run("failed.jsonl")).status).toBe(3);
+    expect((await run("failed.jsonl", "--accepts", "no-reads")).status).toBe(0);
     const skipping = ["--failed-cas", "skipped", "--accepts", "no-reads"];
     expect((await run("failed.jsonl", ...skipping)).out.replaceAll(/\s+/g, " ")).toBe(
       `PASS failed.jsonl: the history is ${skipped} ` +

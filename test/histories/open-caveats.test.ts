@@ -16,6 +16,7 @@ import { edn, jsonLines, type Op } from "./formats/read.ts";
 import { checkAll, final, inTurn, pending, read, type Step } from "./invariants/histories.ts";
 import {
   committed,
+  inSession,
   inTurn as invoked,
   type Operation,
   operation,
@@ -76,7 +77,13 @@ describe("reads of nil", () => {
 });
 
 describe("a failed compare-and-set", () => {
-  const failing = (from: number): Op => ["cas", `[${from} 9]`, `[${from} 9]`, "fail"];
+  const failing = (from: number): Op => [
+    "cas",
+    `[${from} 9]`,
+    `[${from} 9]`,
+    "fail",
+    ":wrong-version",
+  ];
   const LOST_READ: Op = ["read", "nil"];
 
   it.each<[string, string[], ...Op[]]>([
@@ -85,6 +92,12 @@ describe("a failed compare-and-set", () => {
     ["another value, before a lost write", ["reads-of-nil"], failing(2), LOST_READ],
   ])("from %s leaves open %j", async (_, kinds, ...ops) => {
     expect(await check(edn(["write", "1"], ...ops))).toEqual(["yes", ...kinds]);
+  });
+
+  it("without an error says only that it had no effect, unless the option says more", async () => {
+    const text = edn(["write", "1"], ["cas", "[1 9]", "[1 9]", "fail"], ["read", "nil", "1"]);
+    expect(await check(text)).toEqual(["yes"]);
+    expect(await check(text, { failedCas: "observed" })).toEqual(["no"]);
   });
 
   it("is settled by its option", async () => {
@@ -287,14 +300,29 @@ describe("a check without search", () => {
     [{ object: "bank", initial: 2 }, [], transfer, read({ a: 0, b: 2 })],
     [
       { object: "bank", initial: { a: 1, b: 1 } },
-      ["uncompared-balances"],
+      ["stale-balances"],
       transfer,
-      read({ a: 2, b: 0 }),
+      read({ a: 0, b: 2 }),
+      read({ a: 1, b: 1 }),
     ],
-    [{ object: "bank" }, ["uncompared-total"], transfer, read({ a: 0, b: 2 })],
+    [{ object: "bank" }, ["stale-balances"], read({ a: 1, b: 1 }), transfer, read({ a: 1, b: 1 })],
     [
       { object: "bank" },
-      ["uncompared-total"],
+      ["uncompared-balances"],
+      read({ a: 1, b: 1 }),
+      transfer,
+      read({ a: 0, b: 2 }),
+      pending(final(read(null))),
+    ],
+    [
+      { object: "bank" },
+      ["uncompared-total", "uncompared-balances"],
+      transfer,
+      read({ a: 0, b: 2 }),
+    ],
+    [
+      { object: "bank" },
+      ["uncompared-total", "uncompared-balances"],
       transfer,
       read({ a: 0, b: 1 }),
       read({ a: 0, b: 1 }),
@@ -343,6 +371,9 @@ describe("transactions", () => {
     [{}, ["unordered-writes"], committed(...UNORDERED, ...PADDING)],
     [{ level: "read-committed" }, [], committed(...UNORDERED, ...PADDING)],
     [{}, [], committed("x<1", "x<2", "x>1", "x>2", ...PADDING)],
+    [{}, ["unstated-level"], invoked("x+1", "x+2", "x=1")],
+    [{}, ["unstated-level"], inSession("x+1", "x+2", "x=1")],
+    [{ level: "serializable" }, [], invoked("x+1", "x+2", "x=1")],
     // Write skew is allowed, unless both transactions also append to one list.
     [SNAPSHOTS, [], committed("x= y+1", "y= x+1", "z+1", "z+2")],
     [SNAPSHOTS, ["unread-appends"], committed("x= y+1 z+1", "y= x+1 z+2")],
@@ -366,6 +397,14 @@ describe("transactions", () => {
     ["r", read, []],
     ["append", appended, element],
   ];
+
+  it.each([
+    ["init", []],
+    ["read", ["unchecked-calls"]],
+  ])("beside a call of %s leave open %j", (f, kinds) => {
+    const call = ["invoke", "ok"].map((type) => ({ type, f, process: 9, value: null }));
+    expect(kindsOf(transactions([...invoked("x+1", "x=1"), ...call]))).toEqual(kinds);
+  });
 
   it("are all calls with steps, whatever their name", () => {
     const history = native(

@@ -36,7 +36,7 @@ export const runTransactions = async (
     if (histories.length === 0) return { conclusion: "invalid" };
 
     const unreadable = files.filter((file) => !histories.some((history) => history.file === file));
-    const given = { ...flags, consistency: histories[0]!.level };
+    const given = { ...flags, consistency: level };
     const words = wordsOfFlags(given, ["consistency", "initial", "encoding", "accepts"]);
     const command = commandLine("transactions", ...files, ...words);
     const results = histories.map((report) => ({
@@ -56,10 +56,14 @@ export const runTransactions = async (
 
 /**
  * If `argument` is the folder of a run of `strategos test`, returns the isolation level that
- * decided the run's verdict: the first violated level, or else the first that was checked.
+ * decided the run's verdict: the first violated level, or else the first that was checked. A run
+ * that was left open because it stated no level has none.
  */
 const levelOfRun = (argument: string): Level | undefined => {
-  const { transactions } = runReportOf(argument);
+  const { transactions, refused } = runReportOf(argument);
+  const refusals = Array.isArray(refused) ? refused.filter(isRecord) : [];
+  if (refusals.some(({ kind }) => kind === "unstated-level")) return undefined;
+
   const reports = Array.isArray(transactions) ? transactions.filter(isRecord) : [];
   const level = (reports.find((report) => report["isExcluded"] === true) ?? reports[0])?.["level"];
   return typeof level === "string" ? parseLevel(level) : undefined;
@@ -77,7 +81,7 @@ const checkFiles = (
 ): Promise<readonly FileReport[]> => {
   let isInterrupted = false;
   return readAll(files, async (file) => {
-    const level = chosenLevel ?? levelOfRun(file) ?? "serializable";
+    const level = chosenLevel ?? levelOfRun(file);
     const progress = progressLine(file);
     const check = new LimitedCheck({
       seconds,

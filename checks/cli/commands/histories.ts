@@ -27,7 +27,7 @@ const linearize = {
     failedCas: option(
       "--failed-cas <V>",
       "how to treat a failed compare-and-set of Jepsen: observed (it saw another value) or skipped " +
-        "(ignored, as in Knossos); default: as its error says, else observed in logs, both elsewhere",
+        "(ignored, as in Knossos); default: as its error says, else observed in logs, skipped elsewhere",
       choice(INTERPRETATIONS),
     ),
     readsOfNil: option(
@@ -66,9 +66,9 @@ const transactions = {
   options: {
     consistency: withHelpNote(
       shared.consistency(asTyped),
-      ": read-uncommitted, read-committed, snapshot-isolation, repeatable-read, serializable " +
-        "(default), strict-serializable, or a variant such as strong-session-serializable or " +
-        "strong-snapshot-isolation",
+      ": read-uncommitted, read-committed, snapshot-isolation, repeatable-read, serializable, " +
+        "strict-serializable, or a variant such as strong-session-serializable or " +
+        "strong-snapshot-isolation (default: serializable, and any other anomaly is left open)",
     ),
     initial: withHelpNote(
       shared.initial,

@@ -137,17 +137,17 @@ const checkCalls = async (
 
 const checkTransactions = async (
   recorder: Recorder,
-  levels: readonly Level[],
+  levels: readonly Level[] | undefined,
   seconds: number,
   accepts: readonly string[],
   signal: AbortSignal | undefined,
 ): Promise<Checked> => {
-  if (levels.length === 0) throw new UsageError("a workload of transactions needs a level");
+  if (levels?.length === 0) throw new UsageError("a workload of transactions needs a level");
   const limited = new LimitedCheck({ seconds });
   await limited.read((consume) => readTransactionRecords(recorder.history(), consume));
   await limited.analyse(signal);
 
-  const transactions = levels.map((level) => limited.reportFor(level, accepts));
+  const transactions = (levels ?? [undefined]).map((level) => limited.reportFor(level, accepts));
   const worst =
     transactions.find(({ isExcluded }) => isExcluded) ??
     transactions.find(({ verdict }) => verdict !== "possible") ??

@@ -15,11 +15,12 @@ export interface Workload<R extends Request = Request> {
   readonly name: string;
   /**
    * How the history is checked: either the options of `checkHistory`, which name a data type such
-   * as a register, or the isolation levels that transactions must satisfy.
+   * as a register, or the isolation levels that transactions must satisfy. If those are undefined,
+   * they are checked as by `transactions` without a level.
    */
   readonly check:
     | Pick<CheckHistoryOptions, "object" | "guarantee" | "initial">
-    | { readonly levels: readonly Level[] };
+    | { readonly levels: readonly Level[] | undefined };
   /**
    * Whether the system is only eventually consistent. It then gets time to converge before the
    * final reads, which every node must answer. Otherwise a response from any one node suffices.

@@ -10,7 +10,10 @@ import { KEY_RULES, type KeyOptions, Keys } from "./keys.ts";
  * @category Workloads
  */
 export interface TransactionOptions extends KeyOptions {
-  /** The isolation levels that must hold. Default: serializable. */
+  /**
+   * The isolation levels that must hold. Default: serializable, and an anomaly that only a stronger
+   * level forbids leaves a pass open.
+   */
   readonly levels?: readonly Level[] | undefined;
   /** The largest number of steps in a transaction. Default: 4. */
   readonly maxTxnLength?: number | undefined;
@@ -76,7 +79,7 @@ const workloadOf = <Write extends string>(
   options: TransactionOptions,
 ): Workload<TransactionCall<Write>> => {
   enforceOptionRules(options, "a workload", RULES);
-  const { levels = ["serializable"], maxTxnLength = 4 } = options;
+  const { levels, maxTxnLength = 4 } = options;
   return {
     name,
     check: { levels },

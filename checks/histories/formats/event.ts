@@ -48,6 +48,8 @@ export interface CompletionEvent extends EventBase {
    * user's `failedCas` or `readsOfNil` option says otherwise.
    */
   readonly defaultInterpretation?: Interpretation | undefined;
+  /** Whether a failure names no error. By Jepsen's definition, it says only that the call had no effect. */
+  readonly isBare?: boolean;
   /** Whether a read or a compare-and-set failed because its key does not exist. */
   readonly isAbsent?: boolean;
 }

@@ -189,7 +189,8 @@ export class JepsenReader {
         );
       const isAbsent =
         (defaultInterpretation !== undefined || isRead(client.f)) && isMissingKeyError(error);
-      return { kind, client: name, line, index, answer, defaultInterpretation, isAbsent };
+      const isBare = error === null;
+      return { kind, client: name, line, index, answer, defaultInterpretation, isAbsent, isBare };
     }
     return { kind, client: name, line, index, answer, call, defaultInterpretation };
   }

@@ -31,8 +31,8 @@ export interface ReadHistoryOptions {
   readonly object?: ObjectKind | OwnObject;
   /**
    * Whether a failed compare-and-set in a Jepsen history shows that the value differed (`observed`)
-   * or is dropped (`skipped`). The default depends on the format and the error. Where it is to
-   * drop them, `checkHistory` tries both readings.
+   * or is dropped (`skipped`). The default depends on the format and the error. For an error of
+   * unknown meaning, `checkHistory` tries both readings.
    */
   readonly failedCas?: Interpretation;
   /**
@@ -60,7 +60,7 @@ export interface History {
    */
   readonly skipped: number;
   /**
-   * The calls with a response that was left out by default, and not because an option said so.
+   * The calls with a response that was left out although neither an option nor the format says so.
    * `checkHistory` checks the history with them too.
    */
   readonly ambiguous: readonly Operation[];
@@ -174,10 +174,10 @@ const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Oper
   let skipped = 0;
   let strays = 0;
 
-  const addFailedCas = (operation: Operation, byDefault: Interpretation): void => {
+  const addFailedCas = (operation: Operation, byDefault: Interpretation, isBare = false): void => {
     if ((policy.failedCas ?? byDefault) === "observed") return void operations.push(operation);
     skipped++;
-    if (policy.failedCas === undefined) ambiguous.push(operation);
+    if (policy.failedCas === undefined && !isBare) ambiguous.push(operation);
   };
   const addNilRead = (operation: Operation): void => {
     if (policy.readsOfNil === undefined) ambiguous.push(operation);
@@ -205,6 +205,7 @@ const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Oper
         addFailedCas(
           createOperation(invoked, isAbsent ? "absent" : false, at),
           defaultInterpretation,
+          event.isBare,
         );
     } else if ((policy.readsOfNil ?? defaultInterpretation) !== "skipped")
       operations.push(createOperation(invoked, answer, at, call));

@@ -1,14 +1,17 @@
-/** Checks Jepsen's bank: transfers only move money, so every read shows the same total. */
+/**
+ * Checks Jepsen's bank: transfers only move money, so every read shows the same total.
+ * `balances.ts` compares each account with its transfers.
+ */
 import { groupedBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import { historyCaveat } from "../../results/history-caveats.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
-import { byKey, keyText, sortedJson } from "../linearizability/values.ts";
+import { byKey, sortedJson } from "../linearizability/values.ts";
+import { compareBalances } from "./balances.ts";
 import { successfulReads } from "./elements.ts";
 import { type InvariantChecker, type CheckerFindings, valueExcerpt } from "./findings.ts";
-import { type Addend, SUMS_STEPS, sumsFor } from "./subset-sums.ts";
 
 type Balances = Readonly<Record<string, number | null>>;
 
@@ -43,7 +46,9 @@ const spansTransfer = (reads: readonly Operation[], operations: readonly Operati
 export const bankChecker: InvariantChecker<Name> = {
   anomalies: ANOMALIES,
   vacuity: "no read returned a balance, or none showed a transfer",
-  check(operations, findings, { initial, negativeBalances = false }) {
+  check(operations, findings, options) {
+    const { initial, negativeBalances = false, failed = [], marksFinalReads = false } = options;
+    const isMarked = marksFinalReads || [...operations, ...failed].some(({ isFinal }) => isFinal);
     const balances = initialBalances(initial);
     const givenTotal = typeof initial === "number" ? initial : balances && totalOf(balances);
 
@@ -68,7 +73,8 @@ export const bankChecker: InvariantChecker<Name> = {
       const balancedReads = completeReads.filter((read) =>
         checkBalances(read, total, negativeBalances, findings),
       );
-      checkTransfers(part, balancedReads, balances, findings);
+      if (typeof initial === "number") findings.assume(historyCaveat("only-total"));
+      else compareBalances(part, balancedReads, balances, isMarked, findings);
     }
 
     // If the balances never change, the pass is vacuous: a bank that ignored all transfers would
@@ -169,66 +175,4 @@ const checkBalances = (
       [read],
     ]);
   return sum === total.value;
-};
-
-/** What one transfer does to one account. */
-interface Change extends Addend {
-  readonly account: string;
-}
-
-/**
- * Compares a bank's final balances with its transfers. This finds what the total cannot: a transfer
- * that is lost, is applied twice, or takes effect although it failed. Only final reads are
- * compared, because other reads may be stale.
- * @param initial null if the balances before the first transfer are not known.
- */
-const checkTransfers = (
-  part: readonly Operation[],
-  reads: readonly Operation[],
-  initial: Readonly<Record<string, number>> | null,
-  findings: CheckerFindings<Name>,
-): void => {
-  const changes = part.filter(({ call }) => call.do === "transfer").flatMap(changesOf);
-  const finals = reads.filter(({ isFinal }) => isFinal);
-  const amounts = [...changes.map(({ amount }) => amount), ...Object.values(initial ?? {})];
-  const giveUp = (reason: string) => findings.assume(historyCaveat("uncompared-balances", reason));
-  if (initial === null) return findings.assume(historyCaveat("only-total"));
-  if (finals.length === 0) return giveUp("no read is marked as final");
-  if (!amounts.every(Number.isSafeInteger)) return giveUp("some amounts are not whole");
-
-  const lastFinal = finals.at(-1)!.start;
-  if (part.some((operation) => isTransfer(operation) && operation.end! >= lastFinal))
-    findings.assume(historyCaveat("no-final-read", "transfers"));
-
-  const byAccount = groupedBy(changes, ({ account }) => account);
-  const budget = { steps: SUMS_STEPS };
-  // A transfer without a response may or may not have happened. Each account is checked alone, so
-  // such a transfer could count as done for one account and as not done for another. With several
-  // such transfers, state that gap as an assumption.
-  if (part.filter(({ call, end }) => call.do === "transfer" && end === null).length > 1)
-    findings.assume(historyCaveat("unknown-transfers"));
-
-  for (const read of finals)
-    for (const [account, balance] of Object.entries(read.answer as Record<string, number>)) {
-      const sums = sumsFor(read, byAccount.get(account) ?? [], budget);
-      if (sums === null) return giveUp("too many have an unknown outcome");
-      if (sums.allows(balance - initial[account]!)) continue;
-      const { begun, done, sum } = sums;
-      findings.report("wrong-balance", () => [
-        `the account ${account} ends with ${balance}, but its transfers leave ${initial[account]! + sum}` +
-          (done === begun.length
-            ? ""
-            : ", and those of unknown outcome do not explain the difference"),
-        [...begun, read],
-      ]);
-      break;
-    }
-};
-
-const changesOf = (operation: Operation): readonly Change[] => {
-  const { from, to, amount } = operation.call;
-  return [
-    { account: keyText(from!), amount: -(amount as number), operation },
-    { account: keyText(to!), amount: amount as number, operation },
-  ];
 };

@@ -34,7 +34,8 @@ export const counterChecker: InvariantChecker<Name> = {
       const amounts = adds.map(amountOf);
       if (amounts.every(Number.isInteger) && Number.isSafeInteger(sumOf(amounts.map(Math.abs)))) {
         checkFinalReads(finals, adds, findings, budget);
-        checkRanges(others, byInvocation(adds), findings);
+        const increments = adds.filter(({ answer }) => typeof answer === "number");
+        checkRanges([...others, ...increments], byInvocation(adds), findings);
       } else findings.undecided = "sums are exact only for whole amounts with a total below 2^53";
 
       for (const { end } of adds)
@@ -42,10 +43,6 @@ export const counterChecker: InvariantChecker<Name> = {
           findings.count("add", "not checked: no final read began later");
           findings.assume(historyCaveat("no-final-read", "adds"));
         }
-      if (adds.some(({ answer }) => typeof answer === "number")) {
-        findings.note("the values that increments returned were not checked");
-        findings.assume(historyCaveat("unchecked-increments"));
-      }
       const closing = closingReads(part, reads, isMarked);
       checkEveryReplicaIsRead([...part, ...(failed.get(part[0]!.key) ?? [])], closing, findings);
       if (closing.some(({ answer }) => answer !== closing[0]!.answer))
@@ -62,6 +59,7 @@ const sumOf = (amounts: readonly number[]): number => amounts.reduce((a, b) => a
  * Checks the non-final reads of an eventually consistent counter. The replicas may not have
  * converged yet, so such a read may miss any add, and only its range is checked. If adds of +5, +2
  * and -3 were invoked before the read ended, the read must return a value between -3 and 7.
+ * An increment that returns the new value counts as such a read.
  */
 const checkRanges = (
   reads: readonly Operation[],
@@ -82,7 +80,7 @@ const checkRanges = (
     const high = highs[begun]!;
     if (value < low || value > high)
       findings.report("out-of-range", () => [
-        `a read returned ${value}, but the adds that had begun allow only ${low} to ${high}`,
+        `${read.call.do === "read" ? "a read" : "an increment"} returned ${value}, but the adds that had begun allow only ${low} to ${high}`,
         [...adds.slice(0, begun), read],
       ]);
   }

@@ -97,3 +97,23 @@ const withShifted = (ranges: readonly Range[], shift: number): readonly Range[] 
   }
   return union;
 };
+
+/** With more ranges than this, `GrowingSums` fills the gaps between them. */
+const MAX_RANGES = 256;
+
+/**
+ * The sums of the subsets of a growing list of numbers. If they become too many, it also counts the
+ * numbers between them as sums, so each step takes constant time.
+ */
+export class GrowingSums {
+  #ranges: readonly Range[] = [[0, 0]];
+
+  add(number: number): void {
+    const ranges = withShifted(this.#ranges, number);
+    this.#ranges = ranges.length > MAX_RANGES ? [[ranges[0]![0], ranges.at(-1)![1]]] : ranges;
+  }
+
+  mayHave(sum: number): boolean {
+    return this.#ranges.some(([low, high]) => low <= sum && sum <= high);
+  }
+}

@@ -33,7 +33,10 @@ import { transactionsReport } from "./report.ts";
  * @category Histories
  */
 export interface TransactionsOptions {
-  /** The isolation level that must hold. Default: serializable. */
+  /**
+   * The isolation level that must hold. Default: serializable, and an anomaly that only a stronger
+   * level forbids leaves a pass open.
+   */
   readonly level?: Level;
   /**
    * The value of each register before its first write. Default: null. In Jepsen's format, if no
@@ -71,9 +74,9 @@ export interface TransactionsOptions {
  */
 export const transactions = (
   operations: readonly unknown[],
-  { level = "serializable", initial, accepts }: TransactionsOptions = {},
+  { level, initial, accepts }: TransactionsOptions = {},
 ): TransactionsReport => {
-  const checkedLevel = parseLevel(level);
+  const statedLevel = level === undefined ? undefined : parseLevel(level);
   validateAccepts(accepts, TRANSACTIONS_ACCEPTS);
   const { result: history, ...reading } = readTransactionRecords(operations, (events) =>
     new TxnHistory(() => {}, initial).read(events),
@@ -81,11 +84,7 @@ export const transactions = (
 
   const findings = new TxnFindings();
   for (const _ of analyse(history, findings));
-  return transactionsReport(
-    { history, findings, ...reading, stopped: null },
-    checkedLevel,
-    accepts,
-  );
+  return transactionsReport({ history, findings, ...reading, stopped: null }, statedLevel, accepts);
 };
 
 /**
@@ -199,8 +198,9 @@ export class LimitedCheck {
   /**
    * Builds the report for one isolation level. If a limit stopped the analysis, the verdict is
    * `unknown`, unless an anomaly found until then already violates the level.
+   * @param level undefined if the user has stated none.
    */
-  reportFor(level: Level, accepts?: readonly string[]): TransactionsReport {
+  reportFor(level: Level | undefined, accepts?: readonly string[]): TransactionsReport {
     const found = { history: this.#history, findings: this.#findings, stopped: this.#stopped };
     return transactionsReport({ ...this.#reading, ...found }, level, accepts);
   }

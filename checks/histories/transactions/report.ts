@@ -1,12 +1,21 @@
 /** Reports what the anomalies of a history mean for one isolation level. */
+import { groupedBy } from "../../base/collections.ts";
 import { counted, listed } from "../../base/text.ts";
 import {
   type HistoryCaveat,
   historyCaveat,
   historyCaveatFields,
 } from "../../results/history-caveats.ts";
-import { ANOMALIES, type Level, LEVELS, strengthOf, USUAL_LEVELS } from "../../results/levels.ts";
+import {
+  ANOMALIES,
+  DEFAULT_LEVEL,
+  type Level,
+  LEVELS,
+  strengthOf,
+  USUAL_LEVELS,
+} from "../../results/levels.ts";
 import type { Anomaly, TransactionsReport } from "../../results/transactions-report.ts";
+import { NOTATIONS } from "../formats/calls.ts";
 import type { Consumed } from "../formats/event.ts";
 import { isAboutTime } from "../time-warnings.ts";
 import { type TxnFinding, type TxnFindings, forbiddenBy } from "./finding.ts";
@@ -19,12 +28,14 @@ export interface Analysis extends Omit<Consumed<unknown>, "result"> {
   readonly stopped: string | null;
 }
 
+/** @param statedLevel undefined if the user has stated none. Any anomaly then prevents a pass. */
 export const transactionsReport = (
   analysis: Analysis,
-  level: Level,
+  statedLevel: Level | undefined,
   accepts: readonly string[] | undefined,
 ): TransactionsReport => {
   const { history, findings, ignored, stopped } = analysis;
+  const level = statedLevel ?? DEFAULT_LEVEL;
   const levels = LEVELS.filter((candidate) => candidate === level || USUAL_LEVELS.has(candidate));
   const excluded = levels.filter((candidate) => findings.excludes(candidate));
   const alsoExcluded = LEVELS.filter(
@@ -35,7 +46,9 @@ export const transactionsReport = (
   const reason = stopped ?? vacuityOf(history);
   const undecided = stopped === null ? "vacuous" : "unknown";
   const notes = reason === null ? findings.notes : [];
-  const caveats = reason === null && !isExcluded ? caveatsOf(analysis, level) : [];
+  const unstated = statedLevel === undefined ? unstatedLevelCaveats(findings) : [];
+  const caveats =
+    reason === null && !isExcluded ? [...unstated, ...caveatsOf(analysis, level)] : [];
   const rankOf = (finding: TxnFinding): number => (forbiddenBy(finding).includes(level) ? 0 : 1);
 
   return {
@@ -75,6 +88,14 @@ const vacuityOf = ({ counts, hasReads, hasFailedReads, altered }: TxnHistory): s
   return !hasReads && (hasFailedReads || altered > 0) ? "no read succeeded" : null;
 };
 
+/** Names the weakest variant of serializability that the history violates, if there is one. */
+const unstatedLevelCaveats = (findings: TxnFindings): readonly HistoryCaveat[] => {
+  const violated = LEVELS.find(
+    (level) => strengthOf(level)[0] === "serial" && findings.excludes(level),
+  );
+  return violated === undefined ? [] : [historyCaveat("unstated-level", violated)];
+};
+
 /**
  * Lists what a pass at an isolation level assumes because the history does not record it. For
  * example, if even one committed transaction lacks its invocation (or its process), a level that
@@ -82,8 +103,9 @@ const vacuityOf = ({ counts, hasReads, hasFailedReads, altered }: TxnHistory): s
  */
 const caveatsOf = (analysis: Analysis, level: Level): readonly HistoryCaveat[] => {
   const { history, findings, ignored, warnings } = analysis;
-  const skipped = Object.entries(ignored).flatMap(([noun, count]) =>
-    noun.endsWith(" call") ? [counted(count, noun)] : [],
+  const skipped = Object.keys(ignored).filter((noun) => noun.endsWith(" call"));
+  const skippedCaveats = [...groupedBy(skipped, kindOfSkipped)].map(([kind, nouns]) =>
+    historyCaveat(kind, listed(nouns.map((noun) => counted(ignored[noun]!, noun)))),
   );
   const [, order] = strengthOf(level);
   const lacks = (column: TxnHistory["starts"]): boolean =>
@@ -92,7 +114,7 @@ const caveatsOf = (analysis: Analysis, level: Level): readonly HistoryCaveat[] =
     ...findings.caveatsAt(level),
     !history.hasReads && historyCaveat("no-reads"),
     history.hasReads && !showsWrites(analysis) && historyCaveat("no-writes"),
-    skipped.length > 0 && historyCaveat("skipped-calls", listed(skipped)),
+    ...skippedCaveats,
     history.altered > 0 && historyCaveat("altered-steps"),
     order === "real-time" && lacks(history.starts) && historyCaveat("no-invocations"),
     order === "process" && lacks(history.processes) && historyCaveat("no-processes"),
@@ -101,6 +123,10 @@ const caveatsOf = (analysis: Analysis, level: Level): readonly HistoryCaveat[] =
       .map((warning) => historyCaveat("file-guess", warning)),
   ].filter((caveat) => caveat !== false);
 };
+
+/** A skipped call such as `read` or `append` may show an anomaly, whereas one such as `init` cannot. */
+const kindOfSkipped = (noun: string) =>
+  NOTATIONS.has(noun.replaceAll(/"| call$/g, "")) ? "unchecked-calls" : "skipped-calls";
 
 /**
  * Whether the reads show that writes take effect. Write skew without any worse anomaly counts too:

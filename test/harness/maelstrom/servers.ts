@@ -123,7 +123,7 @@ export const runOn = async (
   let again: { readonly verdict?: string; readonly assumptions?: readonly string[] };
   if ("levels" in check) {
     const records = lines.map((line): unknown => JSON.parse(line));
-    again = transactions(records, { level: check.levels[0]! });
+    again = transactions(records, { level: check.levels![0]! });
   } else {
     const history = readHistory(lines.join(""), check);
     again = await checkHistory(history.operations, { ...history, ...check, marksFinalReads: true });

@@ -32,6 +32,12 @@ describe("a run of transactions", () => {
     expect(report.verdict).toBe(verdict);
   });
 
+  it("is open if it has an anomaly of any level, and states none", async () => {
+    const recorder = await recorded(committed("x+1", "x+2", "x=1"));
+    const { refused } = await checkRun(recorder, { workload: listAppend() }, []);
+    expect(refused?.map(({ kind }) => kind)).toEqual(["unstated-level"]);
+  });
+
   it("is no pass if the checker reaches its time limit", async () => {
     const reads = Array.from({ length: 5000 }, () => "x=").join(" ");
     const options = { workload: listAppend(), checkSeconds: 0 };

@@ -17,6 +17,10 @@ import {
 const BANK = { object: "bank" } as const;
 
 const transfer: Step = { call: { do: "transfer", from: "a", to: "b", amount: 1 }, answer: null };
+const moving = (from: string, to: string, amount: number): Step => ({
+  ...transfer,
+  call: { do: "transfer", from, to, amount },
+});
 const balances = (a: number | null, b: number | null): Step => read({ a, b });
 
 describe("a bank", () => {
@@ -29,6 +33,33 @@ describe("a bank", () => {
     ["another account", "wrong-accounts 1 2", balances(5, 0), read({ a: 5, b: 0, c: 0 })],
     ["a balance of nil", "nil-balance 2", balances(5, 0), balances(5, null)],
     ["a debt", "negative-balance 2", balances(5, 5), balances(-1, 11)],
+    ["a lost transfer", "wrong-balance 1 2 3", balances(5, 5), transfer, final(balances(5, 5))],
+    ["a stale read", "yes", balances(5, 5), transfer, balances(5, 5), final(balances(4, 6))],
+    [
+      "a read of a failed transfer",
+      "wrong-balance 1 3",
+      balances(5, 5),
+      failed(moving("a", "b", 3)),
+      balances(2, 8),
+      transfer,
+      final(balances(4, 6)),
+    ],
+    ["cents", "yes", balances(0.3, 0), moving("a", "b", 0.1), final(balances(0.2, 0.1))],
+    [
+      "lost cents",
+      "wrong-balance 1 2 3",
+      balances(0.3, 0),
+      moving("a", "b", 0.1),
+      final(balances(0.3, 0)),
+    ],
+    [
+      "unknown transfers that explain each account alone",
+      "wrong-balance 1 2 3 4",
+      read({ a: 1, b: 1, c: 1, d: 1 }),
+      pending(moving("a", "b", 1)),
+      pending(moving("c", "d", 1)),
+      final(read({ a: 0, b: 1, c: 1, d: 2 })),
+    ],
     ["reads of no account", "vacuous", read({}), transfer, read({})],
     ["no read", "vacuous", transfer, pending(read({}))],
   ])("judges %s: %s", async (_, outcome, ...steps) => {
@@ -46,7 +77,10 @@ describe("a bank", () => {
   it("says that the total of a single read was not checked", async () => {
     expect(await checkAll(inTurn(transfer, balances(4, 5)), BANK)).toMatchObject({
       verdict: "yes",
-      refused: [{ text: expect.stringContaining("9, was not compared across any transfer") }],
+      refused: [
+        { text: expect.stringContaining("9, was not compared across any transfer") },
+        { text: expect.stringContaining("no read ends before the first transfer") },
+      ],
     });
   });
 

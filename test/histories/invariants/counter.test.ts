@@ -23,6 +23,12 @@ describe("an eventually consistent counter", () => {
   it.each<[string, string, ...Step[]]>([
     ["a stale read", "yes", add(2), add(-1), read(-1), read(2), final(read(1))],
     ["a read of more than was added", "out-of-range 1 2", add(2), read(3), add(1), final(read(3))],
+    [
+      "an increment to more than was added",
+      "out-of-range 1",
+      { ...add(2), answer: 3 },
+      final(read(2)),
+    ],
     ["a lost add", "impossible-sum 1 2 3", add(2), add(3), final(read(2))],
     ["one wrong node", "impossible-sum 1 2", add(2), final(read(0), "n1"), final(read(2))],
     ["pending adds", "yes", add(2), pending(add(-5)), pending(add(4)), final(read(-3))],

@@ -215,3 +215,12 @@ it.each([
 ])("a simulated log that %s is judged %s", async (defect, outcome) => {
   expect(await outcomesOf(runOf(defect), LOG)).toEqual([outcome]);
 });
+
+it.each([
+  [["lagging-offsets"], []],
+  [undefined, [list(5)]],
+])("a stale list of offsets leaves open %j if the lists %j follow", async (kinds, later) => {
+  const steps = [send("a", 5), poll(0, [5, "a"]), commit(5), bob(list()), ...later];
+  const { refused } = await checkAll(inTurn(...steps), LOG);
+  expect(refused?.map(({ kind }) => kind)).toEqual(kinds);
+});

@@ -26,14 +26,18 @@ export const committedOffsets = (offsets: readonly OffsetCall[]): KnownLog["comm
  * - `lost-commit`: it misses a commit that this node has acknowledged.
  *
  * A lower offset is allowed if another commit may have overwritten the higher offset. Two further
- * cases are no violation, but add a caveat to the verdict: a read that misses a commit made at another
- * node, and a read of 6 after a commit of 5, since a server may list the next offset to consume.
+ * cases are no violation, but add a caveat to the verdict: a node's last read that misses a commit
+ * made at another node, and a read of 6 after a commit of 5, since a server may list the next offset to consume.
  */
 export const checkCommits = ({ partition, committedBy, findings }: KnownLog): void => {
   const commits = partition.offsets.filter(isCommit);
   const mayOverwrite = overwritesIn(commits);
   const missedBy = missedCommits(commits);
   const latest = new Map<string, OffsetCall>();
+  const listings = partition.offsets.filter(
+    (call) => !isCommit(call) && call.operation.end !== null,
+  );
+  const lastListings = new Map(listings.map((call) => [call.operation.node, call]));
 
   for (const call of partition.offsets) {
     const { operation, offset } = call;
@@ -64,12 +68,10 @@ export const checkCommits = ({ partition, committedBy, findings }: KnownLog): vo
           ", at the node that had acknowledged it and without a commit that explains it",
         [lost.operation, operation],
       ]);
-    else if (isStale)
-      findings.assume(
-        operation.isFinal
-          ? historyCaveat("replicas-differ", "committed offsets")
-          : historyCaveat("lagging-offsets"),
-      );
+    else if (isStale && operation.isFinal)
+      findings.assume(historyCaveat("replicas-differ", "committed offsets"));
+    else if (isStale && lastListings.get(operation.node) === call)
+      findings.assume(historyCaveat("lagging-offsets"));
     if (offset > Math.max(0, committedBy(operation.end)))
       findings.assume(historyCaveat("next-offset"));
   }
