@@ -321,7 +321,7 @@ describe("what the simulator cannot compare", () => {
     ],
     [
       "a built-in that is not simulated",
-      async (_, __, host) => (await host.import("node:worker_threads")).receiveMessageOnPort(),
+      async (_, __, host) => (await host.import("node:worker_threads")).getEnvironmentData("key"),
       /register, given Put: .*not simulated/,
     ],
   ])("is a usage error: %s", async (_, put, message) => {

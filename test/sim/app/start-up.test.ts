@@ -17,14 +17,14 @@ test.for([
   expect(result).toEqual(["2024-01-01T00:00:05", true, true]);
 });
 
-test.for(['binding("util")', '_linkedBinding("util")', 'dlopen(module, "/lib/util")'])(
+test.for(['binding("fs")', '_linkedBinding("fs")', 'dlopen(module, "/lib/fs")'])(
   "process.%s is an assumption if its failure is caught, and otherwise a problem",
   async (probe) => {
     const caught = await call(
       project({ "main.cjs": `try { process.${probe} } catch {} ${serving("7")}` }),
     );
     expect(caught.result).toBe(7);
-    expect(caught.assumptions.join()).toContain('cannot load "util"');
+    expect(caught.assumptions.join()).toContain('cannot load "fs"');
 
     for (const main of [`process.${probe}`, serving(`process.${probe}`)])
       expect((await call(project({ "main.cjs": main }))).problem?.message).toContain(
@@ -54,7 +54,7 @@ test.for(["throw new Error()", "process.exit(1)", "return"])(
   async (failure) => {
     const subject = seeding(failure);
     const { verdict, schedule } = await simulate(subject, { runs: 5 });
-    expect([verdict, schedule?.token]).toEqual(["violated", "1"]);
+    expect([verdict, schedule?.token]).toEqual(["violated", "v6; 1"]);
     expect((await simulate(subject, { replay: "1" })).verdict).toBe("violated");
     expect((await simulate(seeding(failure, failure), { runs: 5 })).verdict).toBe("invalid-model");
   },

@@ -483,14 +483,14 @@ it.for<[string, (host: Host) => unknown]>([
 
 it("prints a detail only with --verbose", async () => {
   const main = async (host: Host) => {
-    (await host.import("node:module")).register("./hooks.mjs");
+    (await host.import("node:module")).register("ts-node/esm");
     await host.sleep(5);
   };
   const report = await simulate(
     world((w) => w.host("a", main)),
     FEW,
   );
-  expect(report.details).toEqual([expect.stringContaining("without its hooks")]);
+  expect(report.details).toEqual([expect.stringContaining("without the hooks")]);
   expect(worldEnding(report, CALLER).assumed).toEqual([]);
   expect(worldBody(report, CALLER)).not.toContain("hooks");
   expect(worldBody(report, CALLER, true)).toContain("hooks");
