@@ -74,7 +74,7 @@ export interface WorldFaults {
   readonly slowDisk?: HostBudget;
   /** One disk call fails with `EIO` or `ENOSPC`. */
   readonly diskError?: HostBudget;
-  /** A TCP connection from or to a host is reset, and the data that was about to arrive is lost. */
+  /** A TCP connection from or to a host is reset: while it is idle, or as data arrives, which is lost. */
   readonly disconnect?: HostBudget;
   /**
    * A statement on a real database server stalls for one of the durations in the option `outages`,

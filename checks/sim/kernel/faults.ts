@@ -15,7 +15,8 @@ import type { Incarnation, Machine, Run } from "./interfaces.ts";
 /**
  * The faults that can be injected at each moment: `before` or `after` a step, in a disk call
  * (`io`), as data arrives on a `link`, or in a `statement` of a real server. Crashes come after a
- * step, so that a host can also crash after its last step.
+ * step, so that a host can also crash after its last step. `idle-connections.ts` also offers
+ * `disconnect` between steps.
  */
 export const FAULTS_AT = {
   before: ["pause", "partition", "oneWay", "clockJump", "clockDrift"],
@@ -40,6 +41,12 @@ type HostMoment = Exclude<FaultMoment, "message">;
 type InjectedFault = (typeof FAULTS_AT)[HostMoment][number];
 
 /**
+ * How much of the arriving data a `disconnect` lets through before the reset: nothing (`RST`), or a
+ * real server's reply up to its middle (`half`) or its `last` byte.
+ */
+const RESETS = ["RST", "half", "last"] as const;
+
+/**
  * The syntax of each fault's arguments in a replay token. A number is a time in ms or, for
  * `clockDrift`, the clock's speed. Two faults have an optional suffix:
  * - `powerLoss 5 data` loses only the unsynced contents of files, and keeps unsynced directory
@@ -57,7 +64,7 @@ const SYNTAX: Readonly<Record<InjectedFault, RegExp>> = {
   clockDrift: /^[\d.]*[1-9][\d.]*$/,
   slowDisk: /^[\d.]+$/,
   diskError: /^(?:EIO|ENOSPC)$/,
-  disconnect: /^RST$/,
+  disconnect: /^(?:RST|half|last)$/,
   slowStatement: /^[\d.]+$/,
 };
 
@@ -93,6 +100,8 @@ export class Faults {
   /** The calls of `w.restart` in the current step. */
   readonly requestedRestarts: { readonly machine: Machine; readonly downtime: number }[] = [];
   readonly #run: Run;
+  /** The variants of `disconnect` for the data that is arriving. */
+  #resets: readonly (typeof RESETS)[number][] = RESETS;
   /**
    * Caches the choice point that offers faults to the search, for each moment (such as before a
    * step) and each host id. An entry is null if the host can have no fault at that moment.
@@ -155,15 +164,29 @@ export class Faults {
   }
 
   /**
-   * Lets the search inject the fault `disconnect` as data arrives on a link. If this returns true,
-   * the caller must break the connection. The fault counts against the receiver's budget, or the
-   * sender's if the receiver has none.
+   * Lets the search inject the fault `disconnect` as data arrives on a link. Unless this returns
+   * null, the caller must break the connection.
+   * @param mayCut whether a part of the data may still arrive.
    */
-  chooseDisconnect({ from, to, isLocal }: Link): boolean {
-    if (isLocal) return false;
+  chooseDisconnect(link: Link, mayCut: boolean): (typeof RESETS)[number] | null {
+    const charged = this.hostChargedFor(link);
+    if (charged === null) return null;
 
-    const charged = this.#point("link", to) === null ? from : to;
-    return this.#choose("link", charged) !== NO_FAULT;
+    this.#resets = mayCut ? RESETS : ["RST"];
+    const [, variant] = this.#choose("link", charged);
+    return variant === undefined
+      ? null
+      : (this.#resets.find((reset) => reset === variant) ?? "RST");
+  }
+
+  /**
+   * The host whose budget pays for a `disconnect` on a link: the receiver, or the sender if the
+   * receiver has no budget. Null if the link cannot break.
+   */
+  hostChargedFor({ from, to, isLocal }: Link): Machine | null {
+    if (isLocal) return null;
+    if (this.#point("link", to) !== null) return to;
+    return this.#point("link", from) === null ? null : from;
   }
 
   /**
@@ -293,7 +316,7 @@ export class Faults {
       clockDrift: () => [1 + drift, 1 - drift].map((rate) => Number(rate.toFixed(9))),
       slowDisk: () => outages,
       diskError: () => ["EIO", "ENOSPC"],
-      disconnect: () => ["RST"],
+      disconnect: () => this.#resets,
       slowStatement: () => outages,
     };
     return variants[fault]();

@@ -38,6 +38,7 @@ import { AimedFaults } from "./aimed-faults.ts";
 import { enter } from "./context.ts";
 import { isLive, isReady } from "./event-loop.ts";
 import { type Faults, faultsOf } from "./faults.ts";
+import { type IdleConnections, idleConnectionsOf } from "./idle-connections.ts";
 import type { Incarnation, Machine, Run, SimEvent } from "./interfaces.ts";
 import { hold, raise } from "./lifecycle.ts";
 import { type Orders, ordersOf } from "./orders.ts";
@@ -92,6 +93,7 @@ export class Scheduler {
   readonly #run: Run;
   readonly #faults: Faults;
   readonly #aimed: AimedFaults;
+  readonly #idle: IdleConnections;
   readonly #orders: Orders;
   readonly #monitor: Monitor;
   readonly #limits: RunLimits;
@@ -113,6 +115,7 @@ export class Scheduler {
     this.#run = run;
     this.#faults = faultsOf(run);
     this.#aimed = new AimedFaults(run);
+    this.#idle = idleConnectionsOf(run);
     this.#orders = ordersOf(run);
     this.#monitor = monitor;
     this.#limits = limits;
@@ -224,7 +227,8 @@ export class Scheduler {
    */
   #takeQueuedEvent(): SimEvent | undefined {
     const run = this.#run;
-    const event = this.#skipToLiveEvent();
+    let event = this.#skipToLiveEvent();
+    if (this.#idle.offerBefore(event)) event = this.#skipToLiveEvent();
     if (event === undefined) {
       if (this.#lastStep === null) this.#monitor.checkLiveness(true);
       return undefined;

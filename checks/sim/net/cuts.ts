@@ -103,6 +103,15 @@ type CutMode = "merge" | "split";
  */
 export const MERGE_ALL: readonly number[] = [];
 
+/** The cuts after a write's first byte, in its middle, and before its last byte. */
+const NAMED_CUTS = ["first", "half", "last"] as const;
+type NamedCut = (typeof NAMED_CUTS)[number];
+
+const isNamedCut = (value: string): value is NamedCut => NAMED_CUTS.some((name) => name === value);
+
+export const offsetOfCut = (cut: NamedCut, length: number): number =>
+  ({ first: 1, half: length >> 1, last: length - 1 })[cut];
+
 /**
  * Parses a choice such as `4,17` into offsets; null unless they ascend and lie within the write.
  */
@@ -110,8 +119,7 @@ const offsetsOf = (mode: CutMode, value: string, { length }: Buffer): readonly n
   // `previous` appends the whole write to the previous segment, without a cut.
   if (mode === "merge" && value === "previous") return [];
   if (mode === "merge" && value === "all") return MERGE_ALL;
-  if (mode === "split" && value === "first") return [1];
-  if (mode === "split" && value === "last") return [length - 1];
+  if (mode === "split" && isNamedCut(value)) return [offsetOfCut(value, length)];
 
   const offsets = /^\d+(?:,\d+)*$/.test(value) ? value.split(",").map(Number) : [0];
   return offsets.every((offset, index) => offset > (offsets[index - 1] ?? 0) && offset < length)
@@ -148,4 +156,24 @@ export const chooseCuts = (link: Link, mode: CutMode, bytes: Buffer): readonly n
   const point = run.choices.point(`${mode} ${name}>${link.to.name}`, cutOptions[mode]);
   const value = run.choices.choose(point);
   return value === null ? null : offsetsOf(mode, value, bytes);
+};
+
+/**
+ * A real server's reply may hold values that differ between runs, such as a process id. So its cuts
+ * have names, which do not depend on its bytes.
+ */
+const REPLY_CUTS: ChoiceOptions = {
+  kind: "cut",
+  menu: () => [["half"]],
+  allows: isNamedCut,
+  draw: (random) => random.pick(NAMED_CUTS),
+};
+
+/** Lets the search split a real server's reply into two TCP segments. Returns the offset, or null. */
+export const chooseReplyCut = ({ from, to }: Link, { length }: Buffer): number | null => {
+  const { choices, compatibility } = from.run;
+  if (!compatibility.breaksIdleConnections || length < 2) return null;
+
+  const value = choices.choose(choices.point(`split ${from.name}>${to.name}`, REPLY_CUTS));
+  return value !== null && isNamedCut(value) ? offsetOfCut(value, length) : null;
 };

@@ -11,12 +11,13 @@ import { AsyncResource } from "node:async_hooks";
 import { withConnection } from "../../results/session-labels.ts";
 import type { LoopPhase } from "../kernel/event-loop.ts";
 import { faultsOf } from "../kernel/faults.ts";
-import { type Link, watchPartitions } from "../kernel/link.ts";
+import { idleConnectionsOf } from "../kernel/idle-connections.ts";
+import { type Link, type Packet, watchPartitions } from "../kernel/link.ts";
 import type { Death, Incarnation, SimEvent } from "../kernel/interfaces.ts";
 import type { Origin } from "../kernel/log.ts";
 import { SOCKET_RESOURCE } from "../kernel/request-context.ts";
 import { TICK } from "../kernel/time.ts";
-import { MERGE_ALL, chooseCuts } from "./cuts.ts";
+import { MERGE_ALL, chooseCuts, chooseReplyCut, offsetOfCut } from "./cuts.ts";
 import { type Address, type NetErrorCode, NO_PORT, streamError } from "./errors.ts";
 import { describeBytes } from "./labels.ts";
 
@@ -175,13 +176,41 @@ export class Endpoint extends AsyncResource {
     this.#write(bytes, done);
   }
 
-  /** Sends one segment, even if the TCP window is full. Returns false if the connection is gone. */
+  /**
+   * Sends a real server's reply, even if the TCP window is full. The search may split it in two.
+   * Returns false if the connection is gone.
+   */
   push(bytes: Buffer, label: () => string): boolean {
     if (!this.isOpen || this.#error !== null) return false;
     this.#outstanding += bytes.length;
-    this.#send(bytes, label);
+
+    const cut = chooseReplyCut(this.link!, bytes);
+    if (cut !== null) this.#send(bytes.subarray(0, cut), () => `${label()} (its first part)`);
+    this.#send(cut === null ? bytes : bytes.subarray(cut), label);
     this.updateSilenceTimeout(true);
     return true;
+  }
+
+  /** Lets the fault `disconnect` break this client's established connection while it is idle. */
+  exposeToIdleBreaks(): void {
+    const ends = [this.peer!, this];
+    idleConnectionsOf(this.incarnation.run).add({
+      link: this.link!,
+      state: () => {
+        if (ends.some((end) => !end.isOpen || end.#error !== null)) return "ended";
+        return ends.every((end) => end.#isQuiet()) ? "idle" : "busy";
+      },
+      // The resets come from the network. Unless the search delays one, both arrive at once.
+      reset: () => {
+        for (const end of ends) end.peer!.#sendReset(0);
+      },
+    });
+  }
+
+  /** Whether a socket has taken this end, and neither its data nor its FIN is in flight. */
+  #isQuiet(): boolean {
+    const isFinInFlight = this.#hasSentFin && this.peer!.#fin === "none";
+    return this.reader !== null && this.#latestSegment === null && !isFinInFlight;
   }
 
   shutdown(): void {
@@ -197,7 +226,7 @@ export class Endpoint extends AsyncResource {
     // once both ends have sent FIN, or a Unix socket is closed.
     const hangsUp = (): boolean =>
       this.peer!.#hasSentFin || (!this.isOpen && this.local?.port === NO_PORT);
-    this.#sendControlSegment("FIN", receive, hangsUp);
+    this.#sendControlSegment("FIN", receive, { sharesPoll: hangsUp });
     this.updateSilenceTimeout(true);
   }
 
@@ -306,12 +335,11 @@ export class Endpoint extends AsyncResource {
     this.peer?.updateSilenceTimeout();
   }
 
-  #sendReset(): void {
+  #sendReset(latency?: number): void {
     const { peer } = this;
     if (peer === null || peer.#error !== null) return;
-    this.#sendControlSegment("RST", () =>
-      peer.#failConnection(peer.#fin === "none" ? "ECONNRESET" : "EPIPE"),
-    );
+    const fail = (): void => peer.#failConnection(peer.#fin === "none" ? "ECONNRESET" : "EPIPE");
+    this.#sendControlSegment("RST", fail, latency === undefined ? {} : { latency });
   }
 
   #close(resets: boolean): void {
@@ -329,7 +357,7 @@ export class Endpoint extends AsyncResource {
   #sendControlSegment(
     kind: "FIN" | "RST" | "window probe" | "window update" | "keep-alive probe",
     handle: (peer: Endpoint) => void,
-    sharesPoll = () => false,
+    timing: Pick<Packet, "sharesPoll" | "latency"> = {},
   ): void {
     const { peer } = this;
     if (peer === null || !(peer.isOpen || peer.#isLost)) return;
@@ -338,7 +366,7 @@ export class Endpoint extends AsyncResource {
       else if (peer.isOpen && peer.#error === null) peer.runInAsyncScope(handle, null, peer);
     };
     const segment = kind === "FIN" ? kind : undefined;
-    this.link!.send({ label: () => kind, segment, deliver, sharesPoll });
+    this.link!.send({ label: () => kind, segment, deliver, ...timing });
   }
 
   #write(bytes: Buffer, done: Done): void {
@@ -414,7 +442,12 @@ export class Endpoint extends AsyncResource {
 
   #receive(bytes: Buffer): void {
     if (!this.isOpen || this.#error !== null) return this.#sendReset();
-    if (faultsOf(this.incarnation.run).chooseDisconnect(this.peer!.link!)) {
+
+    const { run } = this.incarnation;
+    const isReply = this.session !== null && run.compatibility.breaksIdleConnections;
+    const reset = faultsOf(run).chooseDisconnect(this.peer!.link!, isReply && bytes.length > 1);
+    if (reset !== null) {
+      if (reset !== "RST") this.#inbox.push(bytes.subarray(0, offsetOfCut(reset, bytes.length)));
       this.#sendReset();
       return this.runInAsyncScope(() => this.#failConnection("ECONNRESET"));
     }

@@ -196,6 +196,7 @@ export const connect = (
     const establish = (): void => {
       client.clearTimer();
       client.retransmit = null;
+      client.exposeToIdleBreaks();
       if (acceptsLate && hasClosed()) return finishConnect("ECONNRESET");
       // If the search has chosen `acceptsLate`, the server accepts only now, after the client has
       // connected. Between machines, that takes one more message. Within one machine, the

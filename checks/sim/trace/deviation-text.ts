@@ -81,6 +81,7 @@ export const traitsOf = (deviation: Deviation) => {
     after: ["own entry", faultText(host, value)],
     io: ["choice", faultText(host, value)],
     link: ["choice", faultText(host, value)],
+    idle: ["next step", `an idle connection of ${value.split(" ")[1]} to ${host} breaks`],
     statement: ["choice", faultText(host, value)],
     message: ["moved event", messageFault],
     datagram: ["moved event", messageFault],
@@ -185,6 +186,7 @@ const faultText = (host: string, value: string, lasting?: string): string | unde
   const period = lasting ?? `for ${ms(amount)}`;
   const kept = words[0] === "data" ? ", and its disk keeps new names but not their data" : "";
   const direction = Number(amount) > 0 ? "forward" : "back";
+  const loss = amount === "RST" ? "a message is lost" : "a reply is cut short";
 
   const texts: Readonly<Record<string, string>> = {
     crash: `${host} crashes`,
@@ -196,7 +198,7 @@ const faultText = (host: string, value: string, lasting?: string): string | unde
     clockDrift: `${host}'s clock runs at ${amount} times the true speed`,
     slowDisk: `a disk call of ${host} stalls for ${ms(amount)}`,
     diskError: `a disk call of ${host} fails with ${amount}`,
-    disconnect: `a connection of ${host} breaks, and a message is lost`,
+    disconnect: `a connection of ${host} breaks, and ${loss}`,
     slowStatement: `a statement of ${host} takes ${ms(amount)}`,
   } satisfies Record<Exclude<WorldFault, "restart" | "drop" | "duplicate">, string>;
   return texts[fault];

@@ -57,6 +57,24 @@ describe("a slow statement", () => {
   });
 });
 
+it("an advisory lock is lost with its idle connection", async () => {
+  const working = new Set<string>();
+  const work = async ({ sql, host }: Script) => {
+    if ((await sql("SELECT pg_try_advisory_lock(1)")) === true) working.add(host.name);
+    await host.sleep(300);
+    working.delete(host.name);
+  };
+  const properties: Scene["properties"] = (w) => {
+    working.clear();
+    w.always("one worker", () => working.size <= 1);
+  };
+  const { schedule } = await search(
+    { hosts: { a: work, b: work }, properties },
+    { faults: { disconnect: 1 } },
+  );
+  expect(schedule?.deviations).toEqual(["an idle connection of a to postgres breaks"]);
+});
+
 it("a crash of the server empties its unlogged tables", async () => {
   const schema = `${ROWS}; CREATE UNLOGGED TABLE cache AS SELECT 1`;
   const count = "SELECT (SELECT count(*) FROM t) || ' ' || (SELECT count(*) FROM cache)";

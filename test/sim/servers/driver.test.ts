@@ -123,7 +123,7 @@ describe("a real server", () => {
       folder = await spawn({ command, probe: (at) => access(`${at}/ready`) });
       return register().start(spawn);
     };
-    const { problem, assumptions } = await increments({ port: 7, start }, [0], { replay: "1" });
+    const { problem, assumptions } = await increments({ port: 7, start }, [0], { replay: "v6; 1" });
     expect([problem, assumptions]).toEqual([
       null,
       [expect.stringContaining("without interleaving")],
@@ -140,7 +140,34 @@ describe("a real server", () => {
   });
 });
 
+/** Lists what a client receives of a real server's reply `1234`, in all runs with one deviation. */
+const receptions = async (options: WorldOptions): Promise<string[]> => {
+  const outcomes = new Set<string>();
+  const subject = world((w) => {
+    const seen: string[] = [];
+    w.server("register", register());
+    w.host("a", async (host) => {
+      const socket = (await host.import<typeof net>("node:net")).connect(7, "register");
+      socket.on("data", (data) => seen.push(String(data))).on("error", () => seen.push("reset"));
+      socket.write("1234");
+    });
+    w.eventually("is recorded", () => !!outcomes.add(seen.join(" ")));
+  });
+  await simulate(subject, { deviations: 1, ...options });
+  return [...outcomes];
+};
+
+it("a real server's reply may arrive in two parts", async () => {
+  expect(await receptions({})).toEqual(expect.arrayContaining(["1234", "12 34"]));
+});
+
 describe("the fault disconnect", () => {
+  it("may cut a real server's reply short", async () => {
+    expect(await receptions({ faults: { disconnect: 1 } })).toEqual(
+      expect.arrayContaining(["reset", "12 reset", "123 reset", "1234 reset"]),
+    );
+  });
+
   it("resets any TCP connection at both ends, and loses the data in flight", async () => {
     const outcomes = new Set<string>();
     const subject = world((w) => {
@@ -165,6 +192,7 @@ describe("the fault disconnect", () => {
       "a read ECONNRESET, b read ECONNRESET",
       "a reads, b read ECONNRESET, a read ECONNRESET",
       "a reads, b reads",
+      "a reads, b reads, a read ECONNRESET, b read ECONNRESET",
     ]);
   });
 });
