@@ -26,7 +26,7 @@ export interface DatabaseServer {
   /**
    * Creates an empty scratch database, after dropping the previous one.
    * @param prefersUtf8 whether the temporary server defaults to a UTF-8 locale, rather than to C.
-   * @returns what the verdict must assume about its locale.
+   * @returns what the verdict must assume about its locale, once some SQL depends on that.
    */
   createDatabase(locale?: string, prefersUtf8?: boolean): Promise<readonly WorldAssumption[]>;
   /** Runs a `COPY … FROM STDIN` of the schema in a backend's session. */
@@ -150,6 +150,8 @@ export class Cluster implements DatabaseServer {
     let assumptions: readonly WorldAssumption[] = [];
     if (locale === undefined && (this.kind === "named" || !prefersUtf8)) await admin.run(create);
     else assumptions = await createInLocale(admin, create, locale);
+    if (locale === undefined && this.kind === "temporary" && !prefersUtf8)
+      assumptions = [{ kind: "c-locale" }];
 
     // The simulator detects deadlocks in virtual time, so postpone the server's own detection,
     // which uses real time. Only a superuser may do this. A failure is ignored, since nearly all

@@ -119,11 +119,29 @@ export class PostgresConnection {
       else if (code === OPENING.gss) this.#client.write(Buffer.from("N"), () => "GSS declined");
       else {
         if (code === OPENING.cancel) this.#sessions.open.get(fields.int32())?.signal("cancel");
-        else await this.#openSession(startupParameters(fields));
+        else await this.#openSession(this.#negotiate(code, startupParameters(fields)));
         return code !== OPENING.cancel;
       }
     }
     return false;
+  }
+
+  /**
+   * Answers a request for another version of the protocol than 3.0, or for its options, as a server
+   * does that has only that version. Returns the startup parameters without those options.
+   * @throws SessionEnd for another major version.
+   */
+  #negotiate(version: number, given: Readonly<Record<string, string>>): Record<string, string> {
+    const [major, minor] = [version >>> 16, version & 0xff_ff];
+    if (major !== 3) {
+      const text = `unsupported frontend protocol ${major}.${minor}: server supports 3.0 to 3.0`;
+      throw new SessionEnd("0A000", text);
+    }
+
+    const options = Object.keys(given).filter((name) => name.startsWith("_pq_."));
+    if (minor > 0 || options.length > 0)
+      this.#output.push(pgMessage("v", int32(OPENING.startup), int32(options.length), ...options));
+    return Object.fromEntries(Object.entries(given).filter(([name]) => !options.includes(name)));
   }
 
   async #openSession(given: Readonly<Record<string, string>>): Promise<void> {

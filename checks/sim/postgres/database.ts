@@ -18,7 +18,8 @@ import {
   SET_TIMES,
 } from "./functions.ts";
 import { sqlLabel } from "./labels.ts";
-import { hasNonAsciiLetter } from "./locale.ts";
+import { revealsLocale } from "./locale.ts";
+import { CREATE_RAISE_LOCK_ERROR } from "./lock-errors.ts";
 import type { Migration } from "./migration.ts";
 import { analyseWithIds, type SimulatedIds } from "./rewrite-ids.ts";
 import { CREATE_POINT_FUNCTIONS } from "./point-functions.ts";
@@ -64,6 +65,8 @@ export interface DatabaseSetup {
   readonly epoch: number;
   /** Whether the world calls `w.app`. */
   readonly hasApps: boolean;
+  /** False for old replay tokens, whose default is the locale C. */
+  readonly prefersUtf8: boolean;
 }
 
 export class ScratchDatabase {
@@ -86,6 +89,10 @@ export class ScratchDatabase {
   readonly #setup: DatabaseSetup;
   /** What every verdict must assume about the database's locale and roles. */
   #setupAssumptions: WorldAssumption[] = [];
+  /** How the database's locale differs from the one that is wanted. */
+  #localeAssumptions: readonly WorldAssumption[] = [];
+  /** The roles whose owners or grants the schema could not apply. */
+  #skippedRoles: ReadonlySet<string> = new Set();
   #simulatedIds!: SimulatedIds;
   /** Whether `clock_timestamp()` currently advances within a statement. */
   #isAdvancing = false;
@@ -132,9 +139,9 @@ export class ScratchDatabase {
   /** Drops the database if it exists, creates it from the schema, and saves its initial state. */
   async create(): Promise<void> {
     this.disconnect();
-    const { scripts, migrations, locale, epoch, hasApps } = this.#setup;
-    this.#setupAssumptions = [...(await this.server.createDatabase(locale, hasApps))];
-    if (this.#dependsOnLocale(scripts)) this.#setupAssumptions.push({ kind: "c-locale" });
+    const { scripts, migrations, locale, epoch, hasApps, prefersUtf8 } = this.#setup;
+    this.#localeAssumptions = await this.server.createDatabase(locale, prefersUtf8);
+    this.#setupAssumptions = this.#localeAssumptionsOf(scripts);
     this.control = await connectDriver(this.server);
     this.times = new TimeResolver(this.server.kind === "embedded" ? null : this.control);
     this.#entropy = "random";
@@ -146,6 +153,7 @@ export class ScratchDatabase {
       [
         CREATE_FUNCTIONS,
         CREATE_POINT_FUNCTIONS,
+        CREATE_RAISE_LOCK_ERROR,
         createGuardSql(this.guardsCommits),
         createSequencesSql(0),
       ].join(";"),
@@ -172,6 +180,7 @@ export class ScratchDatabase {
             (latest = latest.then(async () => (await this.#analyseSchema(text)).sql)),
         });
       this.#setupAssumptions.push(...schema.assumptions);
+      this.#skippedRoles = schema.skippedRoles;
     } finally {
       loader.close();
     }
@@ -191,9 +200,6 @@ export class ScratchDatabase {
    */
   async reset(host: BuiltInServerHost): Promise<void> {
     this.#host = host;
-    if (this.server.kind === "embedded")
-      host.assume({ kind: "one-session", server: host.name }, "pass");
-
     await this.#undoRun();
     controlConnections.set(host, this.control);
     if (this.#simulatedIds.transactions) await this.command(RESTART_IDS, [ID_ORIGINS.run]);
@@ -273,8 +279,16 @@ export class ScratchDatabase {
 
   /** Whether a client, a routine or a property may see which transaction has written a row. */
   get revealsWriterIds(): boolean {
-    const all = [...this.#runStatements, ...this.#schemaCode, ...this.#propertyQueries.values()];
-    return all.some(({ readsWriterIds }) => readsWriterIds);
+    return this.#knownStatements.some(({ readsWriterIds }) => readsWriterIds);
+  }
+
+  /** Whether such SQL also depends on which of two transactions has the lower id. */
+  get ordersWriterIds(): boolean {
+    return this.#knownStatements.some(({ ordersWriterIds }) => ordersWriterIds);
+  }
+
+  get #knownStatements(): readonly Statement[] {
+    return [...this.#runStatements, ...this.#schemaCode, ...this.#propertyQueries.values()];
   }
 
   /**
@@ -285,6 +299,9 @@ export class ScratchDatabase {
     const role = this.#roles.includes(user) ? user : undefined;
     const settings = this.server.kind === "temporary" ? await this.command(ROLE_SETTINGS, []) : [];
     if (role === undefined) this.#rowSecurity.recordDriverLogin();
+    // The user of `db.url` is a superuser in production too, to whom no grant matters.
+    if (this.#skippedRoles.has(user) && user !== "postgres")
+      this.#host!.assume({ kind: "skipped-grants", role: user });
 
     return this.#backends.lend(parameters, role, settings);
   }
@@ -450,15 +467,15 @@ export class ScratchDatabase {
     this.#nameAssumptions({ uncontrolled, text });
   }
 
-  /** Names the default locale C in the verdict, if SQL or a parameter has a letter beyond ASCII. */
+  /** Names a substitute for the wanted locale in the verdict, if SQL or a parameter depends on it. */
   nameLocale(texts: readonly (string | Buffer | null)[]): void {
-    if (this.#dependsOnLocale(texts)) this.#host?.assume({ kind: "c-locale" });
+    for (const assumption of this.#localeAssumptionsOf(texts)) this.#host?.assume(assumption);
   }
 
-  #dependsOnLocale(texts: readonly (string | Buffer | null)[]): boolean {
-    const { locale, hasApps } = this.#setup;
-    const defaultsToC = this.server.kind === "temporary" && locale === undefined && !hasApps;
-    return defaultsToC && texts.some((text) => hasNonAsciiLetter(String(text)));
+  #localeAssumptionsOf(texts: readonly (string | Buffer | null)[]): WorldAssumption[] {
+    return this.#localeAssumptions.filter((assumption) =>
+      texts.some((text) => revealsLocale(String(text), assumption)),
+    );
   }
 
   #nameAssumptions({ uncontrolled, text }: Pick<Statement, "uncontrolled" | "text">): void {

@@ -84,13 +84,14 @@ export const postgresDriver = (options: PostgresOptions, file: string, run: Run)
   const migrations: Migration[] = [];
   const start = async () => {
     await loadSqlParser();
-    const { epoch, hasApps } = run;
+    const { epoch, hasApps, compatibility } = run;
     return startPostgres(await openServer(options, file), {
       scripts,
       migrations,
       locale,
       epoch,
       hasApps,
+      prefersUtf8: hasApps || compatibility.hasServerTimeouts,
     });
   };
   return {

@@ -17,9 +17,10 @@ export const CALL_CODE = "STRAT";
  * The SQL sequences through which the simulator passes values to a backend. Each backend has its
  * own, such as `began_3` if its setting `strategos.slot` is 3. `began` and `sent` hold the start
  * times of its transaction and statement, in µs since 1970. Advancing `woken` ends its `pg_sleep`.
- * While `muted` is 1, it skips preemption points.
+ * While `muted` is 1, it skips preemption points. `failed` tells it why it is being cancelled
+ * (`lock-errors.ts`).
  */
-const SEQUENCES = ["began", "sent", "woken", "muted"];
+const SEQUENCES = ["began", "sent", "woken", "muted", "failed"];
 
 /**
  * Returns the SQL that creates one of the driver's sequences. It is unlogged where the server can

@@ -10,7 +10,7 @@ interface LocaleChoice {
 }
 
 /**
- * The default locales in a world with `w.app`, best first. They sort by code point, which is the
+ * The default locales, best first. They sort by code point, which is the
  * same on every machine. All but the last know the case of letters beyond ASCII.
  */
 const DEFAULTS: readonly LocaleChoice[] = [
@@ -20,7 +20,13 @@ const DEFAULTS: readonly LocaleChoice[] = [
 ];
 
 /** Whether text has a letter that the locale C does not know as one. */
-export const hasNonAsciiLetter = (text: string): boolean => /[^\P{L}\p{ASCII}]/u.test(text);
+const hasNonAsciiLetter = (text: string): boolean => /[^\P{L}\p{ASCII}]/u.test(text);
+
+const SORTS = /\border\s+by\b|\b(?:min|max)\s*\(/i;
+
+/** Whether some SQL or a parameter could show the difference that a locale's assumption names. */
+export const revealsLocale = (text: string, { kind }: WorldAssumption): boolean =>
+  kind === "icu-locale" ? SORTS.test(text) : hasNonAsciiLetter(text);
 
 /** The SQLSTATE with which `CREATE DATABASE` rejects the name of a locale. */
 const UNKNOWN_LOCALE = "42809";

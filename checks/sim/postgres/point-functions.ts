@@ -10,6 +10,20 @@ export const ROUTINE_POINTS = {
   sql: "SELECT strategos.preempt(); ",
 };
 
+/**
+ * The two ends of an inner block, which turns a cancellation into the lock error that it stands for
+ * (`lock-errors.ts`). Like a point, they have no quote or line break.
+ */
+export const LOCK_ERROR_BLOCK = {
+  begin: " BEGIN /* strategos */",
+  end: "EXCEPTION WHEN query_canceled THEN IF strategos.raise_lock_error() THEN END IF; RAISE; END; ",
+};
+
+/** All texts that the simulator inserts into routines. */
+export const ROUTINE_INSERTIONS = [ROUTINE_POINTS, LOCK_ERROR_BLOCK].flatMap((texts) =>
+  Object.values(texts),
+);
+
 /** The name and the value of the column that a point adds to the result of a write. */
 export const POINT_COLUMN = "strategos_preemption_point";
 export const ROW_POINT = `strategos.preempt() AS ${POINT_COLUMN}`;
@@ -24,7 +38,7 @@ export const SOURCE_COLUMNS = new Map([
 ]);
 
 const withoutPointsSql = (source: string): string =>
-  `replace(replace(${source}, '${ROUTINE_POINTS.plpgsql}', ''), '${ROUTINE_POINTS.sql}', '')`;
+  ROUTINE_INSERTIONS.reduce((sql, text) => `replace(${sql}, '${text}', '')`, source);
 
 /** How often a paused backend polls without sleeping. The driver usually wakes it at once. */
 const SPINS = 200;

@@ -1,12 +1,12 @@
 /** Hides preemption points (`preemption.ts`) from a client, by editing the protocol's messages. */
-import { POINT_COLUMN, ROUTINE_POINTS, ROW_POINT } from "./point-functions.ts";
+import { POINT_COLUMN, ROUTINE_INSERTIONS, ROW_POINT } from "./point-functions.ts";
 import { int32, MessageFields, pgMessage, type PgMessage } from "./wire.ts";
 
 const int16 = (value: number): Buffer => int32(value).subarray(2);
 
 /** The bytes that follow a column's name in a RowDescription. */
 const DESCRIPTION_BYTES = 18;
-const POINT_TEXTS = [...Object.values(ROUTINE_POINTS), ` RETURNING ${ROW_POINT}`, `, ${ROW_POINT}`];
+const POINT_TEXTS = [...ROUTINE_INSERTIONS, ` RETURNING ${ROW_POINT}`, `, ${ROW_POINT}`];
 
 export const withoutPoints = (sql: string): string =>
   POINT_TEXTS.reduce((text, point) => text.replaceAll(point, ""), sql);

@@ -42,10 +42,10 @@ export class SessionPoints {
   /**
    * Lets the search choose at a point. Returns the virtual ms after which the caller must wake the
    * backend, or 0 if it is running again.
-   * @param timeout the session's `statement_timeout`, which preemption alone must not reach.
+   * @param timeout the ms that the statement may take, which preemption alone must not reach.
    */
   async choose(notice: PgMessage, timeout: number): Promise<number> {
-    const limit = (timeout || Infinity) - this.#passed.ms;
+    const limit = timeout - this.#passed.ms;
     const isolation = noticeFields(notice)["D"];
     const { ms, place } = isolation
       ? this.#chooseBeforeLock(isolation, limit)

@@ -2,12 +2,14 @@
  * Puts preemption points (`preemption.ts`) into the bodies of volatile routines and `DO` blocks:
  * before each statement that may use the database, and before a trigger returns. For a deferred
  * trigger, the latter lies between its check and the commit. SQL that examines the source of a
- * routine is rewritten to see it without the points.
+ * routine is rewritten to see it without the points. Blocks that handle a lock error also get the
+ * inner block that raises it (`lock-errors.ts`).
  */
 import { words } from "../modules/stand-ins.ts";
+import { LOCK_CONDITION } from "./lock-errors.ts";
 import type { SqlCode } from "./nested-code.ts";
 import { sqlCallAt, type SqlOutline } from "./outline.ts";
-import { ROUTINE_POINTS, SOURCE_COLUMNS } from "./point-functions.ts";
+import { LOCK_ERROR_BLOCK, ROUTINE_POINTS, SOURCE_COLUMNS } from "./point-functions.ts";
 import { applyEdits, type SqlEdit } from "./rewrite.ts";
 import { nestingChange, requoteSqlString, sqlIdentifier, type SqlToken } from "./tokens.ts";
 
@@ -52,12 +54,12 @@ const wordsAround = (tokens: Tokens, inner: SqlToken): string[] => {
 /** @param definition the words of the statement that defines the routine. */
 const pointsIn = (body: SqlCode, definition: readonly string[]): Edits => {
   // All statements of such a function read one snapshot, so a pause would change nothing.
-  if (definition.includes("stable") || definition.includes("immutable")) return [];
+  const hasOneSnapshot = definition.includes("stable") || definition.includes("immutable");
 
   const tokens = body.outlines.flatMap((outline) => outline.tokens);
   const clause = definition.lastIndexOf("language");
   const language = clause < 0 && definition.includes("do") ? "plpgsql" : definition[clause + 1];
-  if (language === "sql")
+  if (language === "sql" && !hasOneSnapshot)
     return body.outlines
       .slice(1)
       .map((outline) => insertAt(outline.tokens[0]!.start, ROUTINE_POINTS.sql));
@@ -65,9 +67,36 @@ const pointsIn = (body: SqlCode, definition: readonly string[]): Edits => {
   if (language !== "plpgsql" || tokens.some(({ word }) => word === "atomic")) return [];
 
   const pausesAtReturn = definition.includes("trigger") && mayUseDatabase(tokens);
-  return [...plpgsqlStatements(tokens)]
+  const parts = [...plpgsqlParts(tokens)];
+  const points = parts
+    .filter((part, at) => !hasOneSnapshot && admitsPoint(part, parts[at - 1]))
     .filter((part) => mayUseDatabase(part) || (pausesAtReturn && part[0]!.word === "return"))
     .map((part) => insertAt(part[0]!.start, ROUTINE_POINTS.plpgsql));
+  return [...lockErrorBlocks(parts), ...points];
+};
+
+/** Encloses the statements of each block that has a handler for a lock error in an inner block. */
+const lockErrorBlocks = (parts: readonly Tokens[]): Edits => {
+  const edits: SqlEdit[] = [];
+  const blocks: { readonly begin: SqlToken; handlers?: SqlToken; isEnclosed?: boolean }[] = [];
+
+  for (const part of parts) {
+    const [first, second] = part.map(({ word }) => word);
+    if (HEAD_ENDS.get(first!) === "begin") blocks.push({ begin: part.at(-1)! });
+    if (first === "end" && !["if", "loop", "case"].includes(second!)) blocks.pop();
+
+    const block = blocks.at(-1);
+    if (block === undefined || block.isEnclosed || part.at(-1)!.word !== "then") continue;
+    if (first === "exception") block.handlers = part[0]!;
+    if (!block.handlers || !part.some(({ word }) => LOCK_CONDITION.test(word))) continue;
+
+    block.isEnclosed = true;
+    edits.push(
+      insertAt(block.begin.end, LOCK_ERROR_BLOCK.begin),
+      insertAt(block.handlers.start, LOCK_ERROR_BLOCK.end),
+    );
+  }
+  return edits;
 };
 
 /** Maps the first word of a PL/pgSQL construct to the word after which its statements begin. */
@@ -85,11 +114,15 @@ const HEAD_ENDS = new Map([
  */
 const WITHOUT_POINT = new Set(words("# << declare elsif elseif when exception end set lock"));
 
+/** Whether a point may precede a part of a PL/pgSQL body. None may follow a label. */
+const admitsPoint = (part: Tokens, previous: Tokens | undefined): boolean =>
+  !WITHOUT_POINT.has(part[0]!.word) && previous?.at(-1)!.word !== ">>";
+
 /**
- * Yields the statements of a PL/pgSQL body before which another statement may be inserted. Of a
- * compound statement it yields the head, such as `IF … THEN`, and then the statements within.
+ * Yields the statements of a PL/pgSQL body. Of a compound statement it yields the head, such as
+ * `IF … THEN`, then the statements within, and then the end.
  */
-function* plpgsqlStatements(tokens: Tokens): Generator<Tokens> {
+function* plpgsqlParts(tokens: Tokens): Generator<Tokens> {
   let start = 0;
   let depth = 0;
   for (const [at, token] of tokens.entries()) {
@@ -99,8 +132,7 @@ function* plpgsqlStatements(tokens: Tokens): Generator<Tokens> {
     depth += nestingChange(token);
     if (depth > 0 || token.word !== last || tokens[at - 1]?.word === ".") continue;
 
-    const hasLabel = tokens[start - 1]?.word === ">>";
-    if (!WITHOUT_POINT.has(first) && !hasLabel) yield tokens.slice(start, at + 1);
+    yield tokens.slice(start, at + 1);
     start = at + 1;
   }
 }

@@ -33,6 +33,8 @@ const rolesIn = (sql: string): string[] =>
 export class SchemaLoader {
   /** What the verdict must assume about relative times, and roles that the scripts do not create. */
   readonly assumptions: WorldAssumption[] = [];
+  /** The roles for which an owner or a grant was skipped. */
+  readonly skippedRoles = new Set<string>();
   readonly #server: DatabaseServer;
   readonly #backend: Backend;
   readonly #analyse: (sql: string) => Promise<Statement>;
@@ -111,7 +113,7 @@ export class SchemaLoader {
       if (isMember === "t" || (isMember === "f" && (canCreate || !actsAsRole))) continue;
 
       if (!canCreate) {
-        this.assumptions.push({ kind: "skipped-grants", role });
+        this.skippedRoles.add(role);
         return false;
       }
       await this.#backend.run(`CREATE ROLE "${role.replaceAll('"', '""')}" LOGIN`);

@@ -4,10 +4,12 @@
  * simulation then goes on, and the session's timeouts run (`waits.ts`). `wire.ts` lists
  * the message types.
  */
+import { LATENCY } from "../kernel/time.ts";
 import type { ServerClient } from "../servers/driver.ts";
 import { type Backend, SqlError } from "./backend.ts";
 import { CALL_CODE, WAKE } from "./functions.ts";
 import { replyLabel, stablePart } from "./labels.ts";
+import { type LockError, SessionLockErrors } from "./lock-errors.ts";
 import { hidePoints } from "./point-messages.ts";
 import { isPointNotice, SessionPoints } from "./preemption.ts";
 import { SessionTimes } from "./session-times.ts";
@@ -38,6 +40,13 @@ const DISCARD_ALL = "DISCARD ALL";
 
 /** Reads a session's timeouts. `SHOW` takes no snapshot, so `SET TRANSACTION` can still follow. */
 const SHOW_TIMEOUTS = TIMEOUT_NAMES.flatMap((name) => driverSqlMessages(`SHOW strategos.${name}`));
+
+/**
+ * Returns a row with the virtual id of the transaction of backend $1, if it has one. The id changes
+ * with each `COMMIT`, also within a procedure.
+ */
+const VIRTUAL_ID = `SELECT virtualxid FROM pg_locks
+  WHERE pid = $1 AND locktype = 'virtualxid' AND mode = 'ExclusiveLock'`;
 
 /**
  * A statement that starts with one of these keywords never commits in the middle of its execution.
@@ -85,6 +94,7 @@ export class BackendSession implements PeerSession {
   readonly #sessions: Sessions;
   readonly #waits: SessionWaits;
   readonly #points: SessionPoints;
+  readonly #lockErrors: SessionLockErrors;
   readonly #times: SessionTimes;
   #hasSetTimeouts = false;
   /**
@@ -108,6 +118,7 @@ export class BackendSession implements PeerSession {
     this.backend = backend;
     this.#waits = new SessionWaits(sessions, client, timeouts);
     this.#points = new SessionPoints(sessions.database, client, backend);
+    this.#lockErrors = new SessionLockErrors(sessions.database.control, sessions.host, backend);
     this.#times = new SessionTimes(sessions.database, backend.greeting);
     sessions.plans.recordLogin();
     sessions.open.set(backend.pid, this);
@@ -122,6 +133,7 @@ export class BackendSession implements PeerSession {
    */
   async exchange(messages: readonly PgMessage[], syncs: boolean, statement?: Statement) {
     const sessions = this.#sessions;
+    this.#waits.checkTransaction();
     if (this.isIdle && sessions.isPGliteBusy) await sessions.awaitTurn(this.client);
 
     this.#statementStart = sessions.tick();
@@ -145,6 +157,7 @@ export class BackendSession implements PeerSession {
       answer = await this.#slowDown(answer);
     this.#waits.resetStatement();
     if (this.#areTimeoutsStale && answer.at(-1)?.type === "Z") await this.#readTimeouts();
+    await this.#timeTransaction();
     if (!mayCommit && !this.isIdle) return answer;
 
     sessions.commits++;
@@ -182,6 +195,7 @@ export class BackendSession implements PeerSession {
     const { backend } = this;
     const { database, open } = this.#sessions;
     this.#waits.resetStatement();
+    this.#waits.timeTransaction(null);
 
     const holdsNothing = this.isIdle && !database.mayHaveRun("needsOwnSession");
     if (holdsNothing) backend.defer(DISCARD_ALL);
@@ -256,6 +270,7 @@ export class BackendSession implements PeerSession {
     const failure = await this.#untilDone(pollDone, mayCommit);
     await this.#points.finishStatement(pollDone);
     await this.#sessions.safeSnapshots.forget(pid);
+    await this.#lockErrors.checkUnraised(inbox);
 
     const answer = inbox
       .splice(0)
@@ -274,7 +289,7 @@ export class BackendSession implements PeerSession {
    * Waits for the real server to finish a statement. Whenever the statement blocks on a lock or
    * calls a function such as `pg_sleep`, that wait or call is simulated in virtual time. Returns
    * the error for the client if the simulation cancels the statement, as at a timeout; otherwise
-   * null.
+   * null. A lock error that a routine raises in place of the cancellation does not end the wait.
    */
   async #untilDone(pollDone: () => boolean, mayCommit: boolean): Promise<PgMessage | null> {
     const sessions = this.#sessions;
@@ -282,6 +297,7 @@ export class BackendSession implements PeerSession {
     const pollProgress = (): boolean => pollDone() || inbox.some(isDriverCall);
 
     let failure: PgMessage | null = null;
+    let isInHandler = false;
     while (failure === null) {
       if (mayCommit) sessions.commits++;
       const blockers = await this.#untilBlocked(pollProgress);
@@ -290,10 +306,19 @@ export class BackendSession implements PeerSession {
       if (mayCommit && isInterrupted) await sessions.checkRowSecurity();
 
       if (blockers !== "") {
+        await this.#timeTransaction();
         const wait = { pid, client: this.client, blockers, pollProgress, grant: null };
-        failure = await this.#waits.forLock(wait, () => this.#setClock());
-      } else if (call >= 0) failure = await this.#serveDriverCall(inbox.splice(call, 1)[0]!);
-      else break;
+        const onLockError = async (cause: LockError): Promise<void> => {
+          if (sessions.host.compatibility.hasServerTimeouts) await this.#setClock();
+          await this.#lockErrors.announce(cause);
+        };
+        failure = await this.#waits.forLock(wait, () => this.#setClock(), onLockError);
+        isInHandler = await this.#lockErrors.awaitRaise(pollProgress);
+        if (isInHandler) failure = null;
+      } else if (call >= 0) {
+        failure = await this.#serveDriverCall(inbox.splice(call, 1)[0]!, isInHandler);
+        isInHandler = false;
+      } else break;
     }
     return failure;
   }
@@ -327,12 +352,26 @@ export class BackendSession implements PeerSession {
    */
   #translateCancellation(message: PgMessage, failure: PgMessage | null): PgMessage {
     if (failure === null || !isErrorMessage(message)) return message;
-    const { C: code, W: context = "" } = noticeFields(message);
-    if (code !== QUERY_CANCELED) return message;
+    return noticeFields(message)["C"] === QUERY_CANCELED ? failure : message;
+  }
 
-    if (/^PL\/pgSQL function (?!strategos\.)/m.test(context))
-      this.#sessions.host.assume({ kind: "uncaught-lock-errors" });
-    return failure;
+  /**
+   * Starts or stops the timer of `transaction_timeout`, to fit the transaction that the backend is
+   * in. A statement takes no virtual time, so it suffices to do this before each wait.
+   */
+  async #timeTransaction(): Promise<void> {
+    if (this.status === "E") return this.#waits.stopTransactionTimer();
+
+    const { database, host } = this.#sessions;
+    const isTimed = this.#waits.hasTransactionTimeout && !this.isIdle;
+    let id: string | null = null;
+
+    if (isTimed && !host.compatibility.hasServerTimeouts)
+      host.assume({ kind: "no-transaction-timeout" });
+    // PGlite has no second session that could look at the transaction.
+    else if (isTimed && database.server.kind === "embedded") id = String(this.#transactionStart);
+    else if (isTimed) id = (await database.command(VIRTUAL_ID, [this.backend.pid]))[0]?.[0] ?? null;
+    this.#waits.timeTransaction(id);
   }
 
   #trackTransaction({ type, body }: PgMessage): void {
@@ -351,10 +390,14 @@ export class BackendSession implements PeerSession {
    * Simulates a statement's call of `pg_sleep`, `pg_cancel_backend` or `pg_terminate_backend`. The
    * driver has replaced these SQL functions by stubs, which report each call in a NOTICE message.
    * So does a preemption point. Returns the error that has interrupted a pause, or else null.
+   * @param isInHandler whether a routine has just caught a lock error.
    */
-  async #serveDriverCall(notice: PgMessage): Promise<PgMessage | null> {
+  async #serveDriverCall(notice: PgMessage, isInHandler: boolean): Promise<PgMessage | null> {
+    // The error has released locks. Their waiters go first, or a retry could starve them for ever.
+    if (isInHandler && isPointNotice(notice))
+      return this.#pause(LATENCY, "goes on after its error");
     if (isPointNotice(notice)) {
-      const ms = await this.#points.choose(notice, this.#waits.timeouts.statement_timeout);
+      const ms = await this.#points.choose(notice, this.#waits.statementLimit);
       return ms > 0 ? this.#pause(ms, "resumes its statement") : null;
     }
 
@@ -373,6 +416,7 @@ export class BackendSession implements PeerSession {
     let failure: PgMessage | null = errorMessage(QUERY_CANCELED, "");
     try {
       await sessions.grantLocks();
+      await this.#timeTransaction();
       failure = await this.#waits.forTime(ms, label);
       return failure;
     } finally {
@@ -387,6 +431,7 @@ export class BackendSession implements PeerSession {
    */
   async #slowDown(answer: PgMessage[]): Promise<PgMessage[]> {
     const ms = answer.at(-1)?.type === "G" ? 0 : this.client.slowness();
+    if (ms > 0) await this.#timeTransaction();
     const failure = ms > 0 ? await this.#waits.forTime(ms, "ends its slow statement") : null;
     if (failure === null) return answer;
 
@@ -409,11 +454,8 @@ export class BackendSession implements PeerSession {
     if (this.status === "E") return;
 
     this.backend.send([...SHOW_TIMEOUTS, SYNC]);
-    this.#waits.timeouts = parseTimeouts(
-      rowsIn(await this.backend.untilReady()).map(([value]) => value!),
-    );
+    const values = rowsIn(await this.backend.untilReady()).map(([value]) => value!);
+    this.#waits.updateTimeouts(parseTimeouts(values));
     this.#areTimeoutsStale = false;
-    if (this.#waits.timeouts.transaction_timeout > 0)
-      this.#sessions.host.assume({ kind: "no-transaction-timeout" });
   }
 }

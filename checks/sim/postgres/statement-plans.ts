@@ -62,8 +62,8 @@ export class StatementPlans {
   #hasSchemaChanged = false;
   /** An uncommitted `CREATE RULE` is not in `SchemaFacts`, but can already reject `RETURNING`. */
   #mayHaveNewRules = false;
-  /** Whether an insert that counts as atomic has taken a serial id. */
-  #hasDrawnId = false;
+  /** The sessions in which an insert has taken a serial id. */
+  readonly #drawingSessions = new Set<Backend>();
   #sessions = 0;
 
   constructor(database: ScratchDatabase, host: BuiltInServerHost) {
@@ -88,9 +88,10 @@ export class StatementPlans {
     const plan = await this.#plan(statement);
     listener?.(this.#footprintOf(plan));
 
-    const isFirstDraw = !this.#hasDrawnId && plan.isAtomic && plan.drawsId && !this.#host.isQuiet;
-    if (isFirstDraw) this.#hasDrawnId = true;
-    if (isFirstDraw || statement.readsWriterIds) this.#nameIdOrder();
+    const drawsId = plan.drawsId === true && !this.#host.isQuiet;
+    const isFirstDraw = drawsId && !this.#drawingSessions.has(session);
+    if (isFirstDraw) this.#drawingSessions.add(session);
+    if (isFirstDraw || statement.readsWriterIds || statement.ordersWriterIds) this.#nameIdOrder();
 
     if (plan.mayChangeSchema) {
       this.#migrating.add(session);
@@ -108,7 +109,6 @@ export class StatementPlans {
 
   recordLogin(): void {
     this.#sessions++;
-    this.#nameIdOrder();
     this.#nameStatements();
   }
 
@@ -130,10 +130,12 @@ export class StatementPlans {
 
   /**
    * An insert takes its serial id before its transaction id, and no preemption point lies between.
-   * Only code that reads transaction ids could tell that another insert has overtaken it there.
+   * Only code that orders transaction ids could tell that another session's insert has overtaken it there.
    */
   #nameIdOrder(): void {
-    if (this.#sessions < 2 || !this.#hasDrawnId || !this.#database.revealsWriterIds) return;
+    const database = this.#database;
+    if (this.#drawingSessions.size < 2 || !database.revealsWriterIds || !database.ordersWriterIds)
+      return;
     this.#host.assume({ kind: "id-order", server: this.#host.name }, "pass");
   }
 

@@ -40,6 +40,8 @@ export interface Statement {
   readonly readsCatalog: boolean;
   /** Whether the statement may read the id of the transaction that has written a row. */
   readonly readsWriterIds: boolean;
+  /** Whether it may depend on which of two transactions has the lower id. */
+  readonly ordersWriterIds: boolean;
   /** The lower-case names of the tables that the statement inserts into, updates or truncates. */
   readonly writes: readonly string[];
   /** Whether the statement may change a system catalog, not counting the routines that it calls. */
@@ -106,6 +108,7 @@ export const analyseStatement = (text: string, systemRelations: ReadonlySet<stri
     listens,
     readsCatalog,
     readsWriterIds: WRITER_ID.test(text),
+    ordersWriterIds: ID_ORDER.test(text),
     writes: writes.filter(({ isDelete }) => !isDelete).map(({ table }) => table.toLowerCase()),
     mayChangeCatalogs:
       !VERBS_WITHOUT_DDL.has(verb) ||
@@ -128,6 +131,19 @@ export const analyseStatement = (text: string, systemRelations: ReadonlySet<stri
 
 /** Matches in strings too, which may be dynamic SQL. */
 const WRITER_ID = /\b(?:xmin|(?:txid_current|pg_current_xact_id)(?:_if_assigned)?)\b/i;
+
+/**
+ * Matches a look into a snapshot, and a transaction id that is sorted or compared by size. An
+ * optimistic lock, which tests `xmin` for equality, does none of these.
+ */
+const ID_ORDER = new RegExp(
+  [
+    String.raw`\b(?:pg|txid)_(?:current_snapshot|snapshot_xm|visible_in_snapshot)`,
+    String.raw`(?:\border\s+by\b[^;]*|\b(?:age|min|max)\s*\([^)]*)\b(?:xmin|tx\w*|x(?:act)?_?id|transaction_?id)\b`,
+    String.raw`\bxmin\b[\w:\s)]*(?:<(?!>)|>)`,
+  ].join("|"),
+  "i",
+);
 
 const CONTROL_VERBS = new Set([
   "",

@@ -15,11 +15,7 @@ const DEFAULTS = {
 };
 
 export type Timeouts = Readonly<typeof DEFAULTS>;
-/**
- * The PostgreSQL timeouts that are simulated. `transaction_timeout` is not: if a session sets it,
- * the verdict states the assumption that no transaction reaches it.
- */
-export type TimeoutName = Exclude<keyof Timeouts, "transaction_timeout">;
+export type TimeoutName = keyof Timeouts;
 
 export const TIMEOUT_NAMES = Object.keys(DEFAULTS) as (keyof Timeouts)[];
 
@@ -41,6 +37,7 @@ export const TIMEOUT_ERRORS: Readonly<Record<TimeoutName, readonly [code: string
       "terminating connection due to idle-in-transaction timeout",
     ],
     idle_session_timeout: ["57P05", "terminating connection due to idle-session timeout"],
+    transaction_timeout: ["25P04", "terminating connection due to transaction timeout"],
     deadlock_timeout: ["40P01", "deadlock detected"],
   };
 

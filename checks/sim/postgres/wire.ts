@@ -12,7 +12,7 @@
  *     H  Flush                      C  CommandComplete    K  BackendKeyData
  *     S  Sync                       s  PortalSuspended    G  CopyInResponse
  *     X  Terminate                  d  CopyData           I  EmptyQueryResponse
- *     p  PasswordMessage
+ *     p  PasswordMessage            v  NegotiateProtocolVersion
  *     d, c, f  CopyData, CopyDone, CopyFail
  */
 

@@ -5,6 +5,7 @@
  * driver runs, and only one session runs at a time. `postgres/driver.ts` follows a request through.
  */
 import type { AssumptionScope, WorldAssumption } from "../kernel/caveats.ts";
+import type { Compatibility } from "../kernel/compatibility.ts";
 
 /**
  * Connects a real server, such as a database, to a simulated world, as in
@@ -358,4 +359,7 @@ export interface ServerHandle<Query extends unknown[], Result> {
 /** The server's host as built-in drivers see it. It also accepts a `WorldAssumption`. */
 export type BuiltInServerHost = ServerHost & {
   readonly assume: (assumption: WorldAssumption, scope?: AssumptionScope) => void;
+  readonly compatibility: Compatibility;
+  /** The seed of the run. */
+  readonly seed: number;
 };

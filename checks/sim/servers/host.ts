@@ -6,6 +6,7 @@
 import { clearTimeout, setTimeout } from "node:timers";
 import { stepLimit, UnendedStep } from "../guards/watchdog.ts";
 import type { AssumptionScope, WorldAssumption } from "../kernel/caveats.ts";
+import type { Compatibility } from "../kernel/compatibility.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Incarnation, Machine } from "../kernel/interfaces.ts";
 import type { Endpoint } from "../net/endpoint.ts";
@@ -87,11 +88,20 @@ export class RealHost implements ServerHost, Suspender {
   get assumptions(): readonly WorldAssumption[] {
     const { server } = this.#running;
     const ofDriver = server?.assumption;
+    const isUncut = !this.compatibility.breaksIdleConnections;
     if (server?.namesStatements !== true)
-      return [{ kind: "atomic-server", server: this.name, ofDriver }];
+      return [{ kind: "atomic-server", server: this.name, ofDriver, isUncut }];
 
-    const uncut = { kind: "uncut-replies", server: this.name } as const;
-    return ofDriver === undefined ? [uncut] : [{ kind: "external", text: ofDriver }, uncut];
+    const uncut = isUncut ? [{ kind: "uncut-replies", server: this.name } as const] : [];
+    return ofDriver === undefined ? uncut : [{ kind: "external", text: ofDriver }, ...uncut];
+  }
+
+  get compatibility(): Compatibility {
+    return this.machine.run.compatibility;
+  }
+
+  get seed(): number {
+    return this.machine.run.seed;
   }
 
   get isAudited(): boolean {

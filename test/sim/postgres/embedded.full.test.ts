@@ -22,14 +22,27 @@ describe("on PGlite", () => {
     expect((await search(increments("SELECT 1", "SELECT 1"), {})).property).toBe("none is lost");
   });
 
-  it("one within transactions is not, and the verdict says why", async () => {
+  it("one within transactions is not, so the result is open", async () => {
     const scene = increments("BEGIN", "COMMIT");
-    const { verdict, assumptions } = await search(scene, { deviations: 1 });
-    expect(verdict).toBe("holds-within-bounds");
+    const { refused, assumptions } = await search(scene, { deviations: 1 });
+    expect(refused?.map(({ kind }) => kind)).toEqual(["one-session"]);
     expect(assumptions).toContain(
       "no two transactions in postgres overlap, or wait for another connection, since PGlite has one session",
     );
     expect((await search({ ...scene, embedded: false }, {})).property).toBe("none is lost");
+  });
+
+  it("a world in which no session waits leaves nothing open", async () => {
+    const hosts = { a: saying("BEGIN", "UPDATE t SET n = 1", "COMMIT") };
+    const { verdict, refused } = await search({ embedded: true, hosts }, { deviations: 1 });
+    expect([verdict, refused]).toEqual(["holds-within-bounds", undefined]);
+  });
+
+  it("transaction_timeout ends a session", async () => {
+    const a = saying("BEGIN", "SET LOCAL transaction_timeout = 100");
+    expect(await seenIn({ embedded: true, hosts: { a } }, { replay: "v6; 1" })).toContain(
+      "a 108 25P04",
+    );
   });
 
   it("a session waits for the end of another, in virtual time", async () => {

@@ -282,11 +282,13 @@ describe("the assumption about interleaving", () => {
   it.for([
     ["INSERT INTO events DEFAULT VALUES", "SELECT id FROM events ORDER BY xmin::text", true],
     ["INSERT INTO events DEFAULT VALUES", "SELECT id FROM events", false],
-    ["INSERT INTO t VALUES (7)", "SELECT xmin FROM t", false],
+    ["INSERT INTO events DEFAULT VALUES", "SELECT id FROM events WHERE xmin = '7'", false],
+    ["INSERT INTO events DEFAULT VALUES", "SELECT id FROM events WHERE xmin::text > '7'", true],
+    ["INSERT INTO t VALUES (7)", "SELECT xmin FROM t ORDER BY xmin::text", false],
   ] as const)("has the order of ids after %s and %s: %s", async ([write, read, isNamed]) => {
-    const hosts = { a: saying(write), b: saying(read) };
-    const { assumptions } = await search({ schema, hosts }, { replay: "1" });
-    expect(assumptions.some((text) => text.includes("its serial id"))).toBe(isNamed);
+    const hosts = { a: saying(write), b: saying(write, read) };
+    const { refused = [] } = await search({ schema, hosts }, { replay: "1" });
+    expect(refused.some(({ kind }) => kind === "id-order")).toBe(isNamed);
   });
 
   it("follows a host's changes to the schema", async () => {

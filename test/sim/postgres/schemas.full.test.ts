@@ -90,7 +90,14 @@ COPY notes FROM stdin;
       SEED,
     );
     expect(results).toEqual([expected[0], "INSERT"]);
-    expect(assumptions).toContain("skipped owners and grants for the role Shop owner");
+    expect(assumptions).not.toContain("skipped owners");
+  });
+
+  it("leaves the result open if a host logs in as a role whose grants were skipped", async () => {
+    const config = { connectionString: "postgres://reader@postgres/postgres" };
+    const scene = { ...plainUser(), schema: dump, config, hosts: { a: saying("SELECT 1") } };
+    const { refused } = await search(scene, { replay: "1" });
+    expect(refused?.map(({ kind }) => kind)).toContain("skipped-grants");
   });
 
   it.for([
@@ -118,6 +125,12 @@ describe("the locale", () => {
     [{ locale: "en_US.UTF-8" }, "aéz"],
   ] as const)("%o gives %s", async ([scene, text]) => {
     expect((await repeat(scene, SORT)).results).toEqual([text]);
+  });
+
+  it("knows the case of all letters by default, except in the run of an old token", async () => {
+    const { seen, assumptions } = await search({ hosts: { a: saying(SORT) } }, { replay: "v6; 1" });
+    expect([seen, assumptions]).toEqual([["a 6 zaé"], []]);
+    expect((await repeat({}, SORT)).assumptions).toContain("as in the locale C");
   });
 
   it("must exist", async () => {

@@ -1,17 +1,24 @@
-/** The assumptions about real servers, such as PostgreSQL and Redis. */
-import { listed } from "../../../base/text.ts";
+/**
+ * The assumptions about real servers, such as PostgreSQL and Redis. A bound here is an option or a
+ * schema that the user wrote, the version of their replay token, or a schedule or fault that the search
+ * does not try. In each case, every run is one that a real server could have.
+ */
+import { listed, nonEmptyTexts } from "../../../base/text.ts";
 import { bound, detail, open } from "../../../results/caveats.ts";
 import type { TextOf, TextsOf, WorldCaveatTable } from "./table.ts";
 
 export const SERVER_ASSUMPTIONS = {
   // Any real server. `ofDriver` is the driver's own `assumption`.
   "atomic-server": bound(
-    ({ server, ofDriver }: { server: string; ofDriver: string | undefined }) =>
-      `a statement in ${server} runs without interleaving until it ends or blocks, ` +
-      `${ofDriver === undefined ? "" : `${ofDriver}, `}and TCP does not cut its reply`,
-  ),
-  "uncut-replies": detail(
-    ({ server }: TextOf<"server">) => `TCP does not cut a reply of ${server}`,
+    (given: { server: string; ofDriver: string | undefined; isUncut: boolean }) => {
+      const atomic = `a statement in ${given.server} runs without interleaving until it ends or blocks`;
+      const others = nonEmptyTexts([
+        given.ofDriver ?? "",
+        given.isUncut && "TCP does not cut its reply",
+      ]);
+      if (others.length === 0) return atomic;
+      return [atomic, ...others.slice(0, -1), `and ${others.at(-1)}`].join(", ");
+    },
   ),
   "atomic-statements": bound(
     ({ server, statements }: TextOf<"server"> & TextsOf<"statements">) =>
@@ -27,7 +34,7 @@ export const SERVER_ASSUMPTIONS = {
   ),
 
   // PostgreSQL.
-  "one-session": bound(
+  "one-session": open(
     ({ server }: TextOf<"server">) =>
       `no two transactions in ${server} overlap, or wait for another connection, since PGlite has one session`,
   ),
@@ -35,11 +42,11 @@ export const SERVER_ASSUMPTIONS = {
     ({ server }: TextOf<"server">) =>
       `no statement overtakes one that has got its lock in ${server}`,
   ),
-  "id-order": bound(
+  "id-order": open(
     ({ server }: TextOf<"server">) =>
       `no insert in ${server} is overtaken between taking its serial id and its transaction id (xmin)`,
   ),
-  "skipped-grants": bound(
+  "skipped-grants": open(
     ({ role }: TextOf<"role">) =>
       `the schema's skipped owners and grants for the role ${role} do not matter`,
   ),
@@ -51,8 +58,7 @@ export const SERVER_ASSUMPTIONS = {
     ({ tables }: TextsOf<"tables">) =>
       `the application's login bypasses row-level security on ${listed(tables)}, as it does here`,
   ),
-  "uncaught-lock-errors": bound(() => "no PL/pgSQL handler catches a deadlock or a lock timeout"),
-  "no-transaction-timeout": bound(() => "no transaction reaches its transaction_timeout"),
+  "uncaught-lock-errors": open(() => "no PL/pgSQL handler catches a deadlock or a lock timeout"),
   "unknown-timeout": open(
     ({ statement }: TextOf<"statement">) => `no timeout expires that is set by: ${statement}`,
   ),
@@ -60,15 +66,11 @@ export const SERVER_ASSUMPTIONS = {
     ({ name, statement }: TextOf<"name" | "statement">) =>
       `${name} needs no simulation in: ${statement}`,
   ),
-  "ascii-case": detail(() => "only ASCII letters have a case, as in the locale C"),
-  "c-locale": bound(() => [
-    "PostgreSQL knows only ASCII letters, as in the locale C",
-    'for others, set locale: "C.UTF-8"',
+  "ascii-case": open(() => "only ASCII letters have a case, as in the locale C"),
+  "icu-locale": open(({ tag, locale }: TextOf<"tag" | "locale">) => [
+    `ICU's locale ${tag} sorts like ${locale}, which the server lacks`,
+    `install that locale, or set locale: "${tag}"`,
   ]),
-  "icu-locale": bound(
-    ({ tag, locale }: TextOf<"tag" | "locale">) =>
-      `ICU's locale ${tag} sorts like ${locale}, which the server lacks`,
-  ),
 
   // Redis.
   "durable-redis": bound(({ server }: TextOf<"server">) => `${server} loses no write in a crash`),
@@ -80,14 +82,25 @@ export const SERVER_ASSUMPTIONS = {
     ({ command }: TextOf<"command">) =>
       `Redis's ${command}, which the simulator does not know, acts as on your server and reads no clock`,
   ),
-  "rejected-command": bound(
+  "rejected-command": open(
     ({ command, reason }: TextOf<"command" | "reason">) =>
       `your server rejects Redis's ${command} too (${reason})`,
   ),
   "uncontrolled-lua": open(
     ({ name }: TextOf<"name">) => `${name} in a script of Redis needs no simulation`,
   ),
-  "partial-info": detail(() => "nothing depends on the statistics that Redis's INFO leaves out"),
+  "partial-info": open(() => "nothing depends on the statistics that Redis's INFO leaves out"),
+  "no-repeated-keys": bound(() => "no scan of Redis returns a key or member twice"),
+
+  // Only the runs of replay tokens before version 6 have these.
+  "uncut-replies": detail(
+    ({ server }: TextOf<"server">) => `TCP does not cut a reply of ${server}`,
+  ),
+  "no-transaction-timeout": bound(() => "no transaction reaches its transaction_timeout"),
+  "c-locale": bound(() => [
+    "PostgreSQL knows only ASCII letters, as in the locale C",
+    'for others, set locale: "C.UTF-8"',
+  ]),
   "key-order": bound(
     () => "nothing depends on the order of keys or members, and no scan repeats one",
   ),

@@ -9,6 +9,7 @@ import {
   syntaxError,
   wrongArity,
 } from "./command.ts";
+import { listMembers } from "./hash-order.ts";
 import type { Keyspace } from "./keyspace.ts";
 
 /** Removes members from a hash, a set or a sorted set, and returns how many were removed. */
@@ -103,7 +104,7 @@ export const COLLECTION_COMMANDS: Commands = {
   srem: [-3, (db, key, ...members) => removeMembers(db, key, "set", members)],
   spop: [-2, spop],
   smove: [4, smove],
-  smembers: [2, (db, key) => ({ type: "set", value: [...db.read(key, "set")] })],
+  smembers: [2, (db, key) => ({ type: "set", value: listMembers(db.read(key, "set")) })],
   sismember: [3, (db, key, member) => Number(db.read(key, "set").has(member))],
   smismember: [
     -3,

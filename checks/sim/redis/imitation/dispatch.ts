@@ -9,6 +9,7 @@ import { COLLECTION_COMMANDS } from "./collections.ts";
 import { type Commands, fail, parseRedisInteger, unsupported, wrongArity } from "./command.ts";
 import { LIST_COMMANDS } from "./lists.ts";
 import { runScript, sha1 } from "./lua.ts";
+import { SCAN_COMMANDS } from "./scans.ts";
 import type { Client } from "./server.ts";
 import { SORTED_SET_COMMANDS } from "./sorted-sets.ts";
 import { STRING_COMMANDS } from "./strings.ts";
@@ -59,7 +60,13 @@ const SCRIPT_COMMANDS: Commands<Client> = {
 };
 
 const CALLABLE_FROM_SCRIPTS = new Map(Object.entries(SERVER_COMMANDS));
-for (const commands of [STRING_COMMANDS, COLLECTION_COMMANDS, LIST_COMMANDS, SORTED_SET_COMMANDS])
+for (const commands of [
+  STRING_COMMANDS,
+  COLLECTION_COMMANDS,
+  LIST_COMMANDS,
+  SORTED_SET_COMMANDS,
+  SCAN_COMMANDS,
+])
   for (const [name, [arity, run]] of Object.entries(commands))
     CALLABLE_FROM_SCRIPTS.set(name, [arity, ({ db }, ...args) => run(db, ...args)]);
 

@@ -18,7 +18,7 @@ import type { Keyspace } from "./keyspace.ts";
 
 type Scored = readonly [member: string, score: number];
 
-const sortedMembers = (db: Keyspace, key: string, isReversed = false): Scored[] => {
+export const sortedMembers = (db: Keyspace, key: string, isReversed = false): Scored[] => {
   const members = [...db.read(key, "zset")].toSorted(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
   return isReversed ? members.toReversed() : members;
 };

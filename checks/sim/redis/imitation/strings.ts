@@ -16,6 +16,7 @@ import {
   syntaxError,
   wrongArity,
 } from "./command.ts";
+import { inHashOrder } from "./hash-order.ts";
 import type { Keyspace } from "./keyspace.ts";
 
 /** The expiry options of SET and GETEX, each with the number of values that it takes. */
@@ -149,14 +150,6 @@ const rename = (db: Keyspace, from: string, to: string): Reply => {
   return OK;
 };
 
-/**
- * Implements SCAN. It returns all matching keys in the first reply, which Redis is allowed to do.
- */
-const scan = (db: Keyspace, _cursor: string, ...words: string[]): Reply => {
-  const [pattern = "*"] = parseOptions(words, { match: 1, count: 1 }).get("match") ?? [];
-  return ["0", db.keys().filter((key) => matchesRedisGlob(pattern, key))];
-};
-
 const del: Command = [-2, (db, ...keys) => keys.filter((key) => db.delete(key)).length];
 
 export const STRING_COMMANDS: Commands = {
@@ -187,8 +180,10 @@ export const STRING_COMMANDS: Commands = {
   exists: [-2, (db, ...keys) => keys.filter((key) => db.find(key)).length],
   type: [2, (db, key) => status(db.find(key)?.type ?? "none")],
   rename: [3, rename],
-  keys: [2, (db, pattern) => db.keys().filter((key) => matchesRedisGlob(pattern, key))],
-  scan: [-2, scan],
+  keys: [
+    2,
+    (db, pattern) => inHashOrder(db.keys().filter((key) => matchesRedisGlob(pattern, key))),
+  ],
   dbsize: [1, (db) => db.keys().length],
   expire: expire("ex"),
   pexpire: expire("px"),

@@ -62,15 +62,16 @@ export class RedisLockstep {
   }
 
   /**
-   * Builds the EVALSHA command for a loaded script. It appends the virtual time and a random seed,
-   * for the Lua code that the simulator puts before each script to make it deterministic.
+   * Builds the EVALSHA command for a loaded script. It appends the virtual time, a random seed and
+   * the salt of the order of keys, for the Lua code that makes each script deterministic.
    * @param rest the usual arguments of EVALSHA: the number of keys, the keys, and the script's
    * arguments.
    */
   scriptCommand(digest: string, rest: RedisWords, random: number, name = "EVALSHA"): RedisWords {
     const micros = Math.floor(this.host.now() * 1000);
     const seed = Math.floor(random * 2 ** 31);
-    return [name, digest, ...rest, String(micros), String(seed)];
+    const salt = this.host.compatibility.scansByCursor ? `${this.host.seed} ` : "";
+    return [name, digest, ...rest, String(micros), String(seed), salt];
   }
 
   /**

@@ -28,6 +28,7 @@ export const NOTES_CHANNEL = "strategos:notes";
  * arguments on unchanged, so that the server reports them.
  */
 const BASICS = `
+  local salt = table.remove(ARGV)
   local seed = tonumber(table.remove(ARGV))
   local micros = tonumber(table.remove(ARGV))
   local now, call, protocol, commands = math.floor(micros / 1000), real.pcall, 2, {}
@@ -222,15 +223,15 @@ const STREAMS = `
 
 /**
  * Lua code that makes those Redis commands deterministic whose results are random, or come in the
- * order of the server's randomly seeded hash tables. Items are ordered by their SHA-1 instead,
- * which is arbitrary but repeatable, and a SCAN cursor is a position in that order. Sets of
- * integers are listed in ascending order, as Redis lists small ones.
+ * order of the server's randomly seeded hash tables. Items are ordered by their SHA-1 with the run's
+ * salt instead, which is arbitrary but repeatable, and a SCAN cursor is a position in that order.
+ * Sets of integers are listed in ascending order, as Redis lists small ones.
  */
 const ORDER = `
   local function sorted(list)
     local isNumeric, ranks = true, {}
     for _, item in ipairs(list) do isNumeric = isNumeric and #item < 16 and integer(item) end
-    for _, item in ipairs(list) do ranks[item] = isNumeric and tonumber(item) or real.sha1hex(item) end
+    for _, item in ipairs(list) do ranks[item] = isNumeric and tonumber(item) or real.sha1hex(salt .. item) end
     table.sort(list, function(a, b) return ranks[a] < ranks[b] end)
     return list
   end
@@ -290,7 +291,7 @@ const ORDER = `
     if isCompact and from == 0 then return { '0', found } end
     for index = 1, #found, width do matches[found[index]] = true end
     for index = 1, #all, width do
-      local position = tonumber(real.sha1hex(all[index]):sub(1, 11), 16) + 1
+      local position = tonumber(real.sha1hex(salt .. all[index]):sub(1, 11), 16) + 1
       if position >= from then entries[#entries + 1] = { position, unpack(all, index, index + width - 1) } end
     end
     table.sort(entries, function(a, b) return a[1] < b[1] end)
@@ -389,7 +390,7 @@ export const preludeFor = (plainCommands: readonly string[], hasAlias: boolean):
 
 /**
  * Inserts the Lua code from `preludeFor` into a script, after its `#!` line if it has one. The
- * resulting script takes two more arguments: the virtual time in µs, and a seed.
+ * resulting script takes three more arguments: the virtual time in µs, a seed, and the run's salt.
  */
 export const withPrelude = (prelude: string, source: string): string =>
   source.startsWith("#!") ? source.replace("\n", () => `\n${prelude}`) : `${prelude}${source}`;

@@ -60,6 +60,9 @@ const TIMELESS_UP_TO = new Map([
 
 const UNORDERED = /^(?:keys|[shz]?scan|smembers|sinter|sunion|sdiff)$/;
 
+/** Matches the sections of INFO that clients read for the facts which `stableInfo` keeps. */
+const STATIC_SECTION = /^(?:server|persistence|replication|cluster|keyspace)$/i;
+
 export class CommandTranslator {
   protocol = 2;
   /**
@@ -105,13 +108,19 @@ export class CommandTranslator {
         return { words, revise: (reply) => this.#noteGroups(words, reply) };
       default:
         if (!TRANSLATED_COMMANDS.has(name)) return this.#translateServerCommand(name, words);
-        // The order of these replies can depend on the server's hash tables, which differ between
-        // processes. Record the assumption about that order for the report.
-        if (UNORDERED.test(name)) this.#lockstep.host.assume({ kind: "key-order" }, "pass");
+        this.#nameOrderAssumption(name);
         return words.length <= (TIMELESS_UP_TO.get(name) ?? 0)
           ? { words }
           : this.#wrapInScript(name, words);
     }
+  }
+
+  /** The order of keys follows the run's seed, except in the runs of old replay tokens. */
+  #nameOrderAssumption(name: string): void {
+    const { host } = this.#lockstep;
+    if (!UNORDERED.test(name)) return;
+    if (!host.compatibility.scansByCursor) host.assume({ kind: "key-order" }, "pass");
+    else if (name.endsWith("scan")) host.assume({ kind: "no-repeated-keys" }, "pass");
   }
 
   #translateServerCommand(name: string, words: RedisWords): CommandTranslation {
@@ -135,7 +144,8 @@ export class CommandTranslator {
           this.#database = "0";
         });
       case "info":
-        if (words.length > 1) this.#lockstep.host.assume({ kind: "partial-info" });
+        if (!words.slice(1).every((section) => STATIC_SECTION.test(section)))
+          this.#lockstep.host.assume({ kind: "partial-info" });
         return { words, revise: stableInfo };
       case "config|get":
         return { words, revise: stableSettings };

@@ -69,16 +69,19 @@ export const talking = (conversation: Conversation<unknown>) =>
     });
   });
 
-export const faultFreeReport = (conversation: Conversation<unknown>): Promise<WorldReport> =>
-  simulate(talking(conversation), { replay: "1", duration: 3_600_000 });
+export const faultFreeReport = (
+  conversation: Conversation<unknown>,
+  replay = "1",
+): Promise<WorldReport> => simulate(talking(conversation), { replay, duration: 3_600_000 });
 
 /** The result of a conversation with the simulated Redis. Throws if the run fails. */
-export async function simulated<T>(conversation: Conversation<T>): Promise<T> {
+export async function simulated<T>(conversation: Conversation<T>, replay?: string): Promise<T> {
   const results: T[] = [];
-  const { problem, reason } = await faultFreeReport(async (connect) =>
-    results.push(await conversation(connect)),
+  const { problem, reason } = await faultFreeReport(
+    async (connect) => results.push(await conversation(connect)),
+    replay,
   );
   if (problem !== null || reason !== null || results.length === 0)
     throw new Error(problem?.message ?? reason ?? "the conversation never finished");
-  return results[0]!;
+  return results.at(-1)!;
 }

@@ -15,6 +15,14 @@ const expectSame = async (conversation: Conversation<unknown>): Promise<void> =>
 describe("the simulated Redis answers as redis-server does", () => {
   it.each(Object.entries(SCRIPTS))("on %s", (_, script) => expectSame(scripted(script)));
 
+  it("on scans of small collections, and their mistakes", async () => {
+    const scans = scripted(`a SADD s 10 9 -1; a SSCAN s 0 COUNT 1; a SMEMBERS s; a SSCAN none 0
+      a HSET h b 1 a 2; a HSCAN h 0 COUNT 1; a HSCAN h 0 MATCH a; a HSCAN s 0
+      a ZADD z 2 a 1.5 b inf c; a ZSCAN z 0 COUNT 1; a SCAN 0 TYPE hash COUNT 99
+      a SCAN x; a SCAN 0 COUNT 0; a SCAN 0 COUNT x; a SCAN 0 MATCH; a SSCAN s`);
+    expect(await simulated(scans, "v6; 1")).toEqual(await real(scans));
+  });
+
   it("on messages in version 3 of the protocol", () =>
     expectSame(async (connect) => {
       const client = connect();

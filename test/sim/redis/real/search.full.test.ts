@@ -145,6 +145,13 @@ describe("every run", () => {
     expect(one!.filter((reply, at) => reply !== other![at]).length).toBeGreaterThan(4);
   });
 
+  it("has an order of keys that follows its seed", async () => {
+    const hosts = { a: saying(`MSET ${FEW.join(" ")}; KEYS *`) };
+    const keysIn = async (replay: string) => (await seenIn({ hosts }, { replay })).seen;
+    expect(await keysIn("v6; 1")).not.toEqual(await keysIn("v6; 2"));
+    expect(await keysIn("v5; 1")).toEqual(await keysIn("v5; 2"));
+  });
+
   it("scans each key once, also if those that it has seen are deleted", async () => {
     const found: string[] = [];
     const a = async ({ ask }: Script) => {
