@@ -21,22 +21,23 @@ import { patchZlib } from "./builtins/zlib.ts";
 import { guardClocks } from "./guards/fake-timers.ts";
 import { assertRealGlobals, installGuards } from "./guards/guards.ts";
 import { raiseStepLimit, installWatchdog, STEP_TIMEOUT } from "./guards/watchdog.ts";
-import { currentIncarnation, trackPromises, within } from "./kernel/context.ts";
+import { currentIncarnation, trackPromises } from "./kernel/context.ts";
 import { catchErrors } from "./kernel/driver.ts";
 import { Patches } from "./kernel/patch.ts";
 import { patchEnvironmentCopies } from "./modules/environment.ts";
+import { patchFetch } from "./modules/fetch.ts";
 import { assignHostGlobal, NODE_GLOBALS, patchGlobalScope } from "./modules/globals.ts";
 import { hideHints } from "./modules/prototypes.ts";
 import { processWithLoaderOf } from "./modules/registry.ts";
 import {
   LANGUAGE_GLOBALS,
   protectBuiltIns,
-  recordBuiltIn,
   recordGlobals,
   releaseBuiltIns,
 } from "./modules/shared-objects.ts";
+import { UNDICI_CLASSES } from "./modules/undici/globals.ts";
 import { BroadcastChannel } from "./net/broadcast-channel.ts";
-import { fetchIn } from "./net/fetch.ts";
+import { patchObjectUrls } from "./net/object-urls.ts";
 import { patchRealm, type Realm, realmOf } from "./realms.ts";
 
 const patches = new Patches();
@@ -108,7 +109,7 @@ const install = (): void => {
  * changes that simulated code has made to them are reverted to this snapshot.
  */
 const recordPatchedGlobals = (): void => {
-  const loaded = NODE_GLOBALS.filter((name) => lazyHttpGlobal(name) === undefined);
+  const loaded = NODE_GLOBALS.filter((name) => !UNDICI_CLASSES.has(name));
   const ofContexts = [...contexts].map((context) => [context, LANGUAGE_GLOBALS] as const);
 
   recordGlobals(new Map([[globalThis, [...LANGUAGE_GLOBALS, ...loaded]], ...ofContexts]));
@@ -160,50 +161,12 @@ const patchGlobals = (patches: Patches): void => {
   patchMessageChannel(patches);
   patchV8(patches);
   patchConsole(patches);
-  loadOutsideOfHosts(patches);
-};
-
-/** The first use of these globals loads Node's HTTP client, which compiles WebAssembly. */
-const HTTP_GLOBALS = [
-  "CloseEvent",
-  "ErrorEvent",
-  "FormData",
-  "Headers",
-  "MessageEvent",
-  "Request",
-  "Response",
-];
-
-/**
- * The accessor by which Node loads a global such as `Response` on first use; undefined if the
- * global is loaded already, or is not in `HTTP_GLOBALS`.
- */
-const lazyHttpGlobal = (name: string): PropertyDescriptor | undefined => {
-  const descriptor = Object.getOwnPropertyDescriptor(globalThis, name);
-  return HTTP_GLOBALS.includes(name) && descriptor?.get !== undefined ? descriptor : undefined;
-};
-
-/**
- * Makes Node load its lazy HTTP globals outside of all hosts. Inside a host, the loading would add
- * a step to the first run only, so that runs would differ.
- */
-const loadOutsideOfHosts = (patches: Patches): void => {
-  for (const name of HTTP_GLOBALS) {
-    const lazy = lazyHttpGlobal(name);
-    if (lazy === undefined) continue;
-
-    const get = (): unknown => {
-      const value: unknown = within(null, () => lazy.get?.call(globalThis));
-      recordBuiltIn(name, value);
-      return value;
-    };
-    patches.accessor(globalThis, name, { ...lazy, get });
-  }
 };
 
 /** Replaces the globals that reach the network. */
 const patchNetwork = (patches: Patches): void => {
-  patches.method(globalThis, "fetch", fetchIn);
+  patchFetch(patches);
+  patchObjectUrls(patches);
   const real = globalThis.BroadcastChannel;
   patches.accessor(globalThis, "BroadcastChannel", {
     get: () => (currentIncarnation() === null ? real : BroadcastChannel),

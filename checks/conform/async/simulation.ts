@@ -13,6 +13,7 @@ import { UsageError } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
 import type { AsyncCoverage } from "../../results/conform-report.ts";
+import { loadFetchImitation } from "../../sim/modules/fetch.ts";
 import { inSession } from "../../sim/session.ts";
 import { hasClock } from "../clocks.ts";
 import type { Implementation } from "../implementation.ts";
@@ -66,6 +67,7 @@ export const withSimulator = async <T>(
 
   const units = new Map(timedNodes.map(({ role }) => [role, unit]));
   const simulation = new Simulation(adapter, shortSleep, units, overlap && !instance.inRounds);
+  await loadFetchImitation();
   const result = await inSession(() => compare(simulation), stepTimeout);
 
   const { interleavings, crashes } = simulation.counts;

@@ -8,18 +8,20 @@
 import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { createHostGlobals, type Globals } from "./host-globals.ts";
 import { cwdOf, processOf } from "./process.ts";
 import { LANGUAGE_GLOBALS } from "./shared-objects.ts";
 import { words } from "./stand-ins.ts";
-import { WEB_GLOBALS } from "./web-globals.ts";
+import { UNDICI_CLASSES } from "./undici/globals.ts";
+import { WEB_GLOBALS, webGlobalOf } from "./web-globals.ts";
 
 /** The globals that Node 26 adds to the language. Hosts do not see those of later versions. */
 export const NODE_GLOBALS: readonly string[] = words(`
   AbortController AbortSignal Blob BroadcastChannel Buffer ByteLengthQueuingStrategy CloseEvent
   CompressionStream CountQueuingStrategy Crypto CryptoKey CustomEvent DOMException
-  DecompressionStream ErrorEvent Event EventTarget File FormData Headers MessageChannel MessageEvent
-  MessagePort Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
-  PerformanceObserverEntryList PerformanceResourceTiming QuotaExceededError
+  DecompressionStream ErrorEvent Event EventSource EventTarget File FormData Headers MessageChannel
+  MessageEvent MessagePort Performance PerformanceEntry PerformanceMark PerformanceMeasure
+  PerformanceObserver PerformanceObserverEntryList PerformanceResourceTiming QuotaExceededError
   ReadableByteStreamController ReadableStream ReadableStreamBYOBReader ReadableStreamBYOBRequest
   ReadableStreamDefaultController ReadableStreamDefaultReader Request Response SubtleCrypto
   TextDecoder TextDecoderStream TextEncoder TextEncoderStream TransformStream
@@ -31,7 +33,7 @@ export const NODE_GLOBALS: readonly string[] = words(`
 
 /** The globals of Node 26 that hosts do not see, since they keep real state or open real sockets. */
 export const HIDDEN_GLOBALS: readonly string[] = words(
-  "EventSource Navigator Storage localStorage sessionStorage",
+  "Navigator Storage localStorage sessionStorage",
 );
 
 /**
@@ -39,10 +41,6 @@ export const HIDDEN_GLOBALS: readonly string[] = words(
  * give access to the real dispatcher of Node's `fetch`.
  */
 const VISIBLE: ReadonlySet<PropertyKey> = new Set([...NODE_GLOBALS, ...LANGUAGE_GLOBALS]);
-
-type Globals = Record<PropertyKey, unknown>;
-
-const createHostGlobals = (): Globals => ({});
 
 /**
  * Gives each simulated process its own copy of the global variable `name`. After one process sets
@@ -90,8 +88,7 @@ export const patchGlobalScope = (
     replaceByAccessor(patches, name, (incarnation, readReal) => {
       const written = incarnation.extension(createHostGlobals);
       if (Object.hasOwn(written, name)) return written[name];
-      const create = WEB_GLOBALS.get(name);
-      if (create !== undefined) return incarnation.extension(create);
+      if (WEB_GLOBALS.has(name)) return webGlobalOf(incarnation, name, readReal);
       return VISIBLE.has(name) ? readReal() : undefined;
     });
   };
@@ -100,7 +97,7 @@ export const patchGlobalScope = (
   // Babel's runtime creates the global `regeneratorRuntime`. It has no state, so hosts may share
   // it.
   globalsBeforeSearch = new Set([...Object.keys(globalThis), "regeneratorRuntime"]);
-  for (const name of Object.getOwnPropertyNames(globalThis))
+  for (const name of [...Object.getOwnPropertyNames(globalThis), ...WEB_GLOBALS])
     if (WEB_GLOBALS.has(name) || isHiddenGlobalOfNode(name)) interceptGlobal(name);
 
   // Node's `path.resolve` calls the real `process.cwd`, and not that of the simulated process. So
@@ -142,7 +139,8 @@ const replaceByAccessor = (
 
   const accessor = {
     get: (): unknown => {
-      const incarnation = hostIncarnation();
+      // The world's function and its properties must see the classes of the hosts' responses.
+      const incarnation = UNDICI_CLASSES.has(name) ? currentIncarnation() : hostIncarnation();
       return incarnation === null ? readReal() : read(incarnation, readReal);
     },
     set: (value: unknown): void => {

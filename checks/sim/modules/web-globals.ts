@@ -1,8 +1,11 @@
 /** The globals that Node has taken from browsers, and that would show or reach the real machine. */
+import { within } from "../kernel/context.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { CORES } from "./os.ts";
 import { OLDEST_NODE } from "../../base/oldest-node.ts";
+import { recordBuiltIn } from "./shared-objects.ts";
 import { refusingModule } from "./stand-ins.ts";
+import { UNDICI_CLASSES, undiciClassOf } from "./undici/globals.ts";
 
 /**
  * Creates a stand-in for the Web Locks API. Hiding the API would make a package take a path that it
@@ -19,7 +22,7 @@ const createNavigator = (): object => ({
   userAgent: `Node.js/${OLDEST_NODE}`,
 });
 
-/** Node's own client would open a real socket, whereas that of a package opens a simulated one. */
+/** The `WebSocket` of tokens before version 6, which a host can only replace. */
 const createWebSocket = (incarnation: Incarnation): object => {
   const advice = "in the host, assign that of the package ws or undici to globalThis.WebSocket";
   function WebSocket(): never {
@@ -28,8 +31,24 @@ const createWebSocket = (incarnation: Incarnation): object => {
   return Object.assign(WebSocket, { CONNECTING: 0, OPEN: 1, CLOSING: 2, CLOSED: 3 });
 };
 
-/** For each of these globals, the function that creates a simulated process's own value. */
-export const WEB_GLOBALS: ReadonlyMap<string, (incarnation: Incarnation) => object> = new Map([
-  ["navigator", createNavigator],
-  ["WebSocket", createWebSocket],
-]);
+export const WEB_GLOBALS: ReadonlySet<string> = new Set(["navigator", ...UNDICI_CLASSES]);
+
+/**
+ * The value of one of `WEB_GLOBALS` in a simulated process.
+ * @param readReal returns Node's own value, which only the replay of an earlier token needs.
+ */
+export const webGlobalOf = (
+  incarnation: Incarnation,
+  name: string,
+  readReal: () => unknown,
+): unknown => {
+  if (name === "navigator") return incarnation.extension(createNavigator);
+  if (incarnation.run.compatibility.hasUndici) return undiciClassOf(incarnation, name);
+  if (name === "WebSocket") return incarnation.extension(createWebSocket);
+  if (name === "EventSource") return undefined;
+
+  // Node loads these classes on first use. In a host, that would add a step to the first run only.
+  const real = within(null, readReal);
+  recordBuiltIn(name, real);
+  return real;
+};

@@ -1,10 +1,26 @@
 /**
  * The search derives its delays from the hosts' timers, so a delay may outlast the 10 s that `fetch`
  * waits for a connection. Nearly every test client would then throw, which says nothing about the
- * system under test. Such an error is therefore a violation only with a fault, or with `delays`.
+ * system under test. In tokens of versions 3 to 5, such an error is therefore a violation only with a
+ * fault, or with `delays`. Later versions have the wider rule of `platform-timeouts.ts`.
  */
 import { faultsOf } from "../kernel/faults.ts";
 import type { Run } from "../kernel/interfaces.ts";
+import type { Socket } from "./socket.ts";
+
+/**
+ * In a world with `w.app`, the longest delay that the search tries for a message of a handshake.
+ * The five messages of TCP and TLS then arrive within the connect timeout.
+ */
+const HANDSHAKE_DELAY_MS = 1_900;
+
+/** Limits the delays on a new socket until it emits `lastEvent`, which ends its handshake. */
+export const limitHandshake = (socket: Socket, lastEvent: string): Socket => {
+  const endpoint = socket._handle;
+  if (endpoint === null) return socket;
+  endpoint.delayLimit = HANDSHAKE_DELAY_MS;
+  return socket.prependOnceListener(lastEvent, () => (endpoint.delayLimit = Infinity));
+};
 
 const delayedConnects = new WeakSet<object>();
 

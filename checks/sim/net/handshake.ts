@@ -16,6 +16,7 @@ import {
 } from "./addresses.ts";
 import { fillAddressInfo, Endpoint } from "./endpoint.ts";
 import { type Address, type NetErrorCode, NO_PORT } from "./errors.ts";
+import { tryStopAtTimeout } from "./platform-timeouts.ts";
 import { publicationOf, PUBLISHED_PORT } from "./published.ts";
 
 /** Linux's default range of ephemeral ports, from which clients and `listen(0)` get their ports. */
@@ -43,6 +44,13 @@ const takeEphemeralPort = (incarnation: Incarnation): number => {
   return listenersOf(incarnation, port).length > 0 ? takeEphemeralPort(incarnation) : port;
 };
 
+export interface BindOptions {
+  /** Whether other listeners with this option may have the same port, and share its connections. */
+  readonly reusePort?: boolean;
+  /** Whether the address `::` leaves out the addresses of IPv4. */
+  readonly ipv6Only?: boolean;
+}
+
 /** A listening socket. It is the `_handle` of a `net.Server`, so its methods have Node's names. */
 export class Listener extends AsyncResource {
   readonly at: Address;
@@ -54,6 +62,7 @@ export class Listener extends AsyncResource {
    * of a new client, and creates the function that labels its writes for the trace.
    */
   protocol: (() => Endpoint["session"]) | null = null;
+  options: BindOptions = {};
   readonly #listeners: Set<Listener>;
 
   constructor(incarnation: Incarnation, at: Address, accept: Listener["accept"]) {
@@ -74,8 +83,10 @@ export class Listener extends AsyncResource {
   unref(): void {}
 }
 
-const covers = (bound: string, address: string): boolean =>
-  bound === address || bound === "::" || (bound === "0.0.0.0" && !address.includes(":"));
+const covers = (bound: string, { ipv6Only }: BindOptions, address: string): boolean =>
+  bound === address ||
+  (bound === "::" && (ipv6Only !== true || address.includes(":"))) ||
+  (bound === "0.0.0.0" && !address.includes(":"));
 
 const listenersOf = (incarnation: Incarnation | null, port: number): Listener[] =>
   [...(incarnation?.extension(createPortTable).listeners ?? [])].filter(
@@ -86,10 +97,28 @@ const listenerAt = (incarnation: Incarnation | null, to: Address): Listener | un
   const isPublished = incarnation !== null && to.port === PUBLISHED_PORT && !isLoopback(to.address);
   const { address, port } = (isPublished ? publicationOf(incarnation).target : null) ?? to;
   const listeners = listenersOf(incarnation, port);
-  const exact = listeners.find(({ at }) => covers(at.address, address));
+  const exact = listeners.find(({ at, options }) => covers(at.address, options, address));
   // The simulator resolves `localhost` only to 127.0.0.1, whereas real Node would also try ::1. So
   // a connection to 127.0.0.1 falls back to a listener on ::1.
   return exact ?? listeners.find(({ at }) => address === LOOPBACK && at.address === "::1");
+};
+
+/** The listeners that may get a connection: several if they share their port by `reusePort`. */
+const candidatesFor = (incarnation: Incarnation | null, to: Address): readonly Listener[] => {
+  const first = listenerAt(incarnation, to);
+  if (first?.options.reusePort !== true) return first === undefined ? [] : [first];
+  return listenersOf(incarnation, first.at.port).filter(
+    ({ at }) => at.address === first.at.address,
+  );
+};
+
+/** Linux picks among the listeners of a port by a hash, so the search may pick any of them. */
+const chooseListener = (incarnation: Incarnation | null, to: Address): Listener | undefined => {
+  const candidates = candidatesFor(incarnation, to);
+  if (incarnation === null || candidates.length < 2) return candidates[0];
+  const { run, machine } = incarnation;
+  const others = candidates.slice(1).map((_, index) => String(index + 2));
+  return candidates[Number(run.chooseOutcome(`listener ${machine.name}`, ["1", ...others])) - 1];
 };
 
 /**
@@ -102,10 +131,15 @@ export const listen = (
   incarnation: Incarnation,
   at: Address,
   accept: Listener["accept"],
+  given: BindOptions = {},
 ): Listener | NetErrorCode => {
   const { address, port } = at;
-  const overlaps = ({ at: other }: Listener): boolean =>
-    covers(other.address, address) || covers(address, other.address);
+  const { reusePort = false, ipv6Only = false } = incarnation.run.compatibility.hasUndici ? given : {};
+  const options = { reusePort, ipv6Only };
+  const overlaps = (other: Listener): boolean =>
+    !(reusePort && other.options.reusePort) &&
+    (covers(other.at.address, other.options, address) ||
+      covers(address, options, other.at.address));
   if (port === NO_PORT) {
     if (machineListeningAt(incarnation.machine, at) !== null) return "EADDRINUSE";
   } else if (machineAt(incarnation.machine, address) !== incarnation.machine)
@@ -113,7 +147,7 @@ export const listen = (
   else if (listenersOf(incarnation, port).some(overlaps)) return "EADDRINUSE";
 
   const bound = port === 0 ? { address, port: takeEphemeralPort(incarnation) } : at;
-  return new Listener(incarnation, bound, accept);
+  return Object.assign(new Listener(incarnation, bound, accept), { options });
 };
 
 /** The IP address or path to which a process's connection goes. */
@@ -155,12 +189,14 @@ export const connect = (
   const source = isLoopback(address) ? address : addressOf(machine);
   client.remote = { address, port: to.port };
   client.local = isPath ? to : { address: source, port: takeEphemeralPort(incarnation) };
-  client.setTimer(SYN_TIMEOUT, "TCP times out", () => finishConnect("ETIMEDOUT"));
+  client.setTimer(SYN_TIMEOUT, "TCP times out", () => {
+    if (!tryStopAtTimeout(incarnation.run, SYN_TIMEOUT)) finishConnect("ETIMEDOUT");
+  });
 
   const deliver = (receiver: Incarnation | null): void => {
     // A client that has given up never completes the handshake.
     if (!client.isOpen) return;
-    const listener = listenerAt(receiver, client.remote!);
+    const listener = chooseListener(receiver, client.remote!);
     const returnLink = new Link(target, machine, medium);
     returnLink.delayLimit = link.delayLimit;
     const refuse = (): void => finishConnect("ECONNREFUSED");
@@ -182,7 +218,7 @@ export const connect = (
     client.session = listener.protocol?.() ?? null;
 
     // A listener that closes resets the connections that it has not accepted.
-    const hasClosed = (): boolean => listenerAt(server.incarnation, client.remote!) !== listener;
+    const hasClosed = (): boolean => !candidatesFor(server.incarnation, client.remote!).includes(listener);
     const completeAccept = (): void => {
       server.resetsOnClose = hasClosed();
       if (server.resetsOnClose) server.close(() => {});

@@ -5,7 +5,12 @@
 import type http from "node:http";
 import type { Socket } from "node:net";
 import type { Incarnation, SimEvent } from "../kernel/interfaces.ts";
+import type { Endpoint } from "./endpoint.ts";
 import { nodeError } from "./errors.ts";
+import { noteKeepAliveEnd, tryStopAtTimeout } from "./platform-timeouts.ts";
+
+/** The defaults of Node's HTTP server for the time to receive the headers and a whole request. */
+const DEFAULT_TIMEOUTS: ReadonlySet<number> = new Set([60_000, 300_000]);
 
 interface Parser extends Record<number, () => void> {
   readonly constructor: { readonly kOnMessageBegin: number };
@@ -13,13 +18,19 @@ interface Parser extends Record<number, () => void> {
 }
 
 /** A socket with the fields that `node:http` adds. `parser` is null after an upgrade or a close. */
-type HttpSocket = Socket & { parser?: Parser | null; _httpMessage?: http.ServerResponse | null };
+type HttpSocket = Socket & {
+  parser?: Parser | null;
+  _httpMessage?: http.ServerResponse | null;
+  _handle?: Endpoint | null;
+};
 
 interface RequestProgress {
   /** When the connection was opened, or its latest request began. */
   since: number;
   /** The connection's latest request; null until its headers are complete. */
   request: http.IncomingMessage | null;
+  /** Whether any request has begun to arrive. */
+  isUsed: boolean;
 }
 
 export class HttpConnections {
@@ -41,10 +52,11 @@ export class HttpConnections {
     const { run } = this.#incarnation;
     const parser = socket.parser!;
     const { onIncoming } = parser;
-    const progress: RequestProgress = { since: run.now, request: null };
+    const progress: RequestProgress = { since: run.now, request: null, isUsed: false };
     parser[parser.constructor.kOnMessageBegin] = () => {
       progress.since = run.now;
       progress.request = null;
+      progress.isUsed = true;
     };
     parser.onIncoming = (request, ...rest) => {
       progress.request = request;
@@ -56,6 +68,8 @@ export class HttpConnections {
     };
 
     this.open.set(socket, progress);
+    if (run.compatibility.exemptsPlatformTimeouts)
+      socket.prependListener("timeout", () => this.#onIdle(socket));
     socket.on("close", () => {
       this.open.delete(socket);
       if (this.open.size === 0) this.stop();
@@ -68,6 +82,22 @@ export class HttpConnections {
     this.#sweep = null;
   }
 
+  /** Destroys the connections that neither receive a request nor send a response. */
+  closeIdle(): void {
+    const { closesUnusedConnections } = this.#incarnation.run.compatibility;
+    for (const [socket, { request, isUsed }] of this.open) {
+      const isReceiving = !request?.complete && (isUsed || !closesUnusedConnections);
+      if (socket.parser && !isReceiving && socket._httpMessage?.writableEnded !== false)
+        socket.destroy();
+    }
+  }
+
+  #onIdle({ timeout, parser, _handle, _httpMessage }: HttpSocket): void {
+    const { keepAliveTimeout, keepAliveTimeoutBuffer } = this.#server;
+    const isKeepAlive = timeout === keepAliveTimeout + keepAliveTimeoutBuffer;
+    if (isKeepAlive && parser && _handle && !_httpMessage) noteKeepAliveEnd(_handle, timeout);
+  }
+
   #scheduleSweep(): void {
     const interval = this.#server.connectionsCheckingInterval || 1;
     const label = (): string => "HTTP server checks for slow requests";
@@ -76,13 +106,15 @@ export class HttpConnections {
 
   #timeOutSlowRequests(): void {
     const { headersTimeout, requestTimeout } = this.#server;
+    const { run } = this.#incarnation;
     this.#sweep = null;
     for (const [socket, { since, request }] of this.open) {
       if (!socket.parser) this.open.delete(socket);
       if (!socket.parser || request?.complete) continue;
       const timeout = (request === null && headersTimeout) || requestTimeout;
-      if (timeout > 0 && this.#incarnation.run.now - since >= timeout)
-        socket.emit("error", nodeError("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
+      if (!(timeout > 0) || run.now - since < timeout) continue;
+      if (DEFAULT_TIMEOUTS.has(timeout) && tryStopAtTimeout(run, run.now - since)) return;
+      socket.emit("error", nodeError("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
     }
     if (this.open.size > 0) this.#scheduleSweep();
   }

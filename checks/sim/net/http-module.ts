@@ -109,10 +109,18 @@ const PURE_EXPORTS = Object.fromEntries(
     .map((name) => [name, Reflect.get(http, name)]),
 );
 
+/** The classes that `node:http` has in common with the global scope. They are loaded on first use. */
+const WEB_SOCKET_CLASSES: PropertyDescriptorMap = Object.fromEntries(
+  ["CloseEvent", "MessageEvent", "WebSocket"].map((name) => [
+    name,
+    { get: () => Reflect.get(globalThis, name), enumerable: true, configurable: true },
+  ]),
+);
+
 export const httpModule = (incarnation: Incarnation): object => {
   const ClientRequest = requestClassOf(incarnation);
   const Server = serverClassOf(incarnation);
-  return plainAgents.addTo(incarnation, {
+  const facade = plainAgents.addTo(incarnation, {
     Agent: plainAgents.classOf(incarnation),
     ClientRequest,
     IncomingMessage: incomingClassOf(incarnation),
@@ -130,6 +138,7 @@ export const httpModule = (incarnation: Incarnation): object => {
     setMaxIdleHTTPParsers: () => {},
     ...PURE_EXPORTS,
   });
+  return Object.defineProperties(facade, WEB_SOCKET_CLASSES);
 };
 
 export const httpsModule = (incarnation: Incarnation): object => {

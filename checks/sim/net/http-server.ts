@@ -35,9 +35,7 @@ const simulatedServerClass = (Real: typeof http.Server<typeof http.IncomingMessa
     }
 
     override closeIdleConnections(): void {
-      for (const [socket, { request }] of this[CONNECTIONS].open)
-        if (socket.parser && request?.complete && socket._httpMessage?.writableEnded !== false)
-          socket.destroy();
+      this[CONNECTIONS].closeIdle();
     }
   };
 

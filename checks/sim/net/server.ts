@@ -10,9 +10,10 @@ import {
   portOf,
   resolveHostName,
 } from "./addresses.ts";
+import { isBlocked } from "./block-lists.ts";
 import { fillAddressInfo, type Endpoint } from "./endpoint.ts";
 import { type Address, listenError, NO_PORT, nodeError, hostNotFoundError } from "./errors.ts";
-import { listen, type Listener } from "./handshake.ts";
+import { type BindOptions, listen, type Listener } from "./handshake.ts";
 import { publicationOf } from "./published.ts";
 import { socketClassOf } from "./socket.ts";
 import { INCARNATION } from "./subclass.ts";
@@ -35,7 +36,8 @@ interface Server extends NetServer {
   readonly keepAliveInitialDelay: number;
 }
 
-type ListenOptions = SocketAddressOptions & { readonly signal?: AbortSignal; readonly fd?: number };
+type ListenOptions = SocketAddressOptions &
+  BindOptions & { readonly signal?: AbortSignal; readonly fd?: number };
 
 /** Implements `listen` for the servers of `node:net` and `node:http`. */
 export const startListening = (target: NetServer, args: readonly unknown[]): void => {
@@ -66,20 +68,21 @@ export const startListening = (target: NetServer, args: readonly unknown[]): voi
   }
 
   const portNumber = portOf(port ?? 0);
-  if (!host) return bind(server, { address: "::", port: portNumber });
+  if (!host) return bind(server, { address: "::", port: portNumber }, options);
   const resolveAndBind = (): void => {
     if (server._listeningId !== listeningId) return;
     const address = resolveHostName(incarnation.run, host);
     if (address === null) server.emit("error", hostNotFoundError(host));
-    else bind(server, { address, port: portNumber });
+    else bind(server, { address, port: portNumber }, options);
   };
   if (isIP(host) === 0 && incarnation.run.compatibility.resolvesListenHostInPool)
     deliverFromThreadPool(incarnation, `DNS answers for ${host}`, resolveAndBind);
   else process.nextTick(resolveAndBind);
 };
 
-const bind = (server: Server, address: Address): void => {
-  const listener = listen(server[INCARNATION], address, (endpoint) => accept(server, endpoint));
+const bind = (server: Server, address: Address, options: BindOptions = {}): void => {
+  const onConnection = (endpoint: Endpoint): void => accept(server, endpoint);
+  const listener = listen(server[INCARNATION], address, onConnection, options);
   if (typeof listener === "string")
     return process.nextTick(() => server.emit("error", listenError(listener, address)));
   server._handle = listener;
@@ -93,6 +96,7 @@ const bind = (server: Server, address: Address): void => {
 
 const accept = (server: Server, handle: Endpoint): void => {
   if (server._connections >= (server.maxConnections ?? Infinity)) return drop(server, handle);
+  if (isBlocked(server, handle, handle.remote!)) return handle.close(() => {});
   const Socket = socketClassOf(handle.incarnation);
   const socket = new Socket({
     handle,

@@ -15,9 +15,11 @@ import {
   resolveHostName,
   warnOfUnknownHost,
 } from "./addresses.ts";
+import { isBlocked } from "./block-lists.ts";
 import { Endpoint, type EndpointReader } from "./endpoint.ts";
 import { type Address, connectError, NO_PORT, nodeError, hostNotFoundError } from "./errors.ts";
 import { connect } from "./handshake.ts";
+import { noteWrite, tryStopAtUndiciTimeout } from "./platform-timeouts.ts";
 import { subclass } from "./subclass.ts";
 
 export type SocketOptions = Omit<net.SocketConstructorOpts, "handle"> & {
@@ -63,6 +65,8 @@ class State implements EndpointReader {
    * socket restarts the idle timers (`socket.setTimeout`) of both.
    */
   wrapped: State | null = null;
+  /** For a trace, the stack of the call on whose behalf a library now uses the socket, if known. */
+  caller: Error | undefined;
   readonly incarnation: Incarnation;
   readonly #socket: Socket;
   /**
@@ -111,6 +115,15 @@ class State implements EndpointReader {
 
   fail(error: Error): void {
     this.#socket.destroy(error);
+  }
+
+  /** Calls `send`, and attributes the messages that it sends to `caller`. */
+  sendForCaller(send: () => void): void {
+    const sendings = this.incarnation.run.log?.sendings;
+    if (sendings === undefined || this.caller === undefined) return send();
+    const { length } = sendings;
+    send();
+    for (const { origin } of sendings.slice(length)) origin.stack = this.caller;
   }
 
   /** Restarts the idle timer. */
@@ -211,7 +224,9 @@ export class Socket extends net.Socket {
     const bytes = isList
       ? Buffer.concat((data as Chunk[]).map(bufferOf))
       : bufferOf({ chunk: data as Chunk["chunk"], encoding });
-    this._handle.write(bytes, done);
+    const endpoint = this._handle;
+    noteWrite(endpoint);
+    this[STATE].sendForCaller(() => endpoint.write(bytes, done));
   }
 
   override _final(done: WriteCallback): void {
@@ -224,6 +239,7 @@ export class Socket extends net.Socket {
   }
 
   override _destroy(error: Error | null, done: WriteCallback): void {
+    if (error !== null && tryStopAtUndiciTimeout(this[STATE].incarnation, this, error)) return;
     this[STATE].touch();
     const sockets = this[STATE].incarnation.run.extension(createOpenSocketSet);
     this.once("close", () => sockets.delete(this));
@@ -282,7 +298,8 @@ const resolveAndConnect = (
     const address = Array.isArray(found) ? found[0]?.address : found;
     if (isName) socket.emit("lookup", error, address, address && net.isIP(address), host);
     if (error || address === undefined) socket.destroy(error ?? hostNotFoundError(host));
-    else if (endpoint.isOpen) connectToAddress(socket, endpoint, { address, port });
+    else if (endpoint.isOpen)
+      socket[STATE].sendForCaller(() => connectToAddress(socket, endpoint, { address, port }));
   };
 
   if (isName && lookup) return lookup(host, { family, hints, all: true }, onResolved);
@@ -298,6 +315,10 @@ const connectToAddress = (socket: Socket, endpoint: Endpoint, to: Address): void
   const attempt = [to.address, to.port, net.isIP(to.address)];
   if (to.port !== NO_PORT) socket.emit("connectionAttempt", ...attempt);
   if (!endpoint.isOpen) return;
+  if (isBlocked(socket, endpoint, to))
+    return void socket.destroy(
+      nodeError("ERR_IP_BLOCKED", `IP(${to.address}) is blocked by net.BlockList`),
+    );
 
   connect(endpoint, to, (code) => {
     socket.connecting = false;

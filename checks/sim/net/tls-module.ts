@@ -3,6 +3,7 @@ import type net from "node:net";
 import tls from "node:tls";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { nodeError } from "./errors.ts";
+import { tryStopAtTimeout } from "./platform-timeouts.ts";
 import { startListening } from "./server.ts";
 import { INCARNATION, subclass } from "./subclass.ts";
 import { openTlsSocket, tlsSocketClassOf } from "./tls-socket.ts";
@@ -42,7 +43,10 @@ export const acceptTls = (
     const timer = incarnation.setTimer(
       handshakeTimeout || HANDSHAKE_TIMEOUT,
       () => "TLS handshake times out",
-      () => fail(nodeError("ERR_TLS_HANDSHAKE_TIMEOUT", "TLS handshake timeout")),
+      () => {
+        if (!handshakeTimeout && tryStopAtTimeout(incarnation.run, HANDSHAKE_TIMEOUT)) return;
+        fail(nodeError("ERR_TLS_HANDSHAKE_TIMEOUT", "TLS handshake timeout"));
+      },
     );
     const fail = (error: Error): void => void server.emit("tlsClientError", error, socket);
 

@@ -16,7 +16,7 @@ import {
   replayStrategy,
   type RunSchedule,
 } from "../kernel/choices.ts";
-import { LATEST_TOKEN_VERSION } from "../kernel/compatibility.ts";
+import { compatibilityOf, LATEST_TOKEN_VERSION } from "../kernel/compatibility.ts";
 import { enter } from "../kernel/context.ts";
 import { drive } from "../kernel/driver.ts";
 import { faultsOf } from "../kernel/faults.ts";
@@ -27,6 +27,7 @@ import { KernelRun } from "../kernel/run.ts";
 import { type Monitor, Scheduler } from "../kernel/scheduler.ts";
 import { JITTER } from "../kernel/time.ts";
 import { isSerialTrial, type RaceTrial } from "../kernel/trial.ts";
+import { loadFetchImitation } from "../modules/fetch.ts";
 import { restoreBuiltIns } from "../modules/shared-objects.ts";
 import { endsInUnwantedTimeout } from "../net/connect-timeouts.ts";
 import { type RaceJudgement, serialOracleOf } from "../serial/oracle.ts";
@@ -159,6 +160,7 @@ const playUnjudged = async (
 ): Promise<RunResult> => {
   const { world, settings, menus, explained, stopped, restores = "all" } = subject;
   const log = mode === "logged" || mode === "traced" ? new RunLog(mode === "logged") : null;
+  if (!compatibilityOf(version).hasUndici) await loadFetchImitation();
   const strategy = strategyOf(() => run);
   const { delays, reach } = menus;
   const run: Run = new KernelRun({ seed, strategy, delays, reach, version, log, search: settings });

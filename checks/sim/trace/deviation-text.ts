@@ -66,6 +66,7 @@ export const traitsOf = (deviation: Deviation) => {
     merge: ["choice", merge],
     close: ["choice", `a connection of ${host} ends with ${value}`],
     accept: ["choice", `${peer} accepts a connection only after ${host} has seen it connect`],
+    listener: ["choice", `server ${value} of those that share a port of ${host} gets a connection`],
     reset: ["choice", `${host} closes a connection with unread data, which resets it`],
     window: ["choice", `a connection of ${host} has small buffers, so its writes stall`],
     port: ["choice", `${host} reads a message port before its other I/O`],

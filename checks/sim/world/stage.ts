@@ -22,6 +22,7 @@ import { KernelMachine } from "../kernel/machine.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
 import { declareAddons } from "../modules/declared-addons.ts";
 import { declareReplacements } from "../modules/replacements.ts";
+import { hasStoppedAtTimeout } from "../net/platform-timeouts.ts";
 import { postgresDriver } from "../postgres/driver.ts";
 import type { Migration } from "../postgres/migration.ts";
 import type { Postgres } from "../postgres/options.ts";
@@ -104,7 +105,7 @@ export class Stage {
    * result and the world has no other property to wait for.
    */
   get isOver(): boolean {
-    if (this.consensus?.isOver) return true;
+    if (this.consensus?.isOver || hasStoppedAtTimeout(this.#run)) return true;
     return this.races?.isDone === true && this.properties.declared.length === 1;
   }
 

@@ -34,7 +34,7 @@ export const SEARCH_ASSUMPTIONS = {
     () => "nothing goes wrong during set-up, which `exploreSetUp: true` would check",
   ),
   "no-connect-timeout": bound(() => [
-    "no delay ends a host with an uncaught connect timeout of fetch",
+    "no delay makes a request fail through a timeout of the platform, such as a keep-alive",
     "to test that, set `delays`",
   ]),
 } satisfies WorldCaveatTable;

@@ -1,10 +1,10 @@
 /**
- * The global `fetch` of hosts, built on Node's HTTP client and simulated sockets. This file follows
- * redirects; `fetch-exchange.ts` performs each single request.
+ * The `fetch` of replay tokens before version 6: an imitation on Node's HTTP client, which must
+ * never change. This file follows redirects; `fetch-exchange.ts` performs each single request.
  */
 import type { IncomingMessage } from "node:http";
-import type { Incarnation } from "../kernel/interfaces.ts";
-import { unsupportedFeature } from "../kernel/refusal-reason.ts";
+import type { Incarnation } from "../../kernel/interfaces.ts";
+import { unsupportedFeature } from "../../kernel/refusal-reason.ts";
 import { Exchange, fetchFailed } from "./fetch-exchange.ts";
 import { type FetchRequest, prepareFetchRequest } from "./fetch-request.ts";
 import { Fetched } from "./fetch-response.ts";

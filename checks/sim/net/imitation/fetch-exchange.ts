@@ -6,21 +6,16 @@
 import http from "node:http";
 import { Readable } from "node:stream";
 import zlib from "node:zlib";
-import type { Incarnation, SimEvent } from "../kernel/interfaces.ts";
+import type { Incarnation, SimEvent } from "../../kernel/interfaces.ts";
 import { Body } from "./fetch-body.ts";
-import { openSocket } from "./net-module.ts";
-import type { Socket } from "./socket.ts";
-import { openTlsSocket } from "./tls-socket.ts";
-import { recordConnectTimeout } from "./connect-timeouts.ts";
+import { openSocket } from "../net-module.ts";
+import type { Socket } from "../socket.ts";
+import { openTlsSocket } from "../tls-socket.ts";
+import { limitHandshake, recordConnectTimeout } from "../connect-timeouts.ts";
 import type { FetchRequest } from "./fetch-request.ts";
 
 /** The default timeouts of undici (Node's `fetch`) for each stage of a request, in ms. */
 const TIMEOUTS = { Connect: 10_000, Headers: 300_000, Body: 300_000 };
-/**
- * In a world with `w.app`, the longest delay that the search tries for a message of a handshake.
- * The five messages of TCP and TLS then arrive within the connect timeout.
- */
-const HANDSHAKE_DELAY_MS = 1_900;
 const IDLE_TIMEOUT_MS = 4000;
 const KEEP_ALIVE_DELAY_MS = 60_000;
 
@@ -66,23 +61,16 @@ const createPool = (createConnection: (options: object) => Socket): Pool =>
     createConnection,
   });
 
-/**
- * Limits the delays on a new socket until it emits `lastEvent`, which ends its handshake. A request
- * with an abort signal gets no limit, so that the search can test the caller's own timeout.
- */
-const limitHandshake = (socket: Socket, lastEvent: string, options: object): Socket => {
-  if ("hasSignal" in options) return socket;
-  const endpoint = socket._handle!;
-  endpoint.delayLimit = HANDSHAKE_DELAY_MS;
-  return socket.prependOnceListener(lastEvent, () => (endpoint.delayLimit = Infinity));
-};
+/** A request with an abort signal gets no limit on the delays of its handshake. */
+const limitUnlessAbortable = (socket: Socket, lastEvent: string, options: object): Socket =>
+  "hasSignal" in options ? socket : limitHandshake(socket, lastEvent);
 
 const createHttpPool = (incarnation: Incarnation): Pool =>
-  createPool((options) => limitHandshake(openSocket(incarnation, options), "connect", options));
+  createPool((options) => limitUnlessAbortable(openSocket(incarnation, options), "connect", options));
 
 const createHttpsPool = (incarnation: Incarnation): Pool =>
   createPool((options) =>
-    limitHandshake(
+    limitUnlessAbortable(
       openTlsSocket(incarnation, { ...options, ALPNProtocols: ["http/1.1"] }),
       "secureConnect",
       options,

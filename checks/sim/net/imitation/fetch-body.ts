@@ -2,7 +2,7 @@
  * Buffers the body of a `fetch` response as it arrives, with backpressure. It can be read whole, or
  * as a web stream, which is slow to create and so is made only on demand.
  */
-import { currentIncarnation } from "../kernel/context.ts";
+import { currentIncarnation } from "../../kernel/context.ts";
 
 /** How many unread bytes of a response body are buffered before the connection is paused. */
 const READ_AHEAD = 65_536;

@@ -2,8 +2,8 @@
  * Converts the arguments of `fetch` into a request that is ready to send. Node's own `Request`
  * validates them and encodes the body; simple requests skip it for speed.
  */
-import type { Incarnation } from "../kernel/interfaces.ts";
-import { TICK } from "../kernel/time.ts";
+import type { Incarnation } from "../../kernel/interfaces.ts";
+import { TICK } from "../../kernel/time.ts";
 
 export interface FetchRequest {
   readonly url: URL;
