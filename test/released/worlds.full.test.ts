@@ -22,7 +22,7 @@ describe("as in earlier versions", () => {
     expect(seen.map((line) => line.split(" ")[2])).toEqual(["1", "true", "1", "É", "true"]);
   });
 
-  it("a search finds the mishandling of a connect timeout", async () => {
+  it("a token replays the mishandling of a connect timeout", async () => {
     const subject = world((w) => {
       let hasGivenUp = false;
       w.host("api", async (host) => {
@@ -33,11 +33,8 @@ describe("as in earlier versions", () => {
       w.host("ann", { start: 100 }, () => fetch("http://api").catch(() => (hasGivenUp = true)));
       w.always("patient", () => !hasGivenUp);
     });
-    const { schedule } = await simulate(subject, { deviations: 1 });
-    expect(schedule?.token).toBe("v4; 1; net ann>api #1=race");
-    expect((await simulate(subject, { replay: "1; net ann>api #1=race" })).verdict).toBe(
-      "violated",
-    );
+    for (const replay of ["1; net ann>api #1=race", "v4; 1; net ann>api #1=race"])
+      expect((await simulate(subject, { replay })).verdict).toBe("violated");
   });
 });
 
@@ -62,7 +59,7 @@ it.for(["E", "É"])("the locale C is named only if %s is beyond ASCII", async (l
   expect(assumptions.join().includes("the locale C")).toBe(letter === "É");
 });
 
-it("an ignored connect timeout does not hide an invariant that its step violates", async () => {
+it("in version 4, an ignored connect timeout does not hide an invariant that its step violates", async () => {
   const subject = world((w) => {
     let isLost = false;
     w.host("api", async (host) => {
@@ -78,7 +75,6 @@ it("an ignored connect timeout does not hide an invariant that its step violates
     );
     w.always("kept", () => !isLost);
   });
-  const { verdict, property, schedule } = await simulate(subject, { deviations: 1 });
+  const { verdict, property } = await simulate(subject, { replay: "v4; 1; net ann>api #1=race" });
   expect([verdict, property]).toEqual(["violated", "kept"]);
-  expect((await simulate(subject, { replay: schedule!.token })).property).toBe("kept");
 });

@@ -5,7 +5,7 @@ import { type Host, simulate, world, type WorldReport } from "../../checks/sim.t
 export const faultFreeReport = (main: (host: Host) => unknown): Promise<WorldReport> =>
   simulate(
     world((w) => w.host("a", main)),
-    { replay: "1" },
+    { replay: "v6; 1" },
   );
 
 /** The result of a function in the fault-free run of a host. Throws if the run fails or never gets it. */

@@ -7,7 +7,8 @@ import type { Socket } from "node:net";
 import type { Incarnation, SimEvent } from "../kernel/interfaces.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { nodeError } from "./errors.ts";
-import { noteKeepAliveEnd, tryStopAtTimeout } from "./platform-timeouts.ts";
+import { tryKeepIdleConnection, tryStopAtTimeout } from "./platform-timeouts.ts";
+import { type Socket as SimulatedSocket, STATE } from "./socket.ts";
 
 /** The defaults of Node's HTTP server for the time to receive the headers and a whole request. */
 const DEFAULT_TIMEOUTS: ReadonlySet<number> = new Set([60_000, 300_000]);
@@ -18,7 +19,7 @@ interface Parser extends Record<number, () => void> {
 }
 
 /** A socket with the fields that `node:http` adds. `parser` is null after an upgrade or a close. */
-type HttpSocket = Socket & {
+type HttpSocket = Socket & Partial<Pick<SimulatedSocket, typeof STATE>> & {
   parser?: Parser | null;
   _httpMessage?: http.ServerResponse | null;
   _handle?: Endpoint | null;
@@ -68,8 +69,8 @@ export class HttpConnections {
     };
 
     this.open.set(socket, progress);
-    if (run.compatibility.exemptsPlatformTimeouts)
-      socket.prependListener("timeout", () => this.#onIdle(socket));
+    // A user may hand the server any stream as a connection.
+    if (socket[STATE]) socket[STATE].extendsTimeout = () => this.#tryExtendKeepAlive(socket);
     socket.on("close", () => {
       this.open.delete(socket);
       if (this.open.size === 0) this.stop();
@@ -92,10 +93,11 @@ export class HttpConnections {
     }
   }
 
-  #onIdle({ timeout, parser, _handle, _httpMessage }: HttpSocket): void {
+  #tryExtendKeepAlive({ timeout, parser, _handle, _httpMessage }: HttpSocket): boolean {
     const { keepAliveTimeout, keepAliveTimeoutBuffer } = this.#server;
     const isKeepAlive = timeout === keepAliveTimeout + keepAliveTimeoutBuffer;
-    if (isKeepAlive && parser && _handle && !_httpMessage) noteKeepAliveEnd(_handle, timeout);
+    if (!isKeepAlive || !parser || !_handle || _httpMessage) return false;
+    return tryKeepIdleConnection(_handle, timeout);
   }
 
   #scheduleSweep(): void {
@@ -108,12 +110,15 @@ export class HttpConnections {
     const { headersTimeout, requestTimeout } = this.#server;
     const { run } = this.#incarnation;
     this.#sweep = null;
-    for (const [socket, { since, request }] of this.open) {
+    for (const [socket, { since, request, isUsed }] of this.open) {
       if (!socket.parser) this.open.delete(socket);
       if (!socket.parser || request?.complete) continue;
       const timeout = (request === null && headersTimeout) || requestTimeout;
       if (!(timeout > 0) || run.now - since < timeout) continue;
-      if (DEFAULT_TIMEOUTS.has(timeout) && tryStopAtTimeout(run, run.now - since)) return;
+      if (DEFAULT_TIMEOUTS.has(timeout) && socket._handle) {
+        if (isUsed && tryStopAtTimeout(run, run.now - since)) return;
+        if (!isUsed && tryKeepIdleConnection(socket._handle, timeout)) continue;
+      }
       socket.emit("error", nodeError("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
     }
     if (this.open.size > 0) this.#scheduleSweep();

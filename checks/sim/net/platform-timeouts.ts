@@ -3,8 +3,10 @@
  * user never wrote: the keep-alive of an HTTP server, or the 10 s that `fetch` waits for a connection.
  * Nearly every test client would then fail, which says nothing about the system under test.
  *
- * So if default delays alone are about to break a request in that way, the run stops just before,
- * and the verdict names this bound. With `delays`, or after a fault that takes time, the run goes on.
+ * So if default delays alone outlast a keep-alive, the server keeps the connection. The request then
+ * fares as on a new connection, and the run can still show what its delay does to the system. Before
+ * any other such timeout breaks a request, the run stops. The verdict names this bound. With
+ * `delays`, or after a fault that takes time, all timeouts have their real effect.
  */
 import type { WorldFault } from "../../results/constants.ts";
 import { faultsOf } from "../kernel/faults.ts";
@@ -18,19 +20,23 @@ const PROMPT_FAULTS: ReadonlySet<WorldFault> = new Set(["crash", "restart", "dis
 const UNDICI_TIMEOUTS = { connect: 10_000, response: 300_000 };
 
 const stoppedRuns = new WeakSet<Run>();
-/** For the client's end of each connection whose keep-alive has ended: when it became idle. */
+/** For the client's end of each connection that a server has closed as idle: since when. */
 const idleTimes = new WeakMap<Endpoint, number>();
 
 export const hasStoppedAtTimeout = (run: Run): boolean => stoppedRuns.has(run);
 
-/** Stops the run, and returns true, if only default delays have disturbed it after a given time. */
-const tryStopIfDelayedAfter = (run: Run, time: number): boolean => {
+/** Whether default delays have disturbed a run after a given time, and no fault can be to blame. */
+const isOnlyDelayedAfter = (run: Run, time: number): boolean => {
   if (!run.compatibility.exemptsPlatformTimeouts || run.reach.given.length > 0) return false;
 
   const { used } = faultsOf(run).budgets;
   const faultCount = used.values().reduce((sum, count) => sum + count, 0);
   const isDelayed = run.quietAt > time && run.choices.taken.length > faultCount;
-  if (!isDelayed || used.keys().some((fault) => !PROMPT_FAULTS.has(fault))) return false;
+  return isDelayed && used.keys().every((fault) => PROMPT_FAULTS.has(fault));
+};
+
+const tryStopIfDelayedAfter = (run: Run, time: number): boolean => {
+  if (!isOnlyDelayedAfter(run, time)) return false;
 
   stoppedRuns.add(run);
   run.assume({ kind: "no-connect-timeout" }, "pass");
@@ -66,16 +72,23 @@ export const tryStopAtUndiciTimeout = (
 };
 
 /**
- * Call this when a server closes a connection that was idle for `ms`. That breaks a request only if
- * the client has written one that is still in flight, or writes one before it learns of the close.
+ * Call this when a server is about to close a connection that has been idle for `ms`. Returns true if
+ * it must keep the connection instead.
  */
-export const noteKeepAliveEnd = ({ incarnation, peer, bytesRead }: Endpoint, ms: number): void => {
+export const tryKeepIdleConnection = ({ incarnation, peer }: Endpoint, ms: number): boolean => {
   const { run } = incarnation;
-  if (peer === null || !peer.isOpen) return;
-  if (peer.bytesWritten > bytesRead) tryStopIfDelayedAfter(run, run.now - ms);
-  else idleTimes.set(peer, run.now - ms);
+  if (peer === null || !peer.isOpen) return false;
+  if (!isOnlyDelayedAfter(run, run.now - ms)) {
+    idleTimes.set(peer, run.now - ms);
+    return false;
+  }
+
+  run.assume({ kind: "no-connect-timeout" }, "pass");
+  incarnation.note("keeps the connection, since only a default delay has made it idle");
+  return true;
 };
 
+/** Stops the run if a client writes a request because the close of its idle connection is delayed. */
 export const noteWrite = (client: Endpoint): void => {
   const idleSince = idleTimes.get(client);
   if (idleSince !== undefined) tryStopIfDelayedAfter(client.incarnation.run, idleSince);

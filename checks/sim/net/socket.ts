@@ -67,6 +67,8 @@ class State implements EndpointReader {
   wrapped: State | null = null;
   /** For a trace, the stack of the call on whose behalf a library now uses the socket, if known. */
   caller: Error | undefined;
+  /** Is asked when the idle timer expires. If it returns true, the timer starts again instead. */
+  extendsTimeout: (() => boolean) | null = null;
   readonly incarnation: Incarnation;
   readonly #socket: Socket;
   /**
@@ -135,7 +137,7 @@ class State implements EndpointReader {
     if (!timeout || destroyed) return;
 
     const { incarnation } = this;
-    const emit = (): void => void socket.emit("timeout");
+    const emit = (): void => (this.extendsTimeout?.() ? this.touch() : void socket.emit("timeout"));
     const label = (): string => `socket is idle for ${timeout} ms`;
     const run = () => (socket._handle === null ? emit() : socket._handle.runInAsyncScope(emit));
     const delay = timeout / incarnation.machine.clockRate;

@@ -8,6 +8,13 @@ import { refusingFunction } from "../builtins/refusing.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { parseSocketArguments } from "./addresses.ts";
+import {
+  type CertificateOptions,
+  createCertificate,
+  inspectClient,
+  noteCertificateUse,
+  requestCertificate,
+} from "./certificates.ts";
 import { nodeError } from "./errors.ts";
 import {
   type ConnectOptions,
@@ -31,6 +38,7 @@ const OVER_STREAM = "TLS over a stream that is no socket";
 const CIPHER = "TLS_AES_256_GCM_SHA384";
 
 export type TlsOptions = ConnectOptions &
+  CertificateOptions &
   Pick<tls.TlsOptions, "ALPNCallback" | "ALPNProtocols" | "allowHalfOpen" | "requestCert"> &
   Pick<tls.ConnectionOptions, "servername" | "socket" | "timeout"> & {
     readonly isServer?: boolean;
@@ -75,14 +83,16 @@ class TLSSocket extends Socket {
   }
 
   getCertificate(): object {
-    return {};
+    return createCertificate(this[STATE].incarnation);
   }
 
   getPeerCertificate(): object {
-    return {};
+    return createCertificate(this[STATE].incarnation);
   }
 
-  getPeerX509Certificate(): void {}
+  getPeerX509Certificate(): void {
+    noteCertificateUse(this[STATE].incarnation, "reads one");
+  }
 
   getSession(): void {}
 
@@ -180,7 +190,8 @@ const sendHello = (socket: TLSSocket, hello: Hello): void =>
 const startHandshake = (socket: TLSSocket, unread?: Buffer): void => {
   const state = socket[STATE];
   const endpoint = socket._handle!;
-  const { isServer = false, servername = "", ALPNProtocols } = socket._tlsOptions;
+  const { isServer = false, servername = "", ALPNProtocols, host = "localhost" } = socket._tlsOptions;
+  if (!isServer) inspectClient(endpoint, servername || host, socket._tlsOptions);
 
   // Skip the TLS handshake if the peer is a real server behind the simulator's proxy, such as
   // PostgreSQL. That server runs without TLS, so just tell the client that the connection is
@@ -232,6 +243,7 @@ const serverHelloFor = ([, servername, offers]: ClientHello, options: TlsOptions
 
 const establish = (socket: TLSSocket, servername: string, protocol: string | false): void => {
   const { isServer = false, requestCert = false } = socket._tlsOptions;
+  if (isServer && requestCert && socket._handle !== null) requestCertificate(socket._handle);
   socket.secureConnecting = false;
   socket.authorized = !isServer || requestCert;
   socket.servername = servername || false;

@@ -193,7 +193,7 @@ test.for(["http", "https"])(
       });
     const { verdict, assumptions } = await simulate(fetching(null), { deviations: 1 });
     expect(verdict).toBe("holds-within-bounds");
-    expect(assumptions.join()).toContain("uncaught connect timeout");
+    expect(assumptions.join()).toContain("a timeout of the platform");
     for (const options of [
       { delays: [11_000] },
       { faults: { partition: 1 } },

@@ -82,7 +82,6 @@ describe("a host is refused before it can use", () => {
       "a real socket",
       () => new (Reflect.get(net, "BoundSocket"))({ host: LOOPBACK, port: 0 }),
     ],
-    ["a WebSocket", "WebSocket is not simulated", () => new WebSocket(`ws://${LOOPBACK}:${port}`)],
     ["a new UDP socket", "UDP", () => dgram.createSocket("udp4")],
     ["an open UDP socket", "UDP", () => udp.send("data", udp.address().port, LOOPBACK)],
     ["getaddrinfo", "DNS query", () => dns.lookup("localhost", () => {})],

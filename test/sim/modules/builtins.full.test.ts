@@ -69,8 +69,6 @@ test.for([
   [`require("fs").globSync("*")`, "node:fs.globSync"],
   [`new (require("fs").Utf8Stream)({ dest: "log" })`, "node:fs.Utf8Stream"],
   [`require("dgram").createSocket("udp4").bindSync()`, "node:dgram.Socket.bindSync"],
-  [`new (require("http").WebSocket)("ws://a")`, "node:http.WebSocket"],
-  [`new WebSocket("ws://a")`, "Node's WebSocket"],
   [`navigator.locks.request("name", () => {})`, "navigator.locks.request"],
   [`require("worker_threads").locks.query()`, "navigator.locks.query"],
   [`process.execve("/none")`, "process.execve"],

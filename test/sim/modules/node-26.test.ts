@@ -12,9 +12,7 @@ test("a host appears to run Node 26", async () => {
 
 test.for([
   "AsyncDisposableStack",
-  "CloseEvent",
   "DisposableStack",
-  "ErrorEvent",
   "Float16Array",
   "Iterator",
   "QuotaExceededError",
@@ -27,7 +25,7 @@ test.for([
   expect(await evaluated(`[${name}, globalThis.${name}]`)).toEqual([real, real]);
 });
 
-test.for(["EventSource", "Navigator", "Storage", "localStorage", "sessionStorage"])(
+test.for(["Navigator", "Storage", "localStorage", "sessionStorage"])(
   "a host has no %s",
   async (name) => {
     const code = `[typeof ${name}, "${name}" in globalThis]`;
@@ -44,7 +42,7 @@ test("navigator describes the simulated machine, and only in hosts", async () =>
   expect(navigator).toBe(real);
 });
 
-test("a host can bring its own WebSocket, as the refusal advises", async () => {
+test("a host can bring its own WebSocket", async () => {
   const real = WebSocket;
   const own = await inHost(() => {
     Object.assign(globalThis, { WebSocket: Map });

@@ -43,7 +43,7 @@ it("cuts a long write in its header, its delimiters and its multi-byte character
 it("lets a write arrive with the start of the next", async () => {
   const subject = sending(["abc", "defg"], ([first]) => first === 5);
   expect((await simulate(subject, { deviations: 1 })).schedule).toMatchObject({
-    token: "v4; 1; merge client>server #1=2",
+    token: "v6; 1; merge client>server #1=2",
     deviations: ["a write of client to server joins the one before it, and is cut after byte 2"],
   });
 });

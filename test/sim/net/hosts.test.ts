@@ -5,7 +5,7 @@ import type * as Net from "node:net";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { type Host, simulate, world, type WorldOptions } from "../../../checks/sim.ts";
-import { faultFreeReport, inHost } from "../../support/worlds.ts";
+import { inHost } from "../../support/worlds.ts";
 import { thrownBy } from "./both.ts";
 
 type Main = (host: Host, see: (what: unknown) => void, now: () => number) => unknown;
@@ -248,11 +248,6 @@ test("patches to the modules of one host reach no other", async () => {
     for (const target of targets) Reflect.set(target, "isPatched", true);
   };
   expect(await seenIn({ a: main, b: main })).toEqual([false, false]);
-});
-
-test("fetch refuses a data: URL, even if the host catches the error", async () => {
-  const { problem } = await faultFreeReport(() => fetch("data:,a").catch(() => {}));
-  expect(problem?.message).toContain("URLs is not simulated");
 });
 
 describe("BroadcastChannel", () => {

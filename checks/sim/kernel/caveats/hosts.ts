@@ -87,6 +87,10 @@ export const HOST_ASSUMPTIONS = {
   "valid-certificates": bound(
     () => "every TLS peer has a valid certificate: none is checked, and none can be read",
   ),
+  "used-certificate": open(
+    ({ host, use }: TextOf<"host" | "use">) =>
+      `nothing depends on TLS certificates, which are not simulated, although ${host} ${use}`,
+  ),
 
   // Disks.
   "silent-watchers": bound(

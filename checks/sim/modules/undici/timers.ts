@@ -36,13 +36,24 @@ class ConnectionTimer {
   unref(): void {}
 }
 
+/** undici closes an idle connection with an error, whose stack trace is costly and never shown. */
+const withoutStacks = (run: () => void): void => {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    run();
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+};
+
 type SetTimeout = <T>(callback: (argument: T) => void, ms: number, argument: T) => ConnectionTimer;
 
 /** Replaces `setTimeout` in the client of HTTP/1, which uses it only to close an idle connection. */
 export const setIdleTimeout: SetTimeout = (callback, ms, argument) => {
   currentIncarnation()!.run.timers.add(ms);
   const label = (): string => `socket is idle for ${ms} ms`;
-  return new ConnectionTimer(ms, label, () => callback(argument));
+  return new ConnectionTimer(ms, label, () => withoutStacks(() => callback(argument)));
 };
 
 /** Fires when undici's interval would, without the 600 steps of that interval in five minutes. */
