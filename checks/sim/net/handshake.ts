@@ -134,7 +134,9 @@ export const listen = (
   given: BindOptions = {},
 ): Listener | NetErrorCode => {
   const { address, port } = at;
-  const { reusePort = false, ipv6Only = false } = incarnation.run.compatibility.hasUndici ? given : {};
+  const { reusePort = false, ipv6Only = false } = incarnation.run.compatibility.hasUndici
+    ? given
+    : {};
   const options = { reusePort, ipv6Only };
   const overlaps = (other: Listener): boolean =>
     !(reusePort && other.options.reusePort) &&
@@ -218,7 +220,8 @@ export const connect = (
     client.session = listener.protocol?.() ?? null;
 
     // A listener that closes resets the connections that it has not accepted.
-    const hasClosed = (): boolean => !candidatesFor(server.incarnation, client.remote!).includes(listener);
+    const hasClosed = (): boolean =>
+      !candidatesFor(server.incarnation, client.remote!).includes(listener);
     const completeAccept = (): void => {
       server.resetsOnClose = hasClosed();
       if (server.resetsOnClose) server.close(() => {});

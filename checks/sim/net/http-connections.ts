@@ -19,11 +19,12 @@ interface Parser extends Record<number, () => void> {
 }
 
 /** A socket with the fields that `node:http` adds. `parser` is null after an upgrade or a close. */
-type HttpSocket = Socket & Partial<Pick<SimulatedSocket, typeof STATE>> & {
-  parser?: Parser | null;
-  _httpMessage?: http.ServerResponse | null;
-  _handle?: Endpoint | null;
-};
+type HttpSocket = Socket &
+  Partial<Pick<SimulatedSocket, typeof STATE>> & {
+    parser?: Parser | null;
+    _httpMessage?: http.ServerResponse | null;
+    _handle?: Endpoint | null;
+  };
 
 interface RequestProgress {
   /** When the connection was opened, or its latest request began. */

@@ -16,8 +16,8 @@ import type { Endpoint } from "./endpoint.ts";
 /** The faults that a peer learns of at once, and that therefore cause no timeout. */
 const PROMPT_FAULTS: ReadonlySet<WorldFault> = new Set(["crash", "restart", "disconnect"]);
 
-/** The defaults of undici, in ms: to connect, and to wait for the headers or more of the body. */
-const UNDICI_TIMEOUTS = { connect: 10_000, response: 300_000 };
+/** How many ms undici waits by default: to connect, for more of a response, and for a ping's reply. */
+const UNDICI_TIMEOUTS = { connect: 10_000, response: 300_000, ping: 60_000 };
 
 const stoppedRuns = new WeakSet<Run>();
 /** For the client's end of each connection that a server has closed as idle: since when. */
@@ -61,14 +61,25 @@ export const tryStopAtUndiciTimeout = (
   socket: object,
   { code, message }: NodeJS.ErrnoException,
 ): boolean => {
-  const { connect, response } = UNDICI_TIMEOUTS;
+  const { connect, response, ping } = UNDICI_TIMEOUTS;
+  if (message === "HTTP/2: connection unresponsive") return tryStopAtTimeout(run, ping);
   if (code === "UND_ERR_CONNECT_TIMEOUT")
     return message.endsWith(` ${connect}ms)`) && tryStopAtTimeout(run, connect);
   if (code !== "UND_ERR_HEADERS_TIMEOUT" && code !== "UND_ERR_BODY_TIMEOUT") return false;
 
-  const key = Object.getOwnPropertySymbols(socket).find((symbol) => symbol.description === "parser");
-  const parser: { timeoutValue?: number } | undefined = key && Reflect.get(socket, key);
-  return parser?.timeoutValue === response && tryStopAtTimeout(run, response);
+  return fieldOf(socket, "parser").timeoutValue === response && tryStopAtTimeout(run, response);
+};
+
+/** Like `tryStopAtTimeout`, for the timeout of an HTTP/2 stream if undici has set it by default. */
+export const tryStopAtStreamTimeout = ({ run }: Incarnation, stream: object, ms: number): boolean =>
+  ms === UNDICI_TIMEOUTS.response &&
+  "headersTimeout" in fieldOf(stream, "request stream state") &&
+  tryStopAtTimeout(run, ms);
+
+/** Reads an object that undici has attached under a private symbol. It is empty if there is none. */
+const fieldOf = (owner: object, name: string): { readonly timeoutValue?: number } => {
+  const key = Object.getOwnPropertySymbols(owner).find(({ description }) => description === name);
+  return Object(key && Reflect.get(owner, key));
 };
 
 /**

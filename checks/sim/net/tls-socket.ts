@@ -190,7 +190,12 @@ const sendHello = (socket: TLSSocket, hello: Hello): void =>
 const startHandshake = (socket: TLSSocket, unread?: Buffer): void => {
   const state = socket[STATE];
   const endpoint = socket._handle!;
-  const { isServer = false, servername = "", ALPNProtocols, host = "localhost" } = socket._tlsOptions;
+  const {
+    isServer = false,
+    servername = "",
+    ALPNProtocols,
+    host = "localhost",
+  } = socket._tlsOptions;
   if (!isServer) inspectClient(endpoint, servername || host, socket._tlsOptions);
 
   // Skip the TLS handshake if the peer is a real server behind the simulator's proxy, such as

@@ -267,6 +267,7 @@ const playUnjudged = async (
 
 const monitorOf = (stage: Stage): Monitor => ({
   check: () => {
+    if (stage.hasStoppedAtTimeout) return false;
     stage.consensus?.observe();
     stage.logs.logStates();
     if (!stage.properties.check()) return false;

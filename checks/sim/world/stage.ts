@@ -105,8 +105,13 @@ export class Stage {
    * result and the world has no other property to wait for.
    */
   get isOver(): boolean {
-    if (this.consensus?.isOver || hasStoppedAtTimeout(this.#run)) return true;
+    if (this.consensus?.isOver || this.hasStoppedAtTimeout) return true;
     return this.races?.isDone === true && this.properties.declared.length === 1;
+  }
+
+  /** Whether only default delays have led to a timeout of the platform, which ends the run. */
+  get hasStoppedAtTimeout(): boolean {
+    return hasStoppedAtTimeout(this.#run);
   }
 
   /**

@@ -14,7 +14,11 @@ const pinned: Tls.ConnectionOptions["checkServerIdentity"] = (_, { fingerprint25
 
 test.for<[string, boolean, Use]>([
   ["plain TLS", false, {}],
-  ["a certificate that is only passed on", false, { onSecure: (peer) => peer.getPeerCertificate() }],
+  [
+    "a certificate that is only passed on",
+    false,
+    { onSecure: (peer) => peer.getPeerCertificate() },
+  ],
   ["a check that accepts all", false, { client: { checkServerIdentity: () => undefined } }],
   ["mutual TLS", false, { server: { requestCert: true }, client: { cert: "any" } }],
   ["a field that is read", true, { onSecure: (peer) => peer.getPeerCertificate().subject }],

@@ -119,9 +119,11 @@ test("a trace shows the line of each call of fetch, and no line of undici", asyn
     });
     w.always("one request", () => count < 2);
   });
-  const steps = (await simulate(subject, SHORT)).trace?.steps ?? [];
+  const steps = (await simulate(subject, SHORT)).counterexample?.steps ?? [];
   const lineOf = (path: string): number =>
-    Number(/fetch\.test\.ts:(\d+)/.exec(steps.find(({ text }) => text.includes(path))!.source!)![1]);
+    Number(
+      /fetch\.test\.ts:(\d+)/.exec(steps.find(({ text }) => text.includes(path))!.source!)![1],
+    );
   expect(lineOf("/second")).toBe(lineOf("/first") + 1);
   expect(steps.filter(({ source }) => source?.includes("undici"))).toEqual([]);
 });

@@ -5,7 +5,7 @@ import type * as Net from "node:net";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { type Host, simulate, world, type WorldOptions } from "../../../checks/sim.ts";
-import { inHost } from "../../support/worlds.ts";
+import { faultFreeReport, inHost } from "../../support/worlds.ts";
 import { thrownBy } from "./both.ts";
 
 type Main = (host: Host, see: (what: unknown) => void, now: () => number) => unknown;

@@ -66,7 +66,9 @@ const limitUnlessAbortable = (socket: Socket, lastEvent: string, options: object
   "hasSignal" in options ? socket : limitHandshake(socket, lastEvent);
 
 const createHttpPool = (incarnation: Incarnation): Pool =>
-  createPool((options) => limitUnlessAbortable(openSocket(incarnation, options), "connect", options));
+  createPool((options) =>
+    limitUnlessAbortable(openSocket(incarnation, options), "connect", options),
+  );
 
 const createHttpsPool = (incarnation: Incarnation): Pool =>
   createPool((options) =>
