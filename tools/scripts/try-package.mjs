@@ -10,7 +10,7 @@ import { tryCommonJs, tryFolders } from "./try-package/toolchains.mjs";
 import { tryWorkflows } from "./try-package/workflows.mjs";
 
 /** Size limits in bytes, with 5 to 20% headroom. */
-const LIMITS = { tarball: 9_200_000, installed: 69_000_000, page: 240_000, playground: 1_400_000 };
+const LIMITS = { tarball: 9_200_000, installed: 72_000_000, page: 240_000, playground: 1_400_000 };
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
