@@ -134,7 +134,10 @@ export interface WorldBounds {
  * @category Running a world
  */
 export interface WorldOptions extends WorldBounds {
-  /** Checks only the properties with these names. An uncaught error is always a violation. */
+  /**
+   * Checks only the properties with these names. An uncaught error then does not end the search, but
+   * keeps it from passing.
+   */
   readonly properties?: readonly string[];
   /**
    * The random seed of the search. Systematically enumerated runs also use it for the random
@@ -356,6 +359,11 @@ const worldTraceFields = {
   ),
   /** How many of the first steps only start and prepare applications; absent if none do. */
   setUp: optional(count, "How many of the first steps only start and prepare applications."),
+  /** The steps that are in `why.past` only because no run has tested their removal. */
+  untested: optional(
+    S.Array(count),
+    "Steps that may be unrelated to the outcome, but were not tested.",
+  ),
   /** In a consensus test, the nodes at the end of the trace. */
   cluster: optional(
     struct<WorldCluster>(worldClusterFields),

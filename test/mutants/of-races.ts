@@ -8,7 +8,7 @@ export const RACES: readonly Mutant[] = [
     name: "outside-calls-are-not-compared",
     class: "unsound verdict",
     file: "checks/sim/serial/calls.ts",
-    find: "call.status >= 400 || isRead(call)",
+    find: "call.status >= 400 || isHarmless(call)",
     replace: "true",
     tests: SERVICES,
   },

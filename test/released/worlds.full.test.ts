@@ -45,9 +45,9 @@ it("a violation that needs an advancing clock replays from version 3 on", async 
   };
   const { token } = (await search(scene, { deviations: 1 })).schedule!;
   const verdictIn = async (version: string) =>
-    (await search(scene, { replay: token.replace("v4", version) })).verdict;
+    (await search(scene, { replay: token.replace("v6", version) })).verdict;
 
-  expect(token).toMatch(/^v4; /);
+  expect(token).toMatch(/^v6; /);
   expect(await verdictIn("v2")).toBe("nothing-found");
   expect(await verdictIn("v3")).toBe("violated");
   expect(await verdictIn("v4")).toBe("violated");

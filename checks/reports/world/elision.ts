@@ -57,6 +57,7 @@ const SESSION_RANKS = { change: 0, read: 1, result: 2, routine: 3, handshake: 3 
 export const shownSteps = ({
   steps,
   why,
+  untested,
   setUp = 0,
 }: WorldTrace): ReadonlyMap<number, readonly string[]> => {
   const all = [...steps.keys()].slice(setUp);
@@ -88,7 +89,7 @@ export const shownSteps = ({
 
   // Fill the remaining lines with further steps. Prefer the most relevant (lowest `rank`), then
   // those closest to a fault or another of the `keySteps`, then the latest.
-  const past = new Set(why?.past);
+  const past = new Set(why?.past).difference(new Set(untested));
   const similarSteps = groupedBy(steps, similarityKey);
   const causes = new Set([...shown].map((at) => (steps[at]!.cause ?? 0) - 1));
   const linesOf = (indices: Iterable<number>): number =>

@@ -205,6 +205,7 @@ const wait = (
     };
 
     const timer = new Timer(incarnation, fire, [], isImmediate ? null : durationOf(delay));
+    if (isRecord(options) && options["ref"] === false) timer.unref();
     signal?.addEventListener("abort", abort, { once: true });
   });
 
@@ -232,6 +233,7 @@ async function* interval(
     wake?.();
   };
   const timer = new Timer(incarnation, onPeriod, [], durationOf(delay), true);
+  if (isRecord(options) && options["ref"] === false) timer.unref();
   const abort = (): void => {
     timer.close();
     wake?.();
@@ -310,7 +312,7 @@ const patchAbortSignal = (patches: Patches): void => {
     const controller = new AbortController();
     const message = "The operation was aborted due to timeout";
     const abort = (): void => controller.abort(new DOMException(message, "TimeoutError"));
-    void new Timer(incarnation, abort, [], durationOf(delay));
+    new Timer(incarnation, abort, [], durationOf(delay)).unref();
     return controller.signal;
   });
 };

@@ -47,7 +47,11 @@ const wordingOf = <K extends Kind>(kind: K, details: Details[K]): WorldWording =
   WORDINGS[kind].word(details);
 
 /** The names that a world may list in `accepts`. */
-export const WORLD_CAVEAT_KINDS: readonly string[] = Object.keys(WORDINGS);
+export const WORLD_CAVEAT_KINDS: readonly string[] = [
+  ...Object.keys(WORDINGS),
+  // Earlier releases had these kinds.
+  "single-host-sides",
+];
 
 /** Gives a recorded caveat its class, and words it as the table does. */
 export const classifyWorldCaveat = (recorded: WorldAssumption | WorldWarning): Caveat => {

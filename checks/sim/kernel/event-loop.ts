@@ -34,6 +34,8 @@ export interface LoopTask {
   readonly duration?: number | undefined;
   /** Whether the task is a timer of `setInterval`. */
   readonly repeats?: boolean;
+  /** For a timer that the host's code has set, false after `unref`. */
+  readonly hasRef?: () => boolean;
 }
 
 interface LoopEvent {

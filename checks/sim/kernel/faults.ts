@@ -5,9 +5,12 @@
  *
  * A `Machine` is one simulated host, and an `Incarnation` is its process from a start to a crash.
  */
+import { range } from "../../base/collections.ts";
+import { Random } from "../../base/random.ts";
 import { QUICK_RESTART, type WorldFault } from "../../results/constants.ts";
 import { RunBudgets } from "./budgets.ts";
 import type { ChoiceKind, ChoicePoint } from "./choices.ts";
+import { hashPrefix } from "./hash.ts";
 import { boot, hold, kill, Killed } from "./lifecycle.ts";
 import { type Link, partition } from "./link.ts";
 import type { Incarnation, Machine, Run } from "./interfaces.ts";
@@ -72,8 +75,8 @@ const SYNTAX: Readonly<Record<InjectedFault, RegExp>> = {
 export const amountOfFault = (value: string): string => value.split(" ")[1]!;
 
 /**
- * Up to this many hosts, partitions are tried for all groups of hosts. In a larger world a
- * partition isolates a single host, unless the budget lists its `sides`.
+ * Up to this many hosts, partitions are tried for all groups of hosts. In a larger world the
+ * groups are sampled, unless the budget lists its `sides`.
  */
 const MAX_HOSTS_FOR_ALL_SIDES = 7;
 
@@ -334,14 +337,20 @@ export class Faults {
     // Leave out the simulator's helper machines, which have no `main`. They serve the objects
     // passed to `host.remote`, or evaluate the properties.
     const hosts = [...this.#run.machines.values()].filter(({ main }) => main !== null);
-    if (hosts.length > MAX_HOSTS_FOR_ALL_SIDES) {
-      this.#run.assume({ kind: this.hasStorms ? "sampled-sides" : "single-host-sides" }, "pass");
-      return [host];
+    const others = hosts.filter(({ name }) => name !== host && this.budgets.covers(fault, name));
+    if (hosts.length > MAX_HOSTS_FOR_ALL_SIDES && others.length > 0) {
+      this.#run.assume({ kind: "sampled-sides" }, "pass");
+      if (this.hasStorms) return [host];
+
+      // Each random run has its own seed, and so its own group around each host.
+      const random = new Random(this.#run.seed, hashPrefix(host));
+      const size = 1 + random.below(Math.min(others.length, Math.floor(hosts.length / 2) - 1));
+      const group = range(size).map(() => others.splice(random.below(others.length), 1)[0]!.name);
+      return [host, [host, ...group].join("+")];
     }
 
     const sides = [[host]];
-    for (const { name } of hosts) {
-      if (name === host || !this.budgets.covers(fault, name)) continue;
+    for (const { name } of others) {
       const extensible = sides.filter((side) => side.length + 1 <= hosts.length / 2);
       for (const side of extensible) sides.push([...side, name]);
     }

@@ -66,6 +66,10 @@ export const failDespiteCatch = ({ run, machine, isAlive }: Incarnation, error: 
   if (isAlive) addLateFailure(run, NO_UNCAUGHT_ERROR, { host: machine.name, error });
 };
 
+/** The virtual time of the first late failure of a property, if it has one. */
+export const firstLateFailureTime = (run: Run, name: string): number | undefined =>
+  [...run.extension(createFailures).values()].find(({ property }) => property === name)?.time;
+
 /**
  * Makes the first late failure of a finished run its violation, and ends its trace there.
  * @param isKnown whether the run has already gone on past a violation of a property.

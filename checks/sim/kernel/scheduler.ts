@@ -36,6 +36,7 @@ import { grouped } from "../../base/text.ts";
 import { DEFAULT_WORLD_DURATION, EXTRA_STEPS } from "../../results/constants.ts";
 import { AimedFaults } from "./aimed-faults.ts";
 import { enter } from "./context.ts";
+import { type DistantTimers, distantTimersOf } from "./distant-timers.ts";
 import { isLive, isReady } from "./event-loop.ts";
 import { type Faults, faultsOf } from "./faults.ts";
 import { type IdleConnections, idleConnectionsOf } from "./idle-connections.ts";
@@ -75,6 +76,8 @@ export interface RunLimits {
   readonly steps: number;
   /** The virtual time up to which the run is prolonged after its usual end, if it is. */
   readonly until?: number;
+  /** A host that takes no step from the step with the number `from` on, as an experiment. */
+  readonly removed?: { readonly host: string; readonly from: number } | undefined;
 }
 
 /** A prolonged run takes up to four times its usual steps, and this many more. */
@@ -110,6 +113,10 @@ export class Scheduler {
   #faultsStoppedAt = 0;
   /** The last step that a prolonged run may take; null until it has reached its usual end. */
   #lastStep: number | null = null;
+  /** The virtual time at which a prolonged run has reached its usual end. */
+  #usualEnd = 0;
+  /** Null until a prolonged run has only its distant timers left to fire. */
+  #distant: DistantTimers | null = null;
 
   constructor(run: Run, monitor: Monitor, limits: RunLimits) {
     this.#run = run;
@@ -130,6 +137,7 @@ export class Scheduler {
   step(): boolean {
     const run = this.#run;
 
+    this.#distant?.endStep();
     if (!this.#checkProperties()) return false;
     if (!this.#finishPreviousStep()) return false;
     if (run.isSuspended) return true;
@@ -227,17 +235,19 @@ export class Scheduler {
    */
   #takeQueuedEvent(): SimEvent | undefined {
     const run = this.#run;
-    let event = this.#skipToLiveEvent();
-    if (this.#idle.offerBefore(event)) event = this.#skipToLiveEvent();
-    if (event === undefined) {
+    let next = this.#skipToLiveEvent();
+    if (this.#idle.offerBefore(next)) next = this.#skipToLiveEvent();
+    if (next === undefined) {
       if (this.#lastStep === null) this.#monitor.checkLiveness(true);
       return undefined;
     }
 
-    if (run.choices.isOpen) this.#stopFaultsAfterDuration(event.due);
-    if (!run.choices.isOpen && this.#tryEndProlongedRun(event.due)) return undefined;
+    if (run.choices.isOpen) this.#stopFaultsAfterDuration(next.due);
+    if (!run.choices.isOpen && this.#tryEndProlongedRun(next.due)) return undefined;
     if (run.isSuspended) return undefined;
 
+    // A skip to a distant timer may have reordered the queue.
+    const event = this.#distant === null ? next : this.#skipToLiveEvent()!;
     run.queue.shift();
     if (event.due > run.now) {
       this.#monitor.checkUntil?.(event.due);
@@ -274,15 +284,25 @@ export class Scheduler {
     this.#faultsStoppedAt = Math.max(this.#run.now, setUpUntil + this.#duration);
   }
 
-  /** Like `tryEndRun`, but goes on up to `limits.until`. Liveness is decided at the usual end. */
+  /**
+   * Like `tryEndRun`, but goes on up to `limits.until`, and then to the distant timers. Liveness is
+   * decided at the usual end.
+   */
   #tryEndProlongedRun(nextDue: number): boolean {
     const run = this.#run;
     if (this.#lastStep === null) {
       if (!this.#tryEndRun(nextDue)) return false;
       if (run.isSuspended) return true;
       this.#lastStep = Math.min(4 * run.steps + PROLONGED_STEPS, this.#limits.steps);
+      this.#usualEnd = run.now;
     }
-    return nextDue > (this.#limits.until ?? 0) || run.steps >= this.#lastStep;
+
+    const { until = 0, duration, steps } = this.#limits;
+    if (this.#distant === null && nextDue <= until && run.steps < this.#lastStep) return false;
+    if (!run.compatibility.firesDistantTimers || until === 0 || duration !== null) return true;
+
+    this.#distant ??= distantTimersOf(run);
+    return run.steps >= steps || !this.#distant.tryContinue(this.#usualEnd);
   }
 
   /**
@@ -378,6 +398,12 @@ export class Scheduler {
     const run = this.#run;
     const { incarnation } = machine;
 
+    const { removed } = this.#limits;
+    if (removed?.host === machine.name && run.steps + 1 >= removed.from) {
+      event.isCancelled = true;
+      return true;
+    }
+
     run.steps++;
     if (run.steps > this.#limits.steps) {
       this.#reportEndlessRun(event, machine);
@@ -386,6 +412,7 @@ export class Scheduler {
 
     if (run.compatibility.hasLoopPhases) machine.loop.enter(event, run.now, run.nextEventId);
     run.onStep?.(event);
+    this.#distant?.beginStep(event);
     this.#recordStep(event, machine);
     this.#previous = incarnation;
     this.#wasCrashOffered = false;

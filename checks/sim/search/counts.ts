@@ -2,7 +2,7 @@
  * The statistics of a set of simulated runs, and the first violation, problem or limit that they
  * met. Both are plain data, so that worker processes can send them.
  */
-import { increase } from "../../base/collections.ts";
+import { getOrCreate, increase } from "../../base/collections.ts";
 import type { RefusedCaveat } from "../../results/caveats.ts";
 import type { WorldProblem, WorldReport } from "../../results/world-report.ts";
 import { type WorldAssumption, worldCaveatText, type WorldWarning } from "../kernel/caveats.ts";
@@ -12,10 +12,11 @@ import { faultsOf } from "../kernel/faults.ts";
 import type { Run, RunProblem } from "../kernel/interfaces.ts";
 import { marksOf } from "../kernel/marks.ts";
 import { assumptionsOfJudgement } from "../serial/assumptions.ts";
+import { trialText } from "../serial/trials.ts";
 import { placeOf } from "../kernel/places.ts";
-import { uncaughtReason } from "../trace/reason.ts";
+import { placeOfUncaught, uncaughtReason } from "../trace/reason.ts";
 import type { Stage } from "../world/stage.ts";
-import { currentFailure } from "../world/failures.ts";
+import { currentFailure, isUncaughtError, type RunFailure } from "../world/failures.ts";
 import { addCutRuns, type CutRuns, noteIfCut } from "./cut-runs.ts";
 import type { RunResult } from "./play.ts";
 import { hungHostsIn } from "./unfinished-hosts.ts";
@@ -116,6 +117,8 @@ export const emptyCounts = () => ({
   /** The hosts whose main function is still at work after a prolonged run, each with its token. */
   busyForEver: new Map<string, string>(),
   cut: new Map() as CutRuns,
+  /** The uncaught errors that a search for other properties has met, by their hosts and places. */
+  errors: new Map<string, PlacedWarning>(),
   /** For a consensus test: the `activeNodes` of all runs. */
   activeNodes: new Set<string>(),
   /** The warnings by their texts. */
@@ -130,6 +133,8 @@ export const emptyCounts = () => ({
   trials: new Map<string, number>(),
   serialStatuses: new Map<string, readonly string[]>(),
   doubts: new Map<string, string>(),
+  /** For each pair or retry, the first difference of each kind that leaves the result open. */
+  differences: new Map<string, PlacedWarning>(),
   /** The columns in which `w.races` has ignored values, and those in which it has renamed ids. */
   ignored: new Set<string>(),
   renamed: new Set<string>(),
@@ -190,6 +195,7 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
     totals.assumptions.set(...entry);
   addChecks(totals, result);
   addRace(totals, result);
+  addErrors(totals, result);
   if (totals.found !== null) return;
 
   const found = findingOf(result);
@@ -207,16 +213,40 @@ export const addUnfinishedRun = (totals: RunCounts, result: RunResult): void => 
 };
 
 /** Lists the failures of a run in their order, each with the schedule that ends in it. */
-const failuresIn = (result: RunResult) => {
+const scheduledFailuresIn = (result: RunResult) => {
   const { run, stage, schedule, property } = result.failedSerial ?? result;
   const last = property === null ? [] : [currentFailure(run, property)];
-  return [...stage.properties.skipped.list, ...last].map(
-    ({ deviations, uncaught, ...failure }, past) => ({
-      ...failure,
-      ...detailsOf(uncaught, stage),
-      schedule: { ...schedule, deviations: schedule.deviations.slice(0, deviations), past },
-    }),
-  );
+  return [...stage.properties.skipped.list, ...last].map((failure, past) => ({
+    failure,
+    stage,
+    schedule: { ...schedule, deviations: schedule.deviations.slice(0, failure.deviations), past },
+  }));
+};
+
+const isOnlyNoted = (failure: RunFailure, { properties }: Stage): boolean =>
+  properties.notesErrors && isUncaughtError(failure);
+
+/** The failures of a run that count as violations. */
+const failuresIn = (result: RunResult) =>
+  scheduledFailuresIn(result).flatMap(({ failure, stage, schedule }) => {
+    const { key, property, uncaught } = failure;
+    if (isOnlyNoted(failure, stage)) return [];
+    return { key, property, ...detailsOf(uncaught, stage), schedule };
+  });
+
+/** Notes the uncaught errors of a run that are no violations, each with the first run that has it. */
+export const addErrors = ({ errors }: RunCounts, result: RunResult): void => {
+  for (const { failure, stage, schedule } of scheduledFailuresIn(result)) {
+    if (!isOnlyNoted(failure, stage)) continue;
+    const uncaught = failure.uncaught!;
+    getOrCreate(errors, `${uncaught.host} ${placeOfUncaught(failure)}`, (): PlacedWarning => {
+      const reason = uncaughtReason(uncaught);
+      return {
+        warning: { kind: "unrelated-error", reason, token: tokenOf(schedule) },
+        place: null,
+      };
+    });
+  }
 };
 
 /** The errors of any other world than a consensus test may hold secrets, which only the report masks. */
@@ -266,13 +296,19 @@ const addRefusals = ({ refused }: RunCounts, refusals: Iterable<RefusedCaveat>):
     if (!refused.has(refusal.kind)) refused.set(refusal.kind, refusal);
 };
 
-const addRace = (totals: RunCounts, { schedule: { trial }, race, run }: RunResult): void => {
+const addRace = (totals: RunCounts, { schedule, race, run }: RunResult): void => {
+  const { trial } = schedule;
   if (trial === undefined) return;
   increase(totals.trials, trial.key);
   if (race?.doubt) totals.doubts.set(trial.key, race.doubt);
   if (!race?.orders) return;
 
   totals.serialStatuses.set(trial.key, race.orders.statuses);
+  for (const { kind, difference } of race.open ?? []) {
+    const warning = { kind, difference, requests: trialText(trial), token: tokenOf(schedule) };
+    const key = `${kind} ${kind === "repeated-call" ? difference : trial.key}`;
+    getOrCreate(totals.differences, key, () => ({ warning, place: null }));
+  }
   if (race.orders.hasEffect) totals.writing++;
   if (!race.orders.isTurnedAway) totals.admitted++;
   for (const assumption of assumptionsOfJudgement(race, run))
@@ -306,6 +342,8 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
   for (const entry of counts.assumptions) totals.assumptions.set(...entry);
   for (const { warning, place } of counts.warnings.values()) addWarning(totals, warning, place);
   for (const [host, token] of counts.hung) if (!totals.hung.has(host)) totals.hung.set(host, token);
+  for (const field of ["errors", "differences"] as const)
+    for (const [key, first] of counts[field]) getOrCreate(totals[field], key, () => first);
   for (const [key, runs] of counts.cut) addCutRuns(totals.cut, key, runs);
   for (const [trial, doubt] of counts.doubts) totals.doubts.set(trial, doubt);
   for (const [trial, statuses] of counts.serialStatuses) totals.serialStatuses.set(trial, statuses);
@@ -315,7 +353,7 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
 export const findingOf = (result: RunResult): Finding | null => {
   const { run, stage, schedule, property } = result.failedSerial ?? result;
   if (run.problem !== null) return problemIn(schedule, run.problem);
-  if (property !== null) {
+  if (property !== null && !isOnlyNoted(currentFailure(run, property), stage)) {
     const reason = stage.consensus?.reason;
     const details = { ...(reason && { reason }), ...detailsOf(run.uncaught, stage) };
     return { kind: "violation", schedule, property, ...details };

@@ -55,6 +55,7 @@ export const addCutRuns = (known: CutRuns, key: string, runs: readonly CutRun[])
 export const noteIfCut = (known: CutRuns, result: RunResult): void => {
   const { run, stage } = result;
   if (run.queue.peek() === undefined || stage.consensus || stage.isOver) return;
+  if (result.property !== null) return;
 
   const timers = pendingTimersIn(run);
   const lastDue = timers.reduce(
@@ -62,7 +63,7 @@ export const noteIfCut = (known: CutRuns, result: RunResult): void => {
     run.now,
   );
   const { seed, deviations, version, trial } = result.schedule;
-  const until = Math.ceil(FACTOR * lastDue);
+  const until = Math.max(1, Math.ceil(FACTOR * lastDue));
   const schedule = { seed, deviations, version, ...(trial && { trial }), until };
 
   const hosts = unfinishedHostsIn(result).map(({ name }) => `host ${name}`);

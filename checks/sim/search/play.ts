@@ -18,13 +18,14 @@ import {
 } from "../kernel/choices.ts";
 import { compatibilityOf, LATEST_TOKEN_VERSION } from "../kernel/compatibility.ts";
 import { enter } from "../kernel/context.ts";
+import { type DistantTimerMode, distantTimersOf } from "../kernel/distant-timers.ts";
 import { drive } from "../kernel/driver.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { Machine, Run } from "../kernel/interfaces.ts";
 import { raiseLateFailure } from "../kernel/late-failures.ts";
 import { RunLog } from "../kernel/log.ts";
 import { KernelRun } from "../kernel/run.ts";
-import { type Monitor, Scheduler } from "../kernel/scheduler.ts";
+import { type Monitor, type RunLimits, Scheduler } from "../kernel/scheduler.ts";
 import { JITTER } from "../kernel/time.ts";
 import { isSerialTrial, type RaceTrial } from "../kernel/trial.ts";
 import { loadFetchImitation } from "../modules/fetch.ts";
@@ -67,6 +68,10 @@ export interface Subject {
   readonly settle?: number;
   /** Replaces the option `stepTimeout`, so that shrinking spends less time on each endless step. */
   readonly stepTimeout?: number;
+  /** Replaces the option `steps`, so that an experiment that does not fail ends soon. */
+  readonly steps?: number;
+  readonly removed?: RunLimits["removed"];
+  readonly distantTimers?: DistantTimerMode;
 }
 
 /**
@@ -193,8 +198,9 @@ const playUnjudged = async (
       // First call: set up the world instead of taking a step. The setup must wait until now, since
       // a concurrent search may have a run in progress until `drive` calls this callback.
       if (mode !== "plain") endAudit = audit(run);
-      const { duration, steps, settle } = settings;
-      const limits = { duration, steps, settle: subject.settle ?? settle, until };
+      const { steps = settings.steps, settle = settings.settle, removed } = subject;
+      const limits = { duration: settings.duration, steps, settle, until, removed };
+      if (subject.distantTimers) distantTimersOf(run).mode = subject.distantTimers;
       scheduler = new Scheduler(run, monitorOf(stage), limits);
       enter(stage.observer);
       const contract = contractOf(world);
@@ -242,7 +248,7 @@ const playUnjudged = async (
     skipped.list.length > 0 &&
     run.problem !== null &&
     !run.problem.isEndlessStep &&
-    skipped.rule === "all"
+    (skipped.rule === "all" || skipped.rule === "errors")
   ) {
     run.problem = null;
     violated = null;

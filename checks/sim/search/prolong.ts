@@ -1,9 +1,11 @@
 /** Replays for longer the runs that were cut off with something pending (`cut-runs.ts`). */
+import { distantTimersOf } from "../kernel/distant-timers.ts";
 import { tokenOf } from "../kernel/token.ts";
-import { addWarning, findingOf, type RunCounts } from "./counts.ts";
+import { addErrors, addWarning, findingOf, type RunCounts } from "./counts.ts";
 import { type CutRun, pendingTimersIn, runsToProlong } from "./cut-runs.ts";
 import { type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
 import { rerun } from "./replay.ts";
+import { errorRuleOf } from "./settings.ts";
 import { unfinishedHostsIn, workingHostsIn } from "./unfinished-hosts.ts";
 
 /**
@@ -15,10 +17,11 @@ export const prolongCutRuns = async (
   totals: RunCounts,
   subjectOf: (trial: string | undefined) => Subject,
 ): Promise<void> => {
-  const hasDuration = subjectOf(undefined).settings.duration !== null;
+  const { settings } = subjectOf(undefined);
+  const hasDuration = settings.duration !== null;
   for (const cut of runsToProlong(totals.cut, hasDuration)) {
-    const subject = { ...subjectOf(cut.schedule.trial?.key), goesPast: undefined };
-    const result = await untilStopped(rerun(subject, cut.schedule));
+    const subject = { ...subjectOf(cut.schedule.trial?.key), goesPast: errorRuleOf(settings) };
+    const result = await untilStopped(prolong(subject, cut));
     if (result instanceof RunStopped) {
       totals.found = { kind: "stop", stopped: result.reason };
       return;
@@ -28,10 +31,31 @@ export const prolongCutRuns = async (
     if (found === null) addHosts(totals, cut, result);
     if (hasDuration) continue;
     totals.found = found;
+    addErrors(totals, result);
     if (found !== null) return;
     addUnreachedTimers(totals, cut, result);
   }
 };
+
+/**
+ * Returns the prolonged run. A failure after a skip to a distant timer counts only if the skip alone
+ * does not cause one. If it does, the timer fires early instead. A failure may then be due to the
+ * wrong time, so a run that leaves the timer unreached takes its place.
+ */
+const prolong = async (subject: Subject, { schedule }: CutRun): Promise<RunResult> => {
+  const result = await rerun(subject, schedule);
+  if (!distantTimersOf(result.run).hasSkipped || !hasAnyFailure(result)) return result;
+  if (!hasAnyFailure(await rerun({ ...subject, distantTimers: "control" }, schedule)))
+    return result;
+
+  const early = await rerun({ ...subject, distantTimers: "early" }, schedule);
+  return hasAnyFailure(early) ? rerun({ ...subject, distantTimers: "none" }, schedule) : early;
+};
+
+const hasAnyFailure = (result: RunResult): boolean =>
+  findingOf(result) !== null ||
+  result.property !== null ||
+  result.stage.properties.skipped.list.length > 0;
 
 const addHosts = (totals: RunCounts, { lastDue }: CutRun, result: RunResult): void => {
   const { run, stage, schedule } = result;
@@ -47,7 +71,9 @@ const addHosts = (totals: RunCounts, { lastDue }: CutRun, result: RunResult): vo
 
 /** Users who set no `duration` expect every timer to fire, even after `unref`. */
 const addUnreachedTimers = (totals: RunCounts, { end }: CutRun, { run }: RunResult): void => {
-  for (const { task, since, machine } of pendingTimersIn(run))
-    if (since <= end && task._idleTimeout > end)
-      addWarning(totals, { kind: "unreached-timer", host: machine!.name, ms: task._idleTimeout });
+  const pending = pendingTimersIn(run).filter(
+    ({ task, since }) => since <= end && task._idleTimeout > end,
+  );
+  for (const { task, machine } of [...pending, ...distantTimersOf(run).misled])
+    addWarning(totals, { kind: "unreached-timer", host: machine!.name, ms: task.duration! });
 };

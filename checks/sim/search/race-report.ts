@@ -44,7 +44,7 @@ export const raceAssumptions = (
   races: WorldReport["races"],
 ): readonly WorldAssumption[] => {
   if (races === undefined) return [];
-  const { bodies, conflicts, ignore, pairs, quiet, retries } = stage.races!.settings;
+  const { bodies = true, conflicts, ignore, pairs, quiet, retries } = stage.races!.settings;
   const { servers, databases, redisServers } = stage;
   const others = servers.filter((server) => ![...databases, ...redisServers].includes(server));
   const { hostnames } = serviceLogOf(run);
@@ -56,7 +56,7 @@ export const raceAssumptions = (
     hostnames.length > 0 && { kind: "idempotent-calls" },
     hostnames.length > 0 && retries.length === 0 && { kind: "no-retries" },
     redisServers.length > 0 && { kind: "unordered-redis" },
-    hosts.length > 0 && faults.size > 0 && { kind: "external-after-fault" },
+    redisServers.length > 0 && faults.size > 0 && { kind: "external-after-fault" },
     others.length > 0 && { kind: "ignored-servers", servers: others.map(({ name }) => name) },
     ...[...imitatedRedisHostsOf(run)].map((host) => ({ kind: "imitated-redis", host }) as const),
     ignore.length > 0 && { kind: "ignored-columns", columns: ignore.toSorted() },

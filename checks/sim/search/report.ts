@@ -84,6 +84,7 @@ const assembleReport = (
     if (name === traced?.property) return "violated";
     if (failures?.some((failure) => failure.traced.property === name)) return "violated";
     if (kind === "sometimes" && totals.met.has(name)) return "met";
+    if (name === NO_UNCAUGHT_ERROR && totals.errors.size > 0) return "unknown";
     if (kind === "races" && vacuity.length > 0) return "unknown";
     if (baseline.stage.consensus && kind !== "sometimes" && vacuity.length > 0) return "unknown";
     if (!hasNoFinding || (kind === "sometimes" && search.replayed !== null)) return "unknown";

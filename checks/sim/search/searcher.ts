@@ -41,7 +41,7 @@ import {
 import { isSameRun, checkForLeakedState, diagnoseNondeterminism, rerun } from "./replay.ts";
 import { menusOf, raceMenusOf, withMarks } from "./menus.ts";
 import { holdLateStatement, overtakeAfter, overtakingStrategy } from "./overtaking.ts";
-import { type Settings, validateNames } from "./settings.ts";
+import { errorRuleOf, type Settings, validateNames } from "./settings.ts";
 import type { StopCheck } from "./stopping.ts";
 import { drawStormPlan, type StormProfile, stormProfileOf } from "./storm-plan.ts";
 import { playStorm } from "./storm.ts";
@@ -167,12 +167,13 @@ export class WorldSearcher {
     trial?: RaceTrial,
   ): Promise<{ readonly searcher: WorldSearcher; readonly baseline: RunResult }> {
     const { subject: calibrated, first } = await calibrate(world, settings, stopped, trial);
-    let subject: Subject = { ...calibrated, ...(settings.failures > 1 && { goesPast: "all" }) };
+    const goesPast = settings.failures > 1 ? "all" : errorRuleOf(settings);
+    let subject: Subject = { ...calibrated, goesPast };
     if (first.run.problem !== null)
       return { searcher: new WorldSearcher(subject, first), baseline: first };
 
     const schedule = { ...first.schedule, seed: settings.seed, deviations: [] };
-    const isWhole = first.property === null || settings.failures === 1;
+    const isWhole = first.property === null || goesPast === undefined;
     const traced =
       settings.seed === 1 && isWhole ? first : await rerun(subject, schedule, "logged");
     // The first run ended at its failure, and so may lack some kinds of marks.

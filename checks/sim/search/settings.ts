@@ -22,6 +22,7 @@ import { STEP_TIMEOUT } from "../guards/watchdog.ts";
 import { isSides, roleOf } from "../kernel/budgets.ts";
 import { WORLD_CAVEAT_KINDS } from "../kernel/caveats.ts";
 import type { RunLimits } from "../kernel/scheduler.ts";
+import { excludesErrors } from "../world/properties.ts";
 import type { World } from "../world/world.ts";
 
 /** What determines the runs of a search. It can be sent to a worker process. */
@@ -131,6 +132,10 @@ export const acceptedKindsOf = (world: World, options: WorldOptions): readonly s
     throw optionError("accepts", unknownName("caveat", unknown, WORLD_CAVEAT_KINDS));
   return kinds;
 };
+
+/** The rule by which a search for certain properties goes on past uncaught errors. */
+export const errorRuleOf = ({ properties }: Settings): "errors" | undefined =>
+  excludesErrors(properties) ? "errors" : undefined;
 
 const validateBudget = (fault: string, budget: unknown): void => {
   if (!WORLD_FAULTS.some((known) => known === fault))

@@ -37,6 +37,7 @@ import { acceptedKindsOf, type Settings, settingsOf } from "./settings.ts";
 import { spentBudgetsOf } from "./spent-budgets.ts";
 import { type StopCheck, withGrace } from "./stopping.ts";
 import { TimeBudget } from "./time-budget.ts";
+import { testUnrelatedSteps } from "./unrelated-steps.ts";
 import { vacuityOf } from "./vacuity.ts";
 
 /**
@@ -90,6 +91,8 @@ export const simulate = async (
 
         const explained = await untilStopped(explain(result, onViolation));
         if (explained instanceof RunStopped) return report(downgradeToWarning(result, explained));
+        if (explained.violation !== undefined)
+          await testUnrelatedSteps(explained.subject, explained.violation.traced);
         return report(explained);
       } finally {
         await stopServers(settings);

@@ -107,5 +107,10 @@ export const warningsOf = (
     ...unusedReplacementWarnings(baseline.run, totals.assumptions),
     ...(isComplete ? warningsOfHosts(totals, baseline) : []),
   ];
-  return [...totals.warnings.values(), ...ofSearch.map((warning) => ({ warning, place: null }))];
+  return [
+    ...totals.errors.values(),
+    ...totals.differences.values(),
+    ...totals.warnings.values(),
+    ...ofSearch.map((warning) => ({ warning, place: null })),
+  ];
 };

@@ -16,6 +16,7 @@ export const assumptionsOfJudgement = (
     ignored.flatMap(([part, omission]) => (omission === reason ? part : []));
   return [
     ...orders.refused.map((request) => ({ kind: "always-refused", request }) as const),
+    ...orders.redirected.map((request) => ({ kind: "always-redirected", request }) as const),
     ...orders.background.jobParts.map((part) => ({ kind: "scheduled-writes", part }) as const),
     ...[...orders.background.endless].map((table) => ({ kind: "endless-work", table }) as const),
     ...partsOf("tally").map((part) => ({ kind: "request-tally", part }) as const),

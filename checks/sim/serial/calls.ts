@@ -3,9 +3,10 @@
  * The service's function is opaque, so the conventions of HTTP APIs decide what a call changes.
  */
 import { isDeepStrictEqual } from "node:util";
+import { increase } from "../../base/collections.ts";
 import { isCompound, isRecord } from "../../base/values.ts";
 import type { ServiceCall } from "../app/service.ts";
-import { type FlatRow, flattenRows, type TableCell } from "./cells.ts";
+import { type FlatRow, flattenRows, isPartOf, type TableCell } from "./cells.ts";
 import { parsedIfCompound, withoutIdSegments, wordTest } from "./texts.ts";
 
 /** Ids such as `ch_2`. Those that a service hands out depend on the order of the calls. */
@@ -22,6 +23,8 @@ const isLookup = wordTest(`m?search query look-up find get list read fetch retri
 /** Recognises the endpoints that hand out a token, take telemetry or clear a cache. */
 const isHousekeeping = wordTest(`token oauth2? auth authenticate
   log-in log metric trace telemetry analytic track envelope ping heartbeat purge invalidate`);
+/** Recognises those of these words that also name writes: `verify` may send a code, `auth` hold money. */
+const isAmbiguous = wordTest("check verify resolve quote token auth track log");
 /** Recognises verbs that mark an endpoint as a write: `sendQuote` writes, though `quote` reads. */
 const isAction = wordTest(
   "send create add update set delete charge pay transfer mint redeem check-out check-in",
@@ -55,16 +58,39 @@ const isTokenFetch = (call: ServiceCall): boolean =>
 const isRead = (call: ServiceCall): boolean => {
   if (call.method !== "POST") return SAFE_METHODS.has(call.method);
 
-  const { query, jsonrpc, method, Action: action } = fieldsOf(call);
+  const { query } = fieldsOf(call);
   if (isTokenFetch(call) || /\/(?:search|query|lookup)\//.test(call.path)) return true;
   if (typeof query === "string" && query.includes("{")) return !/(?:^|})\s*mutation\b/m.test(query);
 
+  const name = operationOf(call);
+  if (isAction(name)) return false;
+  return isHousekeeping(name) || (isLookup(name) && call.status !== CREATED);
+};
+
+/** The name of a call's operation, which is usually the end of its path. */
+const operationOf = (call: ServiceCall): string => {
+  const { jsonrpc, method, Action: action } = fieldsOf(call);
   const segment = withoutIdSegments(call.path)
     .match(/[^/*]+/g)
     ?.at(-1);
   const name = call.headers["x-amz-target"] ?? action ?? (jsonrpc ? method : segment);
-  if (typeof name !== "string" || isAction(name)) return false;
-  return isHousekeeping(name) || (isLookup(name) && call.status !== CREATED);
+  return typeof name === "string" ? name : "";
+};
+
+/** Whether a POST is taken for a read only because of a word that may as well name a write. */
+const isDoubtfulRead = (call: ServiceCall): boolean =>
+  call.method === "POST" && isRead(call) && !isTokenFetch(call) && isAmbiguous(operationOf(call));
+
+/** For each endpoint with doubtful reads, how many changes they would make if they were writes. */
+export const countDoubtfulReads = (
+  calls: readonly ServiceCall[],
+  ignore: readonly string[],
+): Map<string, number> => {
+  const counts = new Map<string, number>();
+  for (const call of changesAmong(calls.filter(isDoubtfulRead), () => false))
+    if (!ignore.some((whole) => isPartOf(endpointOf(call), whole)))
+      increase(counts, endpointOf(call));
+  return counts;
 };
 
 /** Calls with equal identities count as one change. Null for a POST without an idempotency key. */
@@ -84,10 +110,13 @@ const identityOf = (call: ServiceCall): string | null => {
  * Returns the calls that change a service's state, which excludes reads and rejected calls. Keeps
  * only the last update of a resource, and the first POST with each idempotency key.
  */
-const changesAmong = (calls: readonly ServiceCall[]): readonly ServiceCall[] => {
+const changesAmong = (
+  calls: readonly ServiceCall[],
+  isHarmless = isRead,
+): readonly ServiceCall[] => {
   const changes = new Map<unknown, ServiceCall>();
   for (const call of calls) {
-    if (call.status >= 400 || isRead(call)) continue;
+    if (call.status >= 400 || isHarmless(call)) continue;
     const identity = identityOf(call) ?? call;
     if (call.method !== "POST" || !changes.has(identity)) changes.set(identity, call);
   }

@@ -24,7 +24,7 @@ const DATA = "";
 /** Marks numbers as ids from Redis or an outside service, which may be issued in any order. */
 const FOREIGN = "*";
 
-const isQuantity = wordTest("n count amount total quantity qty balance price stock score");
+const isQuantity = wordTest("n count amount total quantity qty balance price stock score position");
 
 interface Site {
   readonly column: string;

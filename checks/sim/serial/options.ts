@@ -20,7 +20,10 @@ export interface RaceOptions {
   readonly pairs?: readonly (readonly [string, string])[];
   /** The requests that must take effect once if they are repeated after a lost reply or a fault. */
   readonly retries?: readonly string[];
-  /** Whether to compare the bodies of the responses too. Default: false. */
+  /**
+   * Whether a body that no serial order gives is a race. If this is not set, such a body leaves the
+   * result open.
+   */
   readonly bodies?: boolean;
   /** What not to compare, such as `audit_log`, `users.seen`, `redis:stats` or `api.test/events`. */
   readonly ignore?: readonly string[];

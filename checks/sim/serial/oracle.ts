@@ -6,6 +6,14 @@ import { getOrCreate, range } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
 import { createTrial, type RaceTrial } from "../kernel/trial.ts";
 import { BackgroundWork, hasJobWrites, type WatchedRun } from "./background.ts";
+import {
+  findFailedRetry,
+  findRepeatedCalls,
+  type FurtherComparison,
+  furtherComparisonsOf,
+  type OpenDifference,
+  openDifferenceOf,
+} from "./further-comparisons.ts";
 import type { Omission } from "./omissions.ts";
 import type { CacheProbe, RaceSender, TrialOutcome } from "./sender.ts";
 import { type RaceViolation, SerialOrders, type SerialRuns } from "./serial-orders.ts";
@@ -23,6 +31,8 @@ export interface RaceJudgement {
   /** Why the run neither passes nor fails; otherwise null. */
   readonly doubt: string | null;
   readonly violation: RaceViolation | null;
+  /** What the further comparisons have found in a run without a violation. */
+  readonly open?: readonly OpenDifference[];
 }
 
 /** A finished run, with functions that make runs to compare it with. A failed run yields null. */
@@ -35,6 +45,7 @@ interface JudgedRun {
   readonly runWithLargeIds: (trial: RaceTrial) => Promise<TrialOutcome | null>;
   /** Runs the same schedule again, with the random numbers of `seed`. */
   readonly repeat: (seed: number, probe?: CacheProbe) => Promise<TrialOutcome | null>;
+  readonly further?: FurtherComparison;
 }
 
 type Watch = (trial: RaceTrial, seed: number) => Promise<WatchedRun | null>;
@@ -121,6 +132,31 @@ class Oracle {
   }
 
   async judge(run: JudgedRun): Promise<RaceJudgement> {
+    const judgement = await this.#judgeOnce(run);
+    const { outcome, trial, settings } = run.sender;
+    if (judgement.violation !== null || judgement.doubt !== null || outcome === null)
+      return judgement;
+
+    const runs = await this.#serialRunsOf(run, seedsUpTo(SERIAL_REPEATS[0]), false);
+    const serial = runs!.flatMap(({ outcomes }) => outcomes);
+    const ignored = [...judgement.ignored];
+    const open = [
+      ...findRepeatedCalls(outcome, serial),
+      ...(trial.kind === "retry" ? findFailedRetry(outcome) : []),
+    ];
+    for (const further of furtherComparisonsOf([outcome, ...serial], settings)) {
+      const closer = await this.#judgeOnce({ ...run, further });
+      // The nearest order may differ in a table, although the comparison has added a key or a call.
+      const { differences = [], ignorable = [] } = closer.violation ?? {};
+      const isExternal = further !== "bodies" && ignorable.length > 0;
+      const difference = isExternal ? listed(ignorable) : (differences[0] ?? closer.doubt);
+      if (difference !== null) open.push(openDifferenceOf(further, difference));
+      ignored.push(...closer.ignored.filter(([part]) => !ignored.some(([own]) => own === part)));
+    }
+    return { ...judgement, ignored, open };
+  }
+
+  async #judgeOnce(run: JudgedRun): Promise<RaceJudgement> {
     const { outcome, trial } = run.sender;
     const first = seedsUpTo(SERIAL_REPEATS[0]);
     const all = seedsUpTo(SERIAL_REPEATS[1]);
@@ -128,7 +164,7 @@ class Oracle {
     if (suspicion.violation === null) return suspicion;
 
     const judgement = await this.#compare(run, outcome, all);
-    const key = `${run.seed}; ${trial.key}; ${judgement.violation?.sentence}`;
+    const key = `${run.seed}; ${trial.key}; ${run.further}; ${judgement.violation?.sentence}`;
     if (judgement.violation === null || this.#confirmed.has(key)) return judgement;
 
     const reseeded = await this.#compare(run, await run.repeat(run.seed === 1 ? 2 : 1), all);
@@ -205,8 +241,8 @@ class Oracle {
     return alone && { ...final, states: final.states.with(1, alone.states[1]!) };
   }
 
-  async #ordersOf(run: JudgedRun, seeds: readonly number[], isLate: boolean) {
-    const { trial, settings } = run.sender;
+  async #serialRunsOf(run: JudgedRun, seeds: readonly number[], isLate: boolean) {
+    const { trial } = run.sender;
     const serial: SerialRuns[] = [];
 
     for (const order of permutationsOf(trial)) {
@@ -219,9 +255,19 @@ class Oracle {
       }
       serial.push({ order, outcomes });
     }
+    return serial;
+  }
+
+  async #ordersOf(run: JudgedRun, seeds: readonly number[], isLate: boolean) {
+    const { further, sender } = run;
+    const { trial, settings } = sender;
+    const serial = await this.#serialRunsOf(run, seeds, isLate);
+    if (serial === null) return null;
+
+    const key = `${seeds.join()}; ${isLate}; ${further}; ${trial.key}`;
     const create = () =>
-      new SerialOrders(trial, settings, serial, this.backgroundOf(trial)!, isLate);
-    return getOrCreate(this.#orders, `${seeds.join()}; ${isLate}; ${trial.key}`, create);
+      new SerialOrders(trial, settings, serial, this.backgroundOf(trial)!, isLate, further);
+    return getOrCreate(this.#orders, key, create);
   }
 }
 

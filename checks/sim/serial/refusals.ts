@@ -43,6 +43,8 @@ const RETURN_PARAMETER = /[?&](?:next|continue|(?:return|redirect|callback)[_-]?
 const asksToLogIn = wordTest(`type-password please-(?:log|sign)-in (?:log|sign)-in-required
   (?:title|h1)-(?:log|sign)-in not-(?:logged|signed)-in (?:un|not-)auth(?:orized|enticated)`);
 
+const REDIRECTS = new Set([301, 302, 303, 307, 308]);
+
 export const isData = ({ table, redis }: FlatRow): boolean =>
   !isRequestLog(table) && !redis?.expires;
 
@@ -122,6 +124,13 @@ export const alwaysRefusedAmong = (calls: readonly SerialCall[]): readonly strin
   byRequest(calls).flatMap(([name, own]) =>
     own.every((call) => isRefused(call) || isAskedToLogIn(call)) ? name : [],
   );
+
+/**
+ * Whether every request is redirected. A gate such as a login check may then have answered them all,
+ * and neither the name of its page nor what it writes can rule that out.
+ */
+export const areAllRedirected = (calls: readonly SerialCall[]): boolean =>
+  calls.every(({ reply }) => REDIRECTS.has(reply.status));
 
 /**
  * Whether no request reaches the code under test. Refusals that update data or affect each other,

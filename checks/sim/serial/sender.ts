@@ -2,6 +2,7 @@
 import { isWhole } from "../../base/options.ts";
 import type { Application } from "../app/application.ts";
 import type { AppResponse } from "../app/options.ts";
+import { serviceLogOf } from "../app/service.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { Incarnation, Run } from "../kernel/interfaces.ts";
 import { isDelay, LATENCY } from "../kernel/time.ts";
@@ -10,6 +11,7 @@ import { footprintListeners } from "../postgres/footprints.ts";
 import { advanceSequences } from "../postgres/sequences.ts";
 import { redisLocksteps, takeReadKeys } from "../redis/real/snapshot.ts";
 import type { WatchedRun } from "./background.ts";
+import { countDoubtfulReads } from "./calls.ts";
 import type { FlatRow } from "./cells.ts";
 import { REDIS_REWRITE, REDIS_WRITE, type TimedStatement } from "./conflicts.ts";
 import type { RaceOptions, RaceRequest } from "./options.ts";
@@ -70,6 +72,8 @@ export interface TrialOutcome {
   };
   /** The rows after a `CacheProbe`, and the keys that it has read. */
   readonly probed?: { readonly rows: readonly FlatRow[]; readonly readKeys: readonly string[] };
+  /** How often the requests have called each endpoint that may be a read or a write. */
+  readonly doubtfulCalls?: ReadonlyMap<string, number>;
   readonly hadFault: boolean;
   readonly clock: RunClock;
 }
@@ -157,7 +161,11 @@ export class RaceSender {
     run.choices.isQuiet = true;
     run.setUpUntil = Infinity;
     const initial = await this.#read();
+    const { calls } = serviceLogOf(run);
+    const idleFrom = calls.length;
     const states = [await this.#settle(initial)];
+    // An endpoint that is called without a request belongs to a scheduled job.
+    const polled = [...countDoubtfulReads(calls.slice(idleFrom), []).keys()];
     if (this.skipsIds)
       for (const host of this.#servers.databases) host.observe(() => advanceSequences(host));
     this.#takeReadKeys();
@@ -191,6 +199,7 @@ export class RaceSender {
       statements,
       readKeys,
       keys,
+      doubtfulCalls: countDoubtfulReads(calls, [...this.settings.ignore, ...polled]),
       clock: this.#clock,
     };
     if (kind === "patient") await this.#watch(initial ?? states[0]!, states.at(-1)!);

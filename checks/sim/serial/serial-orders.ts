@@ -15,6 +15,7 @@ import { changedRows, columnValuesOf, type FlatRow, flattenRows, isPartOf } from
 import { findPairConflicts, type PairConflicts } from "./conflicts.ts";
 import { type RowDifference, rowDifferences } from "./difference.ts";
 import { findEmbeddedIds, findOverwrittenColumns } from "./embedded-ids.ts";
+import { type FurtherComparison, withRedisDetails } from "./further-comparisons.ts";
 import {
   findGenerated,
   type GeneratedColumns,
@@ -26,6 +27,7 @@ import { findUnpredictable, type Omission } from "./omissions.ts";
 import { type RedisPart, RedisUsage } from "./redis-rows.ts";
 import {
   alwaysRefusedAmong,
+  areAllRedirected,
   areAllTurnedAway,
   findFailingRequest,
   type SerialCall,
@@ -93,6 +95,8 @@ export class SerialOrders {
   readonly hasEffect: boolean;
   /** Whether all requests are refused in a way that tests nothing. */
   readonly isTurnedAway: boolean;
+  /** The requests, if all of them are redirected in every serial order; otherwise empty. */
+  readonly redirected: readonly string[];
   readonly background: BackgroundWork;
   /** The requests that every serial order refuses. */
   readonly refused: readonly string[];
@@ -104,6 +108,7 @@ export class SerialOrders {
   readonly #names: readonly string[];
   readonly #isRetry: boolean;
   readonly #settings: RaceSettings;
+  readonly #further: FurtherComparison | undefined;
   readonly #guesses: readonly GeneratedColumns[];
   /** The likeliest guess at which columns hold generated values. Reports of differences use it. */
   readonly #generated: GeneratedColumns;
@@ -130,12 +135,14 @@ export class SerialOrders {
     serial: readonly SerialRuns[],
     background: BackgroundWork,
     isLate = false,
+    further?: FurtherComparison,
   ) {
     const { kind, names } = trial;
     this.#trial = trial;
     this.#names = names;
     this.#isRetry = kind === "retry";
     this.#settings = settings;
+    this.#further = further;
     this.background = background;
 
     const calls = serial.flatMap((runs) => this.#callsOf(runs));
@@ -178,6 +185,7 @@ export class SerialOrders {
         ),
       );
     this.refused = alwaysRefusedAmong(calls);
+    this.redirected = areAllRedirected(calls) ? names : [];
     this.isTurnedAway = areAllTurnedAway(calls, background.wait > 0 || background.endless.size > 0);
     this.statuses = [
       ...new Set(
@@ -355,9 +363,10 @@ export class SerialOrders {
     return names.length === 1 ? `${names[0]} alone` : names.join(", then ") || "no request";
   }
 
-  /** With the option `bodies`, each body counts as a row, so that its ids are renamed too. */
+  /** If bodies are compared, each body counts as a row, so that its ids are renamed too. */
   #endingOf(run: TrialOutcome, order: readonly number[], rows: readonly FlatRow[]): Ending {
-    const { bodies, ignore } = this.#settings;
+    const { ignore } = this.#settings;
+    const bodies = this.#settings.bodies === true || this.#further === "bodies";
     const replies = new Map(order.map((at, position) => [at, run.replies[position]!]));
     const bodyRows = (bodies ? [...replies] : []).flatMap(([at, { body }]) =>
       flattenRows([[this.#names[at]!, [{ body }]]], ignore).map((row) => ({
@@ -367,7 +376,8 @@ export class SerialOrders {
     );
     const before = columnValuesOf(run.states[0]!);
     const { clock, hadFault } = run;
-    const all = [...this.background.withoutJobs(rows), ...bodyRows];
+    const own = this.background.withoutJobs(rows);
+    const all = [...(this.#further === "redis" ? withRedisDetails(own, ignore) : own), ...bodyRows];
     return { replies, rows: all, before, clock, hadFault, readKeys: run.readKeys.flat() };
   }
 
@@ -389,11 +399,12 @@ export class SerialOrders {
       if (role === "cache") this.#caches.add(part);
       else if (!this.ignored.has(part)) this.ignored.set(part, "tally");
     const omitted = [...this.#varying, ...incidental.map(({ part }) => part)];
+    const omitsExternal = actual.hadFault && this.#further !== "fault";
     const select = (row: MaskedRow): MaskedRow | [] => {
       const { table, cells } = row;
       if (omitted.includes(table) || (isReply(table) && !compared.map(replyTable).includes(table)))
         return [];
-      if (row.origin !== undefined && actual.hadFault && !this.#isRepeatedCall(row, actual, serial))
+      if (row.origin !== undefined && omitsExternal && !this.#isRepeatedCall(row, actual, serial))
         return [];
 
       const parts = omitted.filter((part) => part.startsWith(`${table}.`));
@@ -450,7 +461,7 @@ export class SerialOrders {
 
   /**
    * Whether a retry has called an endpoint more often than a single request does. No other external
-   * row counts after a fault, since no transaction spans the database and the outside world.
+   * row makes a race after a fault, since no transaction spans the database and the outside world.
    */
   #isRepeatedCall({ table, origin }: FlatRow, actual: Ending, serial: Ending): boolean {
     const countIn = ({ rows }: Ending): number => rows.filter((row) => row.table === table).length;

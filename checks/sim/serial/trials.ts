@@ -42,7 +42,7 @@ const RULES: Readonly<Record<keyof RaceOptions, Rule>> = {
   quiet: whole(1),
 };
 
-export type RaceSettings = Required<RaceOptions>;
+export type RaceSettings = Required<Omit<RaceOptions, "bodies">> & Pick<RaceOptions, "bodies">;
 
 /** @throws UsageError for an invalid request or option. */
 export const raceSettingsOf = (requests: unknown, options: RaceOptions): RaceSettings => {
@@ -56,7 +56,6 @@ export const raceSettingsOf = (requests: unknown, options: RaceOptions): RaceSet
   const settings = {
     pairs: names.flatMap((name, at) => names.slice(at).map((other) => [name, other] as const)),
     retries: [],
-    bodies: false,
     ignore: [],
     conflicts: [409, 412, 423, 429],
     quiet: DEFAULT_QUIET,

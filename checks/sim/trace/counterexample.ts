@@ -12,7 +12,7 @@ import { type Outline, outlineOf } from "./outline.ts";
 import { NO_VIOLATION, type Recording } from "./recording.ts";
 import { repliesAmong, withSessions } from "./sessions.ts";
 import { sentMessageOf, stepOf } from "./steps.ts";
-import { explainRun } from "./why.ts";
+import { explainRun, stepsOutsidePast } from "./why.ts";
 
 /**
  * Builds the trace of a recorded run. `pending` lists the messages that a shown step has sent, and
@@ -45,6 +45,10 @@ export const worldTraceOf = (recording: Recording): WorldTrace => {
   const isSetUpQuiet = steps
     .slice(0, setUp)
     .every(({ deviations, event }) => deviations.length === 0 && !isInjectedEvent(event));
+  const isViolation = recording.property !== NO_VIOLATION;
+  const untested = (isViolation ? stepsOutsidePast(recording, outline) : [])
+    .filter((entry) => !recording.isUnrelated.has(entry))
+    .map((entry) => numbers.get(entry)!);
   const cluster = recording.clusterAfter(entries.length - 1);
 
   return {
@@ -60,7 +64,8 @@ export const worldTraceOf = (recording: Recording): WorldTrace => {
     pendingSince: pending.map(({ origin }) => numbers.get(origin.cause)!),
     ...(lost.length > 0 && { lost }),
     path: null,
-    why: recording.property === NO_VIOLATION ? null : explainRun(recording, outline),
+    why: isViolation ? explainRun(recording, outline) : null,
+    ...(untested.length > 0 && { untested }),
     observed: isObserved ? { initial: observed.get(-1) ?? {}, arrays: { ...arrays } } : null,
     ...(setUp > 0 && isSetUpQuiet && { setUp }),
     ...(cluster && { cluster }),

@@ -41,10 +41,14 @@ export class Recording {
   readonly met = new Map<string, number>();
   /** For each invocation and response of the recorded history, the index of its log entry. */
   readonly positions: number[] = [];
+  /** For the first log entry of each step that was tested, whether the run fails without it too. */
+  readonly isUnrelated = new Map<number, boolean>();
   /** The failure at which the trace ends, if the run has gone on after it. */
   late: LateFailure | null = null;
   /** The cluster after each step. It is kept only for rejected logs, whose trace ends early. */
   readonly #clusters = new Map<number, WorldCluster>();
+  /** For each log entry, the number of the scheduler's step to which it belongs. */
+  readonly #steps: number[] = [];
   #latestJson = "";
 
   /** Starts to record. The world's setup must not have run yet. */
@@ -88,6 +92,10 @@ export class Recording {
     return this.stage.consensus && copyCluster(this.stage.consensus);
   }
 
+  stepOf(entry: number): number {
+    return this.#steps[entry] ?? this.stage.observer.run.steps;
+  }
+
   /** Forgets what the property has read after a failure that did not end the run. */
   endAt(late: LateFailure): void {
     this.late = late;
@@ -98,6 +106,7 @@ export class Recording {
   #record(): void {
     const { properties, history, consensus } = this.stage;
     const index = this.log.entries.length - 1;
+    while (this.#steps.length <= index) this.#steps.push(this.stage.observer.run.steps);
     if (consensus && this.declared?.kind === "logs")
       this.#clusters.set(index, copyCluster(consensus));
     for (const name of properties.met) if (!this.met.has(name)) this.met.set(name, index);

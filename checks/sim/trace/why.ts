@@ -13,7 +13,6 @@ import type { Recording } from "./recording.ts";
 export const explainRun = (recording: Recording, outline: Outline): Why => {
   const { stage, observed, property, declared, userPredicate } = recording;
   const kind = declared?.kind ?? "always";
-  const isPast = causalPast(recording, violatingEntries(recording, kind, outline));
   const last = [...observed.values()].at(-1) ?? {};
   const source =
     property === NO_UNCAUGHT_ERROR
@@ -28,10 +27,17 @@ export const explainRun = (recording: Recording, outline: Outline): Why => {
     seen: Object.entries(last).map(([node, value]) => ({ node, value })),
     truths: truthsOf(recording, kind, outline),
     past: outline.steps.flatMap(({ group }, at) =>
-      group.some((entry) => isPast[entry]) ? [at + 1] : [],
+      recording.isUnrelated.get(group[0]) === true ? [] : [at + 1],
     ),
     heard: {},
   };
+};
+
+/** The first log entries of the steps from which no chain of messages leads to the violation. */
+export const stepsOutsidePast = (recording: Recording, outline: Outline): readonly number[] => {
+  const kind = recording.declared?.kind ?? "always";
+  const isPast = causalPast(recording, violatingEntries(recording, kind, outline));
+  return outline.steps.flatMap(({ group }) => (group.some((at) => isPast[at]) ? [] : group[0]));
 };
 
 /**

@@ -1,6 +1,7 @@
 /**
  * Lets a run go on past a failure. A run normally ends at its first failure, so a shallow bug that
- * occurs early in most runs would hide all deeper ones from a search for several failures.
+ * occurs early in most runs would hide all deeper ones from a search for several failures, and an
+ * uncaught error would hide the violation from a search for certain properties.
  *
  * Past a violated invariant, the run continues without checking it. Past an uncaught error, the
  * host's process exits, as in Node. It restarts only in a world that lets the host crash.
@@ -22,8 +23,11 @@ export interface RunFailure {
   readonly uncaught: Run["uncaught"];
 }
 
-/** The failures past which a run goes on: all, the first few, or all but the one with a key. */
-export type FailureRule = "all" | number | { readonly until: string };
+/**
+ * The failures past which a run goes on: all, the uncaught errors, the first few, or all but the one
+ * with a key.
+ */
+export type FailureRule = "all" | "errors" | number | { readonly until: string };
 
 /** Describes the violation of a property in the current state of a run. */
 export const currentFailure = ({ uncaught, choices }: Run, property: string): RunFailure => ({
@@ -32,6 +36,10 @@ export const currentFailure = ({ uncaught, choices }: Run, property: string): Ru
   deviations: choices.taken.length,
   uncaught,
 });
+
+/** Whether a failure is an uncaught error. An endless step is none, since each takes seconds. */
+export const isUncaughtError = ({ property, uncaught }: RunFailure): boolean =>
+  property === NO_UNCAUGHT_ERROR && uncaught?.isEndlessStep !== true;
 
 /** Identifies an error by the place of its `throw`, or else by its text without numbers. */
 const errorKey = (uncaught: Run["uncaught"]): string =>
@@ -73,10 +81,16 @@ export class SkippedFailures {
     const failure = currentFailure(this.#run, property);
     if (list.some(({ key }) => key === failure.key)) return true;
 
-    const goesOn =
-      typeof rule === "number" ? list.length < rule : rule === "all" || rule.until !== failure.key;
+    const goesOn = this.#allows(failure);
     if (goesOn) list.push(failure);
     return goesOn;
+  }
+
+  #allows(failure: RunFailure): boolean {
+    const { rule, list } = this;
+    if (typeof rule === "number") return list.length < rule;
+    if (rule === "errors") return isUncaughtError(failure);
+    return rule === "all" || rule.until !== failure.key;
   }
 
   /** If the run goes on past its uncaught error, ends the process that threw, and returns true. */

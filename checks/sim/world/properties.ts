@@ -21,6 +21,10 @@ export interface Property {
   readonly neededBy?: readonly string[];
 }
 
+/** Whether a selection of properties leaves out the built-in one for uncaught errors. */
+export const excludesErrors = (only: readonly string[] | null): boolean =>
+  only?.includes(NO_UNCAUGHT_ERROR) === false;
+
 const afterCrash = (host: string, property: string): string =>
   `${host} violates "${property}" only after its crash, in a catch or finally block that no real ` +
   "process would run: change what properties observe only if host.isAlive";
@@ -78,6 +82,12 @@ export class Properties implements Monitor {
       const invariantsHold = !this.selected.some((property) => this.#isViolatedInvariant(property));
       this.#crashed = invariantsHold ? host : null;
     };
+  }
+
+  /** Whether a search notes uncaught errors and goes on, since it looks for other properties. */
+  get notesErrors(): boolean {
+    const { rule } = this.skipped;
+    return (rule === "all" || rule === "errors") && excludesErrors(this.#only);
   }
 
   /** The names of the `sometimes` properties. */

@@ -37,6 +37,9 @@ interface Handle {
  */
 const handlesOf = (): WeakMap<object, Handle> => new WeakMap();
 
+/** Creates a run's set of the instances that stay remote although the user may mean them as values. */
+const dataInstancesOf = (): WeakSet<object> => new WeakSet();
+
 const fieldsOf = (target: object): ReadonlyMap<string, unknown> =>
   new Map(Object.entries(target).filter(([, value]) => isPrimitive(value)));
 
@@ -99,6 +102,8 @@ type Receiver = Handle | { readonly owner: Incarnation; readonly target?: undefi
 const stub =
   (caller: Incarnation, receiver: Receiver, method: Method, name: string): Method =>
   (...given) => {
+    const isOfData = caller.run.extension(dataInstancesOf).has(receiver.target ?? method);
+    let expectAwait = (): void => {};
     const call = new Promise((resolve, reject) => {
       if (!caller.isAlive) return;
       const { run } = caller;
@@ -131,7 +136,9 @@ const stub =
       const invoke = async (): Promise<void> => {
         owner.onDeath.add(reset);
         try {
-          const value: unknown = await Reflect.apply(method, target, args);
+          const returned: unknown = Reflect.apply(method, target, args);
+          if (isOfData && isPrimitive(returned) && returned !== undefined) expectAwait();
+          const value: unknown = await returned;
           if (owner.isAlive) respond(value, false);
         } catch (error) {
           if (isEvidentBug(error)) failDespiteCatch(owner, error);
@@ -145,8 +152,23 @@ const stub =
       for (const part of [name, ...args]) if (isPrimitive(part)) run.mixData(String(part));
       new Link(caller.machine, owner.machine).send({ label, deliver });
     });
+    if (isOfData) expectAwait = watchAwait(caller, call, name);
     return call;
   };
+
+/**
+ * Watches whether a promise gets awaited: `await` and `then` both read its `constructor`. Returns a
+ * function after whose call the run warns if that has not happened by its end.
+ */
+const watchAwait = ({ run }: Incarnation, call: Promise<unknown>, method: string): (() => void) => {
+  let isAwaited = false;
+  const get = (): PromiseConstructor => {
+    isAwaited = true;
+    return Promise;
+  };
+  void Object.defineProperty(call, "constructor", { get, configurable: true });
+  return () => run.onEnd.push(() => isAwaited || run.warn({ kind: "unawaited-result", method }));
+};
 
 const isPrimitive = (value: unknown): value is string | number | boolean | null | undefined =>
   value === null || (typeof value !== "object" && typeof value !== "function");
@@ -293,6 +315,7 @@ class Transfer {
   #warnOfRemoteData(value: object): void {
     if (hasAsyncMethods(value)) return;
 
+    this.#from.run.extension(dataInstancesOf).add(value);
     const type = value.constructor.name;
     this.#from.run.warn({ kind: "remote-instance", remote: this.#name, type });
   }

@@ -1,4 +1,5 @@
 /** Random runs can spend any fault budget, and a pass says how much of each was spent. */
+import dgram from "node:dgram";
 import { describe, expect, it } from "vitest";
 import { range } from "../../../checks/base/collections.ts";
 import { simulate, world } from "../../../checks/sim.ts";
@@ -108,12 +109,43 @@ describe("a pass", () => {
     ]);
   });
 
-  it.for([7, 8])("says so if partitions of %d hosts isolate only one", async (count) => {
+  it.for([7, 8])("says so if the partitions of %d hosts are sampled", async (count) => {
     const subject = ticking(
       1,
       range(count).map((at) => `n${at}`),
     );
     const report = await simulate(subject, { faults: { partition: 1 }, duration: 60, runs: 10 });
-    expect(report.assumptions.join().includes("isolates only one host")).toBe(count === 8);
+    expect(report.assumptions.join().includes("the random runs suffice")).toBe(count === 8);
+  });
+
+  it("cuts off a group of hosts in a large world", async () => {
+    const names = range(8).map((at) => `n${at}`);
+    const subject = world((w) => {
+      const heard = new Map(names.map((name) => [name, new Map<string, number>()]));
+      for (const name of names)
+        w.host(name, () => {
+          const socket = dgram.createSocket("udp4").bind(9000);
+          socket.on("message", (data) => heard.get(name)!.set(String(data), w.now));
+          setInterval(() => {
+            for (const peer of names) if (peer !== name) socket.send(name, 9000, peer);
+          }, 20);
+        });
+      const recentPeers = (name: string) =>
+        [...heard.get(name)!.values()].filter((time) => w.now - time < 100).length;
+      const isInPair = (name: string) => recentPeers(name) === 1;
+      w.sometimes(
+        "two hosts hear only each other",
+        () => names.filter(isInPair).length === 2 && w.now > 200,
+      );
+    });
+    const options = {
+      faults: { partition: 1 },
+      outages: [200],
+      delays: [],
+      duration: 60,
+      runs: 60,
+    };
+    const report = await simulate(subject, { ...options, accepts: ["single-host-sides"] });
+    expect(report.vacuity).toEqual([]);
   });
 });

@@ -376,13 +376,6 @@ describe("a timer that is pending at the end of a run", () => {
     expect((await simulate(recovering, options)).property).toBe("charged once");
   });
 
-  it("is open even after `unref`", async () => {
-    const sweeping = world((w) =>
-      w.host("a", (host) => host.sleep(5).then(() => setInterval(() => {}, 86_400_000).unref())),
-    );
-    expect(await refusedIn(sweeping)).toEqual(["unreached-timer"]);
-  });
-
   it("does not fire beyond the world's own duration", async () =>
     expect((await simulate(billing(20_000), { ...FEW, duration: 25_000 })).property).toBeNull());
 });

@@ -118,7 +118,7 @@ it("cuts a header in the middle of a long write, even in a sample of few cuts", 
   const writes = [...Array.from({ length: 10 }, () => "health check\n"), `${text}0360${text}`];
   const subject = reading(writes, (chunks) => chunks.some((chunk) => / 0\d{0,2}$/.test(chunk)));
   const { schedule } = await simulate(subject, { runs: 200 });
-  expect(schedule?.token).toMatch(/^v4; \d+; (?:split|merge) client>server #\d+=36[123]$/);
+  expect(schedule?.token).toMatch(/^v6; \d+; (?:split|merge) client>server #\d+=36[123]$/);
 });
 
 it.each([1, 2, 3])("keeps no deviation that only renumbers others, with seed %i", async (seed) => {

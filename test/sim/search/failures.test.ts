@@ -40,7 +40,7 @@ it("does not shrink an error to another error", async () => {
   const { failures } = await simulate(subject, OPTIONS);
 
   expect(failures).toMatchObject([
-    { reason: expect.stringContaining("on time"), token: "1" },
+    { reason: expect.stringContaining("on time"), token: "v6; 1" },
     { reason: expect.stringContaining("late") },
   ]);
 });
@@ -66,11 +66,11 @@ it.for([
   const { failures, search } = await simulate(layered(kind), OPTIONS);
 
   expect(failures).toMatchObject([
-    { property: shallow, token: "1", runs: search.runs },
+    { property: shallow, token: "v6; 1", runs: search.runs },
     { property: "deep", after: [shallow] },
   ]);
 
-  expect(failures![1]!.token).toMatch(/^v4; \d+; past 1/);
+  expect(failures![1]!.token).toMatch(/^v6; \d+; past 1/);
 
   // The token fails until both bugs are fixed.
   const violated = [];

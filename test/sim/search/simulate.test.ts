@@ -80,7 +80,7 @@ describe("the search", () => {
   it("shrinks a random schedule to the deviations that it needs, each at its shortest", async () => {
     const { schedule } = await simulate(slowCalls(3));
     expect(schedule!.before).toBeGreaterThan(3);
-    expect(schedule!.token).toMatch(/^v4; \d+(?:; net a>db #\d=(?:5|race)){3}$/);
+    expect(schedule!.token).toMatch(/^v6; \d+(?:; net a>db #\d=(?:5|race)){3}$/);
   });
 
   it("varies the hosts' randomness, and keeps the seed in the token", async () => {
@@ -90,7 +90,7 @@ describe("the search", () => {
       w.always("lucky", () => drawn > 0.02);
     });
     const { schedule } = await simulate(unlucky);
-    expect(schedule!.token).toMatch(/^\d\d+$/);
+    expect(schedule!.token).toMatch(/^v6; \d\d+$/);
     expect((await simulate(unlucky, { replay: schedule!.token })).property).toBe("lucky");
   });
 

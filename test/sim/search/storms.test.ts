@@ -19,7 +19,7 @@ const fragile = (kind: string | null) =>
 describe("storms", () => {
   it("aim at marks, and shrink to a token that replays", async () => {
     const { schedule } = await simulate(fragile("vote"), { runs: 40 });
-    expect(schedule?.token).toMatch(/^v4; \d+(?:; aim a #\d+=crash \d+ b){3}$/);
+    expect(schedule?.token).toMatch(/^v6; \d+(?:; aim a #\d+=crash \d+ b){3}$/);
     expect((await simulate(fragile("vote"), { replay: schedule!.token })).verdict).toBe("violated");
     expect((await simulate(fragile(null), { runs: 40 })).schedule).toBeNull();
   });

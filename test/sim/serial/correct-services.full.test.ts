@@ -3,8 +3,9 @@ import { simulate } from "../../../checks/sim.ts";
 import { CORRECT, UNDECIDED } from "./services/correct.ts";
 import { serviceWorld } from "./services/world.ts";
 
-test.each(Object.entries(CORRECT))("no alarm is raised by %s", async (name, { options, says }) => {
-  const report = await simulate(serviceWorld(name, options), { runs: 10 });
+test.each(Object.entries(CORRECT))("no alarm is raised by %s", async (name, service) => {
+  const { options, says, accepts = [] } = service;
+  const report = await simulate(serviceWorld(name, options), { runs: 10, accepts });
 
   expect(report).toMatchObject({ verdict: "nothing-found", reason: null, vacuity: [] });
   expect(report.assumptions.join()).toContain(says ?? "or at redis or api.test");

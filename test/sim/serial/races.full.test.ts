@@ -74,7 +74,7 @@ describe("requests at once", () => {
 
   test("an error in a serial order is reported with that order's token", async () => {
     const report = await simulate(pair("throwIfLate"));
-    expect(report.schedule?.token).toBe("1; serial throwIfLate+throwIfLate");
+    expect(report.schedule?.token).toBe("v6; 1; serial throwIfLate+throwIfLate");
   });
 });
 

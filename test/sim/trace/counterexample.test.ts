@@ -129,6 +129,36 @@ describe("the trace of a world", () => {
     });
     expect(trace.why?.past.map((step) => trace.steps[step - 1]?.node)).toEqual(["a", "a"]);
   });
+
+  it("keeps a step without which the run would not fail, although no message leads from it", async () => {
+    const { trace } = await traced((w) => {
+      const state = { owner: "b" };
+      const read = () => state.owner;
+      let relies = false;
+      w.host("a", async (host) => {
+        await host.sleep(1).then(() => (state.owner = "a"));
+        await host.sleep(1);
+      });
+      w.host("b", (host) => host.sleep(5).then(() => (relies = true)));
+      w.always("b keeps its key", () => !relies || read() === "b");
+    });
+    const unrelated = trace.steps.filter((_, at) => !trace.why!.past.includes(at + 1));
+    expect(unrelated).toMatchObject([{ node: "a", time: 2 }]);
+  });
+
+  it("keeps the steps that there was no time to test", async () => {
+    const { trace } = await traced((w) => {
+      let isBroken = false;
+      w.host("other", () => void setInterval(() => {}, 1));
+      w.host("a", (host) => host.sleep(500).then(() => (isBroken = true)));
+      w.always("is whole", () => !isBroken);
+    });
+    const { untested = [] } = trace;
+    const { past } = trace.why!;
+    expect(untested.length).toBeGreaterThan(0);
+    expect(past).toEqual(expect.arrayContaining([...untested]));
+    expect(past.length).toBeLessThan(trace.steps.length);
+  });
 });
 
 describe("the trace of a world with a disk", () => {

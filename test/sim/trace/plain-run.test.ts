@@ -27,6 +27,6 @@ test("a replay without a violation shows its steps and the hosts' output", async
 test("a vacuous search shows the output of its fault-free run", async () => {
   const report = await simulate(silent, { runs: 3, seed: 5 });
 
-  expect(report).toMatchObject({ verdict: "vacuous", run: { token: "5" } });
+  expect(report).toMatchObject({ verdict: "vacuous", run: { token: "v6; 5" } });
   expect(worldText(report)).toContain(LINES[0]);
 });

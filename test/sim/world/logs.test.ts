@@ -53,13 +53,14 @@ const storeWorld = (store: Store = {}, options: ExplainedByOptions = {}) =>
     w.logs("follows the model", explainedBy(register, options));
   });
 
-it("names a host that prints lines, of which none is ever a step", async () => {
+it("leaves open a host that prints lines, of which none is ever a step", async () => {
   const misspelt = world((w) => {
     w.host("store", (host) => host.sleep(1).then(() => log({ on: "Read" })));
     w.host("writer", () => log({ event: "Write" }));
     w.logs("follows the model", explainedBy(register));
   });
-  const { assumptions } = await simulate(misspelt, FAULT_FREE);
+  const { assumptions, refused } = await simulate(misspelt, FAULT_FREE);
+  expect(refused).toMatchObject([{ kind: "unread-host" }]);
   expect(assumptions.join()).toContain("writer follows the model, although none of its lines");
   expect((await simulate(storeWorld(), FAULT_FREE)).assumptions.join()).not.toContain("although");
 });

@@ -22,7 +22,7 @@ describe("eventually", () => {
   it.each([false, true])("is violated if the goal is never reached (busy: %s)", async (isBusy) =>
     expect(await simulate(worker(false, isBusy), RUNS)).toMatchObject({
       property: "done",
-      schedule: { token: "v4; 1; after worker #1=crash 5" },
+      schedule: { token: "v6; 1; after worker #1=crash 5" },
     }),
   );
 

@@ -192,3 +192,25 @@ describe("a callback into a host that crashes", () => {
     expect((await simulate(subject, options)).verdict).toBe("holds-within-bounds");
   });
 });
+
+it.for([
+  ["is open if its caller takes the promise for the value", false, ["unawaited-result"]],
+  ["leaves nothing open if it is awaited", true, undefined],
+] as const)("a synchronous method of a remote instance %s", async ([, awaits, kinds]) => {
+  class Money {
+    isZero() {
+      return false;
+    }
+    release() {}
+  }
+  const subject = world((w) =>
+    w.host("a", async (host) => {
+      const money: Money = await host.remote("db", { balance: () => new Money() }).balance();
+      money.release();
+      const isZero = money.isZero();
+      if (awaits) await Promise.resolve(isZero);
+    }),
+  );
+  const { refused } = await simulate(subject, { runs: 3 });
+  expect(refused?.map(({ kind }) => kind)).toEqual(kinds);
+});

@@ -35,7 +35,7 @@ export const EXPLAINED_WORLD_WARNINGS: {
     meaning:
       "The application starts several HTTP servers, and its clients call the first one that " +
       "listens.",
-    remedy: "If that is the wrong server, give `w.app` the option `port`.",
+    remedy: "Give `w.app` the option `port`.",
   },
   "remote-instance": {
     title: "An instance from a remote call",
@@ -45,6 +45,14 @@ export const EXPLAINED_WORLD_WARNINGS: {
       "You may mean it as a plain value, but each of its methods becomes a remote call that " +
       "returns a promise.",
     remedy: "Return plain data, and build the instance in the caller.",
+  },
+  "unawaited-result": {
+    title: "A remote result that is not awaited",
+    example: { kind: "unawaited-result", method: "db.balance.isZero" },
+    meaning:
+      "A synchronous method of an instance from `host.remote` has returned a value, but its caller " +
+      "got a promise, and did not await it. In a condition, a promise counts as true.",
+    remedy: "Return plain data, and build the instance in the caller. Or await the call.",
   },
   "shared-promise": {
     title: "A promise that two hosts share",
@@ -89,6 +97,14 @@ export const EXPLAINED_WORLD_WARNINGS: {
       "Replay the token to see what it waits for. If it may wait for ever, as a candidate for a " +
       "lock does, do not await that.",
   },
+  "unrelated-error": {
+    title: "An uncaught error beside the selected properties",
+    example: { kind: "unrelated-error", reason: "probe throws Error: too slow", token: "TOKEN" },
+    meaning:
+      "A search for certain properties has met an uncaught error, and has gone on. The error ends " +
+      "its host's process, so the rest of that run tests less.",
+    remedy: "Replay the token to see the error, and fix it.",
+  },
   "unreached-timer": {
     title: "A timer beyond the end of the run",
     example: { kind: "unreached-timer", host: "worker", ms: 3_600_000 },
@@ -96,6 +112,73 @@ export const EXPLAINED_WORLD_WARNINGS: {
       "A run ends while a long timer is pending, although it was prolonged, so it does not test the " +
       "timer's callback.",
     remedy: "Set a `duration` that is longer than the timer, or shorten the timer in the test.",
+  },
+  "unexplained-body": {
+    title: "A body that no serial order gives",
+    example: {
+      kind: "unexplained-body",
+      requests: "take and take at once",
+      difference: "reply #1 has body.ticket = 2 instead of 1",
+      token: "TOKEN",
+    },
+    meaning:
+      "Two concurrent requests of `w.races` leave the right data, but one gets a body that it gets " +
+      "in no serial order. That may be a ticket that is handed out twice, or only another wording.",
+    remedy: "Set the option `bodies`, or put the harmless field in `ignore`.",
+  },
+  "unexplained-redis": {
+    title: "An order or expiry in Redis that no serial order leaves",
+    example: {
+      kind: "unexplained-redis",
+      requests: "edit and edit at once",
+      difference: "redis:jobs",
+      token: "TOKEN",
+    },
+    meaning:
+      "Redis has the right values, but a list or stream has them in another order, or a key has " +
+      "lost or gained its expiry.",
+    remedy:
+      "If that is harmless, `ignore` it, as in `redis:jobs.position` or `redis:cart.expires`.",
+  },
+  "unexplained-after-fault": {
+    title: "Calls or keys that a fault has left incomplete",
+    example: {
+      kind: "unexplained-after-fault",
+      requests: "pay and its retry",
+      difference: "api.example.com/emails",
+      token: "TOKEN",
+    },
+    meaning:
+      "After a fault, the outside calls or the data in Redis do not fit PostgreSQL's rows, as when " +
+      "an order is stored and its e-mail is never sent.",
+    remedy: "Make the effect recoverable, as with an outbox, or `ignore` it if it may be lost.",
+  },
+  "repeated-call": {
+    title: "A repeated call that may be a write",
+    example: {
+      kind: "repeated-call",
+      requests: "signUp and signUp at once",
+      difference: "api.example.com/verify",
+      token: "TOKEN",
+    },
+    meaning:
+      "A run sends a POST more often than any serial order does. The endpoint is named like a " +
+      "read, but its name may also mean a write, such as sending a code.",
+    remedy: "If it changes nothing, `ignore` it. If it does, the run is a race.",
+  },
+  "failed-retry": {
+    title: "A retry that fails",
+    example: {
+      kind: "failed-retry",
+      requests: "pay and its retry",
+      difference: "500",
+      token: "TOKEN",
+    },
+    meaning:
+      "The request takes effect once, but its retry gets a server error or no reply, so the client " +
+      "never learns the result.",
+    remedy:
+      "Answer a repeated request with its first reply, or refuse it with a status such as 409.",
   },
   "aborted-start": {
     title: "An interrupted set-up",

@@ -1,6 +1,6 @@
 /** The assumptions of the comparison of `w.races`. */
 import { grouped, listed } from "../../../base/text.ts";
-import { bound, detail, open } from "../../../results/caveats.ts";
+import { bound, detail, open, vacuous } from "../../../results/caveats.ts";
 import type { AmountOf, TextOf, TextsOf, WorldCaveatTable } from "./table.ts";
 
 export const RACE_ASSUMPTIONS = {
@@ -27,12 +27,9 @@ export const RACE_ASSUMPTIONS = {
     "to try that, list it in `retries`, and allow a crash",
   ]),
   "unordered-redis": bound(
-    () =>
-      "Redis's expiry times, published messages, consumer groups and order of items do not matter",
+    () => "Redis's exact expiry times, published messages and consumer groups do not matter",
   ),
-  "external-after-fault": bound(
-    () => "after a fault, Redis and outside calls do not matter, unless a retry repeats a call",
-  ),
+  "external-after-fault": bound(() => "after a fault, the caches in Redis do not matter"),
   "endless-work": open(
     ({ table }: TextOf<"table">) =>
       `the later work on ${table}, which was not seen to end, has no race`,
@@ -78,4 +75,8 @@ export const RACE_ASSUMPTIONS = {
     ({ request }: TextOf<"request">) =>
       `${request} is meant to be refused, as it is in every serial order`,
   ),
+  "always-redirected": vacuous(({ request }: TextOf<"request">) => [
+    `${request} reaches the code under test, although it is redirected in every serial order`,
+    "if a gate such as a login check redirects it, log in with `prepare`",
+  ]),
 } satisfies WorldCaveatTable;

@@ -1,6 +1,6 @@
 /** The assumptions about the extent of a world's search. */
 import { grouped, listed } from "../../../base/text.ts";
-import { bound } from "../../../results/caveats.ts";
+import { bound, open } from "../../../results/caveats.ts";
 import type { WorldFault } from "../../../results/constants.ts";
 import { faultCountText } from "../../../results/faults.ts";
 import type { AmountOf, TextOf, TextsOf, WorldCaveatTable } from "./table.ts";
@@ -8,7 +8,7 @@ import type { AmountOf, TextOf, TextsOf, WorldCaveatTable } from "./table.ts";
 export const SEARCH_ASSUMPTIONS = {
   /** Worded outside the simulator: by a user's driver or glue, or by the check of a history or of logs. */
   external: bound(({ text }: TextOf<"text">) => text),
-  "unread-host": bound(({ host }: TextOf<"host">) => [
+  "unread-host": open(({ host }: TextOf<"host">) => [
     `${host} follows the model, although none of its lines was read as a step in any run`,
     "log each step as a JSON object with `on`, or translate its lines with a mapping",
   ]),
@@ -24,10 +24,6 @@ export const SEARCH_ASSUMPTIONS = {
   "running-hosts": bound(({ hosts }: TextsOf<"hosts">) => [
     `nothing fails later in the function of ${listed(hosts, "or")}, which the end of each run has cut off`,
     "if it is meant to return, raise `duration`",
-  ]),
-  "single-host-sides": bound(() => [
-    "a partition isolates only one host",
-    "to try larger groups, list the budget's `sides`",
   ]),
   "sampled-sides": bound(() => "the random runs suffice for partitions that cut off several hosts"),
   "quiet-set-up": bound(

@@ -1,8 +1,11 @@
 /** The warnings of a world's search. */
 import { grouped } from "../../../base/text.ts";
 import { unknownName } from "../../../base/names.ts";
-import { bound, open } from "../../../results/caveats.ts";
+import { detail, open } from "../../../results/caveats.ts";
 import type { AmountOf, TextOf, TextsOf, WorldCaveatTable } from "./table.ts";
+
+/** How a run of `w.races` differs from its serial orders. */
+type Difference = TextOf<"requests" | "difference" | "token">;
 
 export const WORLD_WARNINGS = {
   "unknown-host": open(
@@ -16,14 +19,18 @@ export const WORLD_WARNINGS = {
     `${host} finds nothing at localhost:${port}`,
     "set its address in `env` to that of a server, a host or a w.service",
   ]),
-  "second-port": bound(({ host, called, other }: TextOf<"host"> & AmountOf<"called" | "other">) => [
-    `the clients of ${host} call its port ${called}`,
-    `for its other server, give w.app \`port: ${other}\``,
+  "second-port": open(({ host, called, other }: TextOf<"host"> & AmountOf<"called" | "other">) => [
+    `the clients of ${host} call its port ${called}, which may be the wrong one`,
+    `give w.app \`port: ${called}\`, or for its other server \`port: ${other}\``,
   ]),
-  "remote-instance": bound(
+  "remote-instance": detail(
     ({ remote, type }: TextOf<"remote" | "type">) =>
       `${remote} returns an instance of ${type}, whose methods are called remotely too`,
   ),
+  "unawaited-result": open(({ method }: TextOf<"method">) => [
+    `${method} is called remotely and so returns a promise, which its caller never awaits`,
+    "return plain data in place of the instance, or await the call",
+  ]),
   "shared-promise": open(
     ({ host, settler }: TextOf<"host" | "settler">) =>
       `${host} awaits a promise that ${settler} settles, with no delay and through any partition`,
@@ -46,9 +53,33 @@ export const WORLD_WARNINGS = {
     `${host} hangs in the run "${token}"`,
     "replay that run, or if it may wait for ever, do not await that",
   ]),
+  "unrelated-error": open(({ reason, token }: TextOf<"reason" | "token">) => [
+    `in the run "${token}", ${reason}`,
+    "the selected properties leave out that error, so replay the run to see it",
+  ]),
   "unreached-timer": open(({ host, ms }: TextOf<"host"> & AmountOf<"ms">) => [
     `a run ends before ${host}'s timer of ${grouped(ms)} ms fires`,
     "a longer `duration` reaches it",
+  ]),
+  "unexplained-body": open(({ requests, difference, token }: Difference) => [
+    `${requests} get a body that no serial order explains, in the run "${token}" (${difference})`,
+    "give w.races the option `bodies: true` if that is a race, or else `bodies: false`",
+  ]),
+  "unexplained-redis": open(({ requests, difference, token }: Difference) => [
+    `${requests} leave an order or expiry in Redis that no serial order does, in the run "${token}" (${difference})`,
+    "if that is harmless, put the key's `position` or `expires` in `ignore`, as in `redis:jobs.position`",
+  ]),
+  "unexplained-after-fault": open(({ requests, difference, token }: Difference) => [
+    `after a fault, ${requests} leave calls or keys that no serial order does, in the run "${token}" (${difference})`,
+    "replay that run to see the fault",
+  ]),
+  "repeated-call": open(({ requests, difference, token }: Difference) => [
+    `${requests} call ${difference} more often than any serial order, in the run "${token}"`,
+    `if that call changes nothing, give w.races the option ignore: [${JSON.stringify(difference)}]`,
+  ]),
+  "failed-retry": open(({ requests, difference, token }: Difference) => [
+    `${requests} end with ${difference} although there is no fault, in the run "${token}"`,
+    "answer a repeated request with its first reply, or refuse it",
   ]),
   "aborted-start": open(({ message }: TextOf<"message">) => message),
   "slow-step": open(() => "one step took longer than the timeout"),

@@ -147,6 +147,7 @@ const REDIS: Record<string, Service> = {
           await redis("PFADD", "visitors", who);
         },
       ),
+    options: { ignore: ["redis:list.position", "redis:stream.position"] },
   },
   "a cache that only expires": {
     handle: readAndWrite(() => cachedCount("account:1", "EX", "60"), add),
@@ -254,6 +255,7 @@ const REPLIES: Record<string, Service> = {
   },
   "a conflict in a redirect": {
     handle: async () => redirect((await optimisticAdd()) ? "/cart" : "/cart?error=stale"),
+    accepts: ["always-redirected"],
   },
   "a duplicate that is being processed": {
     handle: async () =>
@@ -264,15 +266,19 @@ const REPLIES: Record<string, Service> = {
       (await account()).done
         ? graphqlError("USED")
         : ((await claim()) ?? graphqlError("DUPLICATE")),
+    options: { bodies: false },
   },
   "a redirect to the new row": {
     handle: async (who) => redirect(`/orders/${await insert("orders", who)}?t=${randomUUID()}`),
+    accepts: ["always-redirected"],
   },
   "a redirect to a random page": {
     handle: () => add().then(() => redirect(`/p/${randomUUID().replaceAll(/\d/g, "x")}`)),
+    accepts: ["always-redirected"],
   },
   "a sign-up that leads to the login page": {
     handle: (who) => insert("users", who).then(() => redirect("/login")),
+    accepts: ["always-redirected"],
   },
 };
 

@@ -2,9 +2,10 @@
 import { createServer, type ServerResponse } from "node:http";
 import type { ServiceReply } from "../../../../checks/sim.ts";
 import { CORRECT, UNDECIDED } from "./correct.ts";
+import { DIFFERING } from "./differing.ts";
 import { RACY, UNTESTABLE } from "./faulty.ts";
 
-const { start, handle } = { ...CORRECT, ...UNDECIDED, ...RACY, ...UNTESTABLE }[
+const { start, handle } = { ...CORRECT, ...UNDECIDED, ...RACY, ...UNTESTABLE, ...DIFFERING }[
   process.env["SERVICE"]!
 ]!;
 

@@ -9,6 +9,7 @@ export interface Service {
   readonly handle: (who: string) => unknown;
   readonly start?: () => unknown;
   readonly options?: RaceOptions;
+  readonly accepts?: readonly string[];
   /** The name of Redis's host. Default: `redis`. */
   readonly redisHost?: string;
   /** A text that the report's reason, vacuity or assumptions must contain. */
