@@ -73,19 +73,28 @@ export interface Compatibility {
    */
   readonly hasFullContract: boolean;
 
-  /** Whether `fetch` is undici's, as in Node, rather than an imitation. */
+  /**
+   * Whether `fetch` is undici's, as in Node, rather than an imitation. Sockets then also honour block
+   * lists, `reusePort` and `checkServerIdentity`, and object URLs follow the seed.
+   */
   readonly hasUndici: boolean;
   /** Whether default delays alone never cause a violation through a timeout of the platform. */
   readonly exemptsPlatformTimeouts: boolean;
   /** Whether `close` of an HTTP server also ends a connection that has sent no request. */
   readonly closesUnusedConnections: boolean;
-  /** Whether `disconnect` may break an idle connection, and cut the reply of a real server. */
+  /** Whether `disconnect` may break an idle connection, and a real server's reply be split or cut. */
   readonly breaksIdleConnections: boolean;
-  /** Whether PostgreSQL has `transaction_timeout`, and PL/pgSQL can handle the timeout of a lock. */
+  /**
+   * Whether PostgreSQL has `transaction_timeout` and a UTF-8 locale by default, and PL/pgSQL can handle
+   * the timeout of a lock.
+   */
   readonly hasServerTimeouts: boolean;
-  /** Whether `SCAN` of the imitation of Redis returns its keys in several replies. */
+  /** Whether `SCAN` of the imitation of Redis has a cursor, and the order of keys follows the seed. */
   readonly scansByCursor: boolean;
-  /** Whether a host has its own `TZ`, only strings in `process.env`, and files that deny access. */
+  /**
+   * Whether a host has its own `TZ`, only strings in `process.env`, files that deny access, and the
+   * options of Node 26 for `fs`. A pending disk call may then also take effect in the middle of a step.
+   */
   readonly hasHostEnvironment: boolean;
   /** Whether each node must serve `clients: "any"` again, and a joint change has several members. */
   readonly hasStrictProgress: boolean;
