@@ -314,7 +314,7 @@ describe("a token", () => {
       (order) => order === "it",
     );
     const { schedule, counterexample } = await simulate(racing);
-    expect(schedule?.token).toMatch(/^v4; 1; loop a #\d=1$/);
+    expect(schedule?.token).toMatch(/^v6; 1; loop a #\d=1$/);
     expect(await simulate(racing, { replay: schedule!.token })).toMatchObject({
       schedule,
       counterexample,
@@ -334,5 +334,5 @@ describe("a token", () => {
   });
 
   it("of a later version is refused", () =>
-    expect(simulate(closing, { replay: "v6; 1" })).rejects.toThrow("needs a later Strategos"));
+    expect(simulate(closing, { replay: "v7; 1" })).rejects.toThrow("needs a later Strategos"));
 });

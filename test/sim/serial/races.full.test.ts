@@ -109,10 +109,10 @@ test("a lock within one process passes, with a list of assumptions, until there 
   const report = await search(1);
   const text = worldText(report);
 
-  const printed = report.assumptions.length - report.details!.length;
+  const printed = report.assumptions.length - (report.details?.length ?? 0);
   expect(text).toContain(`the ${printed} assumptions listed above`);
   expect(text.match(/^ {2}- /gm)).toHaveLength(printed);
-  expect(text).toContain('such as "1; race depositInTurn+depositInTurn"');
+  expect(text).toContain('such as "v6; 1; race depositInTurn+depositInTurn"');
   expect((await search(2)).reason).toMatch("left balance = 110");
 });
 
