@@ -201,6 +201,7 @@ const WRONG_PASSES = [
   "test/sim/disk/power-loss.test.ts",
   "test/sim/disk/races.test.ts",
   "test/sim/guards/watchdog.full.test.ts",
+  "test/sim/kernel/driver.test.ts",
   "test/sim/kernel/token.test.ts",
   "test/sim/modules/environment.test.ts",
   "test/sim/modules/incarnations.test.ts",

@@ -18,6 +18,9 @@ const INTERNAL_ERROR = 70;
 export const INTERRUPTED = 130;
 export const TERMINATED = 143;
 
+/** If the process ends amid a simulation, the global `process` may be that of a host. */
+const realProcess = process;
+
 let isExpected = false;
 /** Whether the event loop has run empty. */
 let isIdle = false;
@@ -33,7 +36,7 @@ export const reportUnexpectedExits = (): void => {
   process.on("beforeExit", () => (isIdle = true));
   process.on("exit", () => {
     if (isExpected) return;
-    process.exitCode = USER_ERROR;
+    realProcess.exitCode = USER_ERROR;
     const place = throwLocation(new Error("ended here")) ?? "a module";
     const why = isIdle
       ? "a module awaits a promise that never settles, so there is no result"

@@ -5,7 +5,7 @@
  */
 import process from "node:process";
 import timers from "node:timers";
-import { currentIncarnation, enter, ownerOf, reportStranded } from "./context.ts";
+import { currentIncarnation, enter, ownerOf, reportStranded, within } from "./context.ts";
 import { raise } from "./lifecycle.ts";
 import type { Run } from "./interfaces.ts";
 
@@ -85,7 +85,8 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
     const queueBatch = (size: number): void => {
       if (isDraining) {
         isDraining = false;
-        return void setImmediate(queueBatch, size);
+        // The failed step's host is still current, and must not own this callback.
+        return void within(null, () => setImmediate(queueBatch, size));
       }
 
       enter(null);

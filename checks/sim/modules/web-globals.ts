@@ -24,7 +24,7 @@ const createNavigator = (): object => ({
 
 /** The `WebSocket` of tokens before version 6, which a host can only replace. */
 const createWebSocket = (incarnation: Incarnation): object => {
-  const advice = "in the host, assign that of the package ws or undici to globalThis.WebSocket";
+  const advice = 'a seed alone, like an older token, replays a run without it; write "v6; 1"';
   function WebSocket(): never {
     return incarnation.refuse(`Node's WebSocket is not simulated: ${advice}`);
   }

@@ -145,3 +145,21 @@ test("the search tries each of the servers that share a port", async () => {
   const { schedule } = await simulate(subject, { delays: [5], deviations: 1 });
   expect(schedule?.token).toBe("v6; 1; listener api #1=2");
 });
+
+test("each of several hosts can use its own WebSocket and EventSource", async () => {
+  let closed = 0;
+  const clients = world((w) => {
+    addApi(w, (_, response) => void response.writeHead(404).end());
+    for (const name of ["a", "b"])
+      w.host(name, { start: 50 }, async (host) => {
+        const streams = [new WebSocket("ws://api/"), new EventSource("http://api/")];
+        await host.sleep(100);
+        for (const stream of streams) stream.close();
+        closed++;
+      });
+  });
+
+  const report = await simulate(clients, { replay: "v6; 1" });
+  expect(report).toMatchObject({ problem: null, property: null });
+  expect(closed).toBeGreaterThan(1);
+});

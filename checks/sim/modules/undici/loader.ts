@@ -26,6 +26,7 @@ const PER_PROCESS = /(?:^|\/)global\.js$|^lib\/web\/(?:eventsource\/|websocket\/
 const WARNING_FLAG = /\b\w+Warning = true\b/g;
 
 const TIMERS = "lib/util/timers.js";
+const WEBIDL = "lib/web/webidl/index.js";
 const HTTP1_CLIENT = "lib/dispatcher/client-h1.js";
 
 type Modules = Map<string, { exports: unknown }>;
@@ -79,6 +80,16 @@ const forwarderTo = (file: string): object =>
     },
   );
 
+/**
+ * The classes of a process register their brand checks in `webidl`. In the shared tables, those of one
+ * process would replace those of another, so each gets tables that inherit from them.
+ */
+const createProcessWebidl = (): object => {
+  const { webidl } = undiciFile(WEBIDL, null) as { webidl: { is: object; converters: object } };
+  const { is, converters } = webidl;
+  return { webidl: { ...webidl, is: Object.create(is), converters: Object.create(converters) } };
+};
+
 const evaluate = (file: string, modules: Modules, owner: Incarnation | null): unknown => {
   const require = (specifier: string): unknown =>
     isBuiltin(specifier) ? builtinNamed(specifier) : undiciFile(resolverOf(file)(specifier), owner);
@@ -94,6 +105,7 @@ const evaluate = (file: string, modules: Modules, owner: Incarnation | null): un
  */
 export const undiciFile = (file: string, owner: Incarnation | null): unknown => {
   if (file === TIMERS) return fastTimers;
+  if (file === WEBIDL && owner !== null) return owner.extension(createProcessWebidl);
   if (!PER_PROCESS.test(file))
     return (
       sharedModules.get(file)?.exports ??
