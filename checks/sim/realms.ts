@@ -6,6 +6,7 @@
  */
 import process from "node:process";
 import { patchTemporal } from "./builtins/clock.ts";
+import { patchLocale } from "./builtins/locale.ts";
 import { currentIncarnation } from "./kernel/context.ts";
 import type { Patches } from "./kernel/patch.ts";
 import { HIDDEN_GLOBALS, NODE_GLOBALS } from "./modules/globals.ts";
@@ -35,6 +36,7 @@ export const patchRealm = (patches: Patches, realm: Realm): void => {
   shareMethods(patches, realm);
   shareProcess(patches, realm);
   patchTemporal(patches, realm);
+  patchLocale(patches, realm);
   for (const name of [...NODE_GLOBALS, ...HIDDEN_GLOBALS, "console", "Date", "WeakRef"])
     if (name !== "global") shareGlobal(patches, realm, name);
 };

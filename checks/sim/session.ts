@@ -10,6 +10,7 @@ import { assertPlatformRuns } from "../base/host/platform-support.ts";
 import { patchClocks } from "./builtins/clock.ts";
 import { patchConsole } from "./builtins/console.ts";
 import { patchCrypto } from "./builtins/crypto.ts";
+import { patchLocale } from "./builtins/locale.ts";
 import { patchV8 } from "./builtins/v8.ts";
 import { patchMessageChannel } from "./builtins/message-channel.ts";
 import { patchPerformance } from "./builtins/performance.ts";
@@ -94,6 +95,7 @@ const install = (): void => {
   hideHints(patches);
   patchSubscriptions(patches);
   patchEnvironmentCopies(patches);
+  patchLocale(patches, globalThis);
   protectBuiltIns(patches);
   patches.add(trackPromises());
   keepCatchingErrors(patches);

@@ -5,6 +5,7 @@
  * The table spans a search, since one run rarely shows both sides: of two hosts that test for a lock
  * file, only the first writes it. As in the lockset algorithm, uses under a common lock do not race.
  */
+import { posix } from "node:path";
 import { getOrCreate } from "../../base/collections.ts";
 import type { Run } from "../kernel/interfaces.ts";
 
@@ -20,10 +21,19 @@ export interface PathUse {
   /** The path that is written. With a final slash, it stands for any new entry of a directory. */
   readonly path: string;
   readonly wasPresent: boolean;
-  /** The path that the same step has read before: `path` itself, or one that it found missing. */
+  /** The path that the same step has read before: `path` itself, or another, both then `withState`. */
   readonly readPath: string | null;
   readonly locks: readonly PathLock[];
 }
+
+/**
+ * Names a path together with what a step has found there. Two steps that each write what the other
+ * has read race only if they start from the same contents; otherwise, they take turns.
+ */
+export const withState = (path: string, state: string): string => `${path}\0${state}`;
+
+/** The name under which the listing of a path's directory is recorded. */
+export const listingOf = (path: string): string => posix.join(posix.dirname(path), "/");
 
 export const shareLock = (left: readonly PathLock[], right: readonly PathLock[]): boolean =>
   left.some(({ path }) => right.some((lock) => lock.path === path));
@@ -70,7 +80,8 @@ class UseTable {
     known.set(key, use);
 
     for (const other of this.#uses.get(readPath ?? path)?.values() ?? [])
-      if (canIntervene(use, other) || canIntervene(other, use)) this.racyPath = readPath ?? path;
+      if (canIntervene(use, other) || canIntervene(other, use))
+        this.racyPath = (readPath ?? path).split("\0", 1)[0]!;
     dropOldest(known, MAX_USES);
   }
 }

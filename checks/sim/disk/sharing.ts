@@ -6,24 +6,18 @@ import { posix } from "node:path";
 import { getOrCreate } from "../../base/collections.ts";
 import { orNull } from "../../base/values.ts";
 import type { Run } from "../kernel/interfaces.ts";
-import { LATENCY } from "../kernel/time.ts";
 import type { SystemCall } from "./call.ts";
+import { File } from "./file.ts";
 import type { Inode } from "./inode.ts";
 import { FS_CONSTANTS, isWriting } from "./open-flags.ts";
-import { type PathLock, type PathUse, reportPathRaces, shareLock } from "./path-uses.ts";
+import { type Access, CallHistory, OverlapWatch } from "./overlaps.ts";
+import { listingOf, type PathLock, type PathUse, reportPathRaces, withState } from "./path-uses.ts";
 import type { PathOrFd, System } from "./system.ts";
-
-interface Access {
-  readonly host: string;
-  readonly time: number;
-  readonly locks: readonly PathLock[];
-}
 
 /** What the hosts of one disk have done in a run. */
 interface DiskActivity {
   readonly uses: PathUse[];
-  /** For each path, the latest attempt of each host to open it for reading. */
-  readonly readers: Map<string, Map<string, Access>>;
+  readonly calls: CallHistory;
   /** The writes that have taken effect at once although the disk was slow, with their real end. */
   readonly earlyWrites: Map<string, { readonly host: string; readonly end: number }>;
 }
@@ -40,32 +34,50 @@ const createActivities = (run: Run): Map<string, DiskActivity> => {
 interface Place {
   readonly path: string;
   readonly inode: Inode | undefined;
+  /** Tells most contents apart, in all runs. It is empty if the path is missing. */
+  readonly state: string;
 }
 
-interface Read {
-  readonly wasPresent: boolean;
+/** A synchronous call of the current step. */
+interface EarlierCall {
   readonly operation: number;
   readonly locks: readonly PathLock[];
 }
 
+const heldSince = (earlier: EarlierCall, locks: readonly PathLock[]): PathLock[] =>
+  earlier.locks.filter((lock) => locks.includes(lock));
+
+/** How many of the last bytes of a file stand for its contents. */
+const STATE_BYTES = 256;
+const NEWLINE = 10;
+
+const stateOf = (inode: Inode | undefined): string => {
+  if (!(inode instanceof File)) return inode === undefined ? "" : "present";
+  return `${inode.size} ${inode.view().subarray(-STATE_BYTES).toString("latin1")}`;
+};
+
 const IGNORED = /^(?:close|closedir|fsync|fdatasync)$/;
 const FOLLOWS_NO_LINK = /^(?:l\w+|symlink|readlink|unlink|rename|rmdir|mkdir)$/;
+const SETS_ATTRIBUTE = /(?:chmod|chown|utimes?)$/;
 const LISTS = /^(?:scandir|readdir)$/;
 /** How many of its latest exclusive creations can count as the locks of a process. */
 const MAX_LOCKS = 8;
-/** How many of the latest missing paths of a step can count as its reason to create another. */
-const MAX_MISSING = 8;
+/** How many of the latest reads of a step can count as its reason to write another path. */
+const MAX_REASONS = 16;
 
 export class SharedDiskWatch {
   readonly #system: System;
   readonly #activity: DiskActivity;
+  readonly #overlaps: OverlapWatch;
   #locks: (PathLock & { readonly inode: Inode | null; readonly step: number })[] = [];
   #step = -1;
   /** The first synchronous read of each path in the current step. A listing has a final slash. */
-  readonly #reads = new Map<string, Read>();
-  #missing: string[] = [];
-  /** The paths that the current step has written, and whether each was present before. */
-  readonly #written = new Map<string, boolean>();
+  readonly #reads = new Map<string, EarlierCall>();
+  #reasons: Place[] = [];
+  /** The paths that the current step has written, and the state of each before. */
+  readonly #written = new Map<string, string>();
+  /** The paths that the current step has removed or written in place, and so may not be done with. */
+  readonly #unfinished = new Map<string, EarlierCall & { readonly endsLine: boolean }>();
   /** The files that the current step has created or truncated. */
   readonly #emptied = new Set<string>();
   /** When the slow calls of the current step would really end. */
@@ -76,9 +88,11 @@ export class SharedDiskWatch {
     this.#system = system;
     this.#activity = getOrCreate(system.incarnation.run.extension(createActivities), disk, () => ({
       uses: [],
-      readers: new Map(),
+      calls: new CallHistory(),
       earlyWrites: new Map(),
     }));
+    const { calls, uses } = this.#activity;
+    this.#overlaps = new OverlapWatch(system.incarnation, calls, uses);
   }
 
   /** Notes that the next synchronous call is slow. */
@@ -104,21 +118,33 @@ export class SharedDiskWatch {
 
     return (hasSucceeded) => {
       const isOpen = name === "open";
-      if (isOpen && !isWriting(flags)) this.#noteReader(target.path, locks);
+      const isUnchanged = (call.keepsContents || call.isIdempotent) && target.inode !== undefined;
+      const isChange = hasSucceeded && effect !== "reads" && !isUnchanged;
+      const used = LISTS.test(name) ? { ...target, path: posix.join(target.path, "/") } : target;
+      const places = dest === null ? [used] : [used, dest];
+      const access = this.#overlaps.nextAccess(operation, locks);
+
+      for (const { path } of places) this.#overlaps.add("uses", path, access);
+      if (isOpen && !isWriting(flags)) this.#overlaps.add("opens to read", target.path, access);
+      const needsPath = (effect === "reads" && name !== "access") || name === "copyfile";
+      if (hasSucceeded && needsPath && typeof call.target === "string")
+        this.#noteReliance(target.path, access);
       if (name === "copyfile") this.#noteRead(target, operation, locks);
 
-      const isUnchanged = (call.keepsContents || call.isIdempotent) && target.inode !== undefined;
       if (!hasSucceeded) for (const place of changed) this.#noteRead(place, operation, locks);
-      else if (effect !== "reads" && !isUnchanged) {
+      else if (isChange) {
         if (call.isExclusive) this.#acquire(changed[0]!.path);
         const allLocks = call.isExclusive ? this.#heldLocks() : locks;
+        for (const place of changed) this.#noteChange(call, place, { ...access, locks: allLocks });
         for (const place of changed) this.#noteWrite(call, place, operation, allLocks);
-      } else if (LISTS.test(name))
-        this.#noteRead({ ...target, path: posix.join(target.path, "/") }, operation, locks);
-      else if (effect === "reads" && !isWriting(flags)) this.#noteRead(target, operation, locks);
+      } else if (effect === "reads" && !isWriting(flags)) this.#noteRead(used, operation, locks);
 
       if (isOpen && hasSucceeded && (!target.inode || flags & FS_CONSTANTS.O_TRUNC))
         this.#emptied.add(target.path);
+      if (name === "copyfile" && hasSucceeded) this.#emptied.add(dest!.path);
+      const isSignal = isChange && !SETS_ATTRIBUTE.test(name);
+      for (const place of places)
+        this.#overlaps.finish(place.path, access, isSignal && changed.includes(place));
     };
   }
 
@@ -127,14 +153,16 @@ export class SharedDiskWatch {
     if (steps === this.#step) return;
     this.#step = steps;
     this.#stalledUntil = 0;
-    this.#missing = [];
-    for (const ofStep of [this.#reads, this.#written, this.#emptied]) ofStep.clear();
+    this.#reasons = [];
+    for (const ofStep of [this.#reads, this.#written, this.#unfinished, this.#emptied])
+      ofStep.clear();
   }
 
   #placeOf(target: PathOrFd, followsLast: boolean): Place {
     const path = this.#system.resolve(this.#system.pathOf(target));
     const place = orNull(() => this.#system.volume.locate(path, followsLast));
-    return { path: place ? place.directory.path + place.name : path, inode: place?.inode };
+    const inode = place?.inode;
+    return { path: place ? place.directory.path + place.name : path, inode, state: stateOf(inode) };
   }
 
   #acquire(path: string): void {
@@ -149,29 +177,24 @@ export class SharedDiskWatch {
     return this.#locks;
   }
 
-  #noteReader(path: string, locks: readonly PathLock[]): void {
-    const { run, machine } = this.#system.incarnation;
-    const readers = getOrCreate(this.#activity.readers, path, () => new Map());
-    readers.set(machine.name, { host: machine.name, time: run.now, locks });
-  }
-
-  #noteRead({ path, inode }: Place, operation: number | null, locks: readonly PathLock[]): void {
-    if (operation === null || this.#reads.has(path)) return;
-    this.#reads.set(path, { wasPresent: inode !== undefined, operation, locks });
-    if (inode === undefined) this.#missing = [...this.#missing.slice(1 - MAX_MISSING), path];
+  #noteRead(place: Place, operation: number | null, locks: readonly PathLock[]): void {
+    if (operation === null || this.#reads.has(place.path)) return;
+    this.#reads.set(place.path, { operation, locks });
+    this.#reasons = [...this.#reasons.slice(1 - MAX_REASONS), place];
   }
 
   #noteWrite(
     call: SystemCall,
-    { path, inode }: Place,
+    place: Place,
     operation: number | null,
     locks: readonly PathLock[],
   ): void {
+    const { path, inode } = place;
     const host = this.#system.incarnation.machine.name;
-    const wasPresent = getOrCreate(this.#written, path, () => inode !== undefined);
+    const state = getOrCreate(this.#written, path, () => place.state);
+    const wasPresent = state !== "";
     const { uses } = this.#activity;
     uses.push({ host, path, wasPresent, readPath: null, locks });
-    if (call.name === "write" && this.#emptied.has(path)) this.#checkForReader(path, locks);
     this.#checkForEarlyWrite(path);
     if (/^(?:unlink|rmdir|rename)$/.test(call.name))
       for (const lock of this.#locks)
@@ -182,24 +205,42 @@ export class SharedDiskWatch {
     const addDependency = (source: string, readPath: string, written: string): void => {
       const read = this.#reads.get(source);
       if (read === undefined || read.operation === operation) return;
-      const held = read.locks.filter((lock) => locks.includes(lock));
-      uses.push({ host, path: written, wasPresent, readPath, locks: held });
+      uses.push({ host, path: written, wasPresent, readPath, locks: heldSince(read, locks) });
     };
-    const listing = posix.join(posix.dirname(path), "/");
+    const listing = listingOf(path);
     addDependency(this.#reads.has(path) ? path : listing, path, path);
-    if (inode !== undefined) return;
-    addDependency(listing, listing, listing);
-    for (const missing of this.#missing) addDependency(missing, missing, path);
+    if (inode === undefined) addDependency(listing, listing, listing);
+    for (const reason of this.#reasons)
+      if (reason.path !== path)
+        addDependency(reason.path, withState(reason.path, reason.state), withState(path, state));
   }
 
-  /** A host that has opened the file too recently to have told anyone could have found it empty. */
-  #checkForReader(path: string, locks: readonly PathLock[]): void {
-    const { run, machine } = this.#system.incarnation;
-    for (const reader of this.#activity.readers.get(path)?.values() ?? []) {
-      const isConcurrent = reader.host !== machine.name && run.now - reader.time < LATENCY;
-      if (isConcurrent && !shareLock(reader.locks, locks))
-        run.assume({ kind: "half-written-file", path }, "pass");
-    }
+  #noteReliance(path: string, access: Access): void {
+    const { operation, locks } = access;
+    const read = this.#reads.get(path) ?? this.#reads.get(listingOf(path));
+    if (operation === null || read === undefined || read.operation === operation) return;
+    if (!this.#written.has(path))
+      this.#overlaps.add("relies", path, { ...access, locks: heldSince(read, locks) });
+  }
+
+  #noteChange({ name, effect }: SystemCall, { path, inode }: Place, access: Access): void {
+    const { operation, locks } = access;
+    const result = this.#placeOf(path, false).inode;
+    const isWrite = name === "write" || (name === "copyfile" && effect === "grows");
+    if (isWrite && this.#emptied.has(path)) this.#overlaps.add("fills", path, access);
+    if (result === undefined) this.#overlaps.add("removes", path, access);
+    const isOwnLock = locks.some((lock) => lock.path === path);
+    if (operation === null || isOwnLock || SETS_ATTRIBUTE.test(name)) return;
+
+    if (inode !== undefined) this.#overlaps.add("updates", path, access);
+    const earlier = this.#unfinished.get(path);
+    // Whole lines may be written one by one, as in a log.
+    if (earlier && earlier.operation !== operation && !(isWrite && earlier.endsLine))
+      this.#overlaps.add("completes", path, { ...access, locks: heldSince(earlier, locks) });
+    const endsLine = result instanceof File && result.view().at(-1) === NEWLINE;
+    if (result === undefined || isWrite || name === "ftruncate")
+      this.#unfinished.set(path, { operation, locks, endsLine });
+    else if (name === "rename") this.#unfinished.delete(path);
   }
 
   #checkForEarlyWrite(path: string): void {

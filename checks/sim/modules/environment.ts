@@ -52,3 +52,18 @@ export const patchEnvironmentCopies = (patches: Patches): void =>
   patches.wrap(globalThis, "structuredClone", (_, real, ...args: unknown[]) =>
     real(...args.map((arg) => variablesOf.get(Object(arg)) ?? arg)),
   );
+
+/**
+ * Finds the flags that can make correct code fail, and those that preload a file of the project. Other
+ * flags only tune Node, or load a tool.
+ */
+const ACTIVE_FLAGS =
+  /(?<=^|\s)(?:(?:-r|--require|--import)[= ]+"?[./][^\s]*|(?:-C|--conditions|--disable-proto|--disallow-code-generation-from-strings|--frozen-intrinsics|--insecure-http-parser|--max-http-header-size|--permission|--throw-deprecation)\b)/g;
+
+/** Leaves the result open for each flag of a host's `NODE_OPTIONS` that would change what it does. */
+export const noteIgnoredFlags = ({ machine, run }: Incarnation): void => {
+  for (const [flag] of (machine.env["NODE_OPTIONS"] ?? "").matchAll(ACTIVE_FLAGS)) {
+    const setting = `${flag} in NODE_OPTIONS`;
+    run.assume({ kind: "ignored-setting", host: machine.name, setting }, "pass");
+  }
+};

@@ -21,6 +21,7 @@ import { type Condition, packageOf, readRealText, resolveFile } from "./resolve.
 import { expandKey, rewriteBcryptjs } from "./bcryptjs.ts";
 import { adaptPrismaRuntime, isPrismaRuntime } from "./prisma.ts";
 import { moduleSyntaxError, transform, TYPESCRIPT } from "./transform.ts";
+import { isUndiciTimers, withWatchedTimers } from "./undici/timers.ts";
 import {
   IMPORT_FUNCTION_NAME,
   redirectDynamicImports,
@@ -130,13 +131,22 @@ export class Source {
   }
 }
 
+/** @param adapt wraps the function of the CommonJS module. */
+const compileAdapted = (
+  file: string,
+  text: string,
+  adapt: (run: Function) => Function,
+): Compiled | Unloadable => {
+  const script = compileCommonJs(file, text);
+  if (script instanceof Unloadable || script.format !== "commonjs") return script;
+  return { ...script, factory: (...scope) => adapt(script.factory(...scope)) };
+};
+
 const compilePrismaRuntime = (file: string, text: string): Compiled | Unloadable => {
   // Prisma ships each runtime in both formats, so only the CommonJS one needs to be adapted.
   if (file.endsWith(".mjs"))
     return compileCommonJs(file, 'module.exports = require(__filename.replace(/mjs$/, "js"))');
-  const script = compileCommonJs(file, text);
-  if (script instanceof Unloadable || script.format !== "commonjs") return script;
-  return { ...script, factory: (...scope) => adaptPrismaRuntime(script.factory(...scope)) };
+  return compileAdapted(file, text, adaptPrismaRuntime);
 };
 
 const compileBcryptjs = (file: string, text: string, isModule: boolean): Compiled | Unloadable => {
@@ -160,6 +170,7 @@ const compile = (file: string): Compiled | Unloadable => {
     const { type } = packageOf(file);
     if (extension === ".json") return compileJson(file, text);
     if (isPrismaRuntime(file, text)) return compilePrismaRuntime(file, text);
+    if (isUndiciTimers(file)) return compileAdapted(file, text, withWatchedTimers);
 
     const isModule = /\.m[jt]s$/.test(file) || (type === "module" && !/\.c[jt]s$/.test(file));
     const bcryptjs = rewriteBcryptjs(file, text);

@@ -1,4 +1,5 @@
 /** The globals that Node has taken from browsers, and that would show or reach the real machine. */
+import { localeOf } from "../builtins/locale.ts";
 import { within } from "../kernel/context.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { CORES } from "./os.ts";
@@ -13,10 +14,10 @@ import { UNDICI_CLASSES, undiciClassOf } from "./undici/globals.ts";
  */
 export const createLocks = (): object => refusingModule("navigator.locks", "query request");
 
-const createNavigator = (): object => ({
+const createNavigator = (incarnation: Incarnation): object => ({
   hardwareConcurrency: CORES,
-  language: "en-US",
-  languages: ["en-US"],
+  language: localeOf(incarnation) ?? "en-US",
+  languages: [localeOf(incarnation) ?? "en-US"],
   locks: createLocks(),
   platform: "Linux x86_64",
   userAgent: `Node.js/${OLDEST_NODE}`,

@@ -37,6 +37,8 @@ const APP_HANDSHAKE_DELAY = 400;
 const createPortTable = ({ number }: Incarnation) => ({
   listeners: new Set<Listener>(),
   taken: number * 1000,
+  /** The ports that clients have asked for with `localPort`. */
+  requested: new Set<number>(),
 });
 
 const takeEphemeralPort = (incarnation: Incarnation): number => {
@@ -161,10 +163,32 @@ const destinationOf = (incarnation: Incarnation, to: Address): string => {
   return server === undefined ? address : addressOf(server);
 };
 
-/** Connects an endpoint. Calls back in a later step, unless the endpoint is closed by then. */
+/** Checks the address to which a client binds before it connects. Returns null if it is free. */
+export const bindClient = (incarnation: Incarnation, from: Address): NetErrorCode | null => {
+  const { machine, run } = incarnation;
+  if (machineAt(machine, from.address) !== machine) return "EADDRNOTAVAIL";
+  if (from.port === 0) return null;
+  const overlaps = ({ at, options }: Listener): boolean =>
+    covers(at.address, options, from.address) || covers(from.address, {}, at.address);
+  if (listenersOf(incarnation, from.port).some(overlaps)) return "EADDRINUSE";
+
+  // Whether Linux lets a port serve again depends on TIME_WAIT, which is not simulated.
+  const { requested } = incarnation.extension(createPortTable);
+  const setting = "the limits on reusing a localPort";
+  if (requested.has(from.port))
+    run.assume({ kind: "ignored-setting", host: machine.name, setting }, "pass");
+  requested.add(from.port);
+  return null;
+};
+
+/**
+ * Connects an endpoint. Calls back in a later step, unless the endpoint is closed by then.
+ * @param from the address to which the client is bound. A wildcard and the port 0 leave the choice.
+ */
 export const connect = (
   client: Endpoint,
   to: Address,
+  from: Address,
   done: (code: NetErrorCode | null) => void,
 ): void => {
   const { incarnation } = client;
@@ -182,15 +206,23 @@ export const connect = (
     return client.scheduleInPhase("pending", `cannot reach ${address}`, () => finishConnect(code));
   }
 
+  if (isLoopback(from.address) && target !== machine)
+    return client.scheduleInPhase("pending", `cannot reach ${address}`, () =>
+      finishConnect("EINVAL"),
+    );
+
   const medium = isPath ? "ipc" : "net";
   const link = new Link(machine, target, medium);
   client.link = link;
   const isConnecting = (): boolean => client.retransmit !== null;
   if (incarnation.run.hasApps)
     link.delayLimit = () => (isConnecting() ? APP_HANDSHAKE_DELAY : client.delayLimit);
-  const source = isLoopback(address) ? address : addressOf(machine);
+  const routed = isLoopback(address) ? address : addressOf(machine);
+  const source = isWildcard(from.address) ? routed : from.address;
   client.remote = { address, port: to.port };
-  client.local = isPath ? to : { address: source, port: takeEphemeralPort(incarnation) };
+  client.local = isPath
+    ? to
+    : { address: source, port: from.port || takeEphemeralPort(incarnation) };
   client.setTimer(SYN_TIMEOUT, "TCP times out", () => {
     if (!tryStopAtTimeout(incarnation.run, SYN_TIMEOUT)) finishConnect("ETIMEDOUT");
   });

@@ -9,9 +9,20 @@ import {
   serverClassOf,
 } from "./http-server.ts";
 import { openSocket } from "./net-module.ts";
+import { noteSkippedProxy, proxyVariablesOf } from "./proxies.ts";
 import type { Socket } from "./socket.ts";
 import { INCARNATION, plainSubclass, subclass } from "./subclass.ts";
 import { openTlsSocket } from "./tls-socket.ts";
+
+/** The agents that Node creates itself, and that follow `NODE_USE_ENV_PROXY`. */
+const defaultAgents = new WeakSet<http.Agent>();
+
+const checkProxy = (agent: SharedAgent | SharedHttpsAgent, name: string, target: unknown): void => {
+  const incarnation = agent[INCARNATION];
+  const { proxyEnv = {} }: http.AgentOptions = Reflect.get(agent, "options");
+  const variables = defaultAgents.has(agent) ? proxyVariablesOf(incarnation) : proxyEnv;
+  noteSkippedProxy(incarnation, Object(variables), [name], Object(target));
+};
 
 /**
  * An HTTP agent that opens simulated sockets. All simulated processes share this base class, but
@@ -21,6 +32,7 @@ class SharedAgent extends http.Agent {
   declare [INCARNATION]: Incarnation;
 
   override createConnection(...args: unknown[]): Socket {
+    checkProxy(this, "HTTP_PROXY", args[0]);
     return openSocket(this[INCARNATION], ...args);
   }
 }
@@ -30,6 +42,7 @@ class SharedHttpsAgent extends https.Agent {
   declare [INCARNATION]: Incarnation;
 
   override createConnection(...args: unknown[]): Socket {
+    checkProxy(this, "HTTPS_PROXY", args[0]);
     return openTlsSocket(
       this[INCARNATION],
       ...args.filter((argument) => typeof argument !== "function"),
@@ -62,8 +75,13 @@ const agentsOf = (Real: typeof http.Agent, Shared: typeof SharedAgent) => {
 
   /** Holds a process's `globalAgent`, which is created on first use and can be replaced. */
   const defaults = (): { agent?: http.Agent } => ({});
+  const createDefault = (incarnation: Incarnation): http.Agent => {
+    const agent = new (classOf(incarnation))(DEFAULT_AGENT);
+    defaultAgents.add(agent);
+    return agent;
+  };
   const defaultOf = (incarnation: Incarnation): http.Agent =>
-    (incarnation.extension(defaults).agent ??= new (classOf(incarnation))(DEFAULT_AGENT));
+    (incarnation.extension(defaults).agent ??= createDefault(incarnation));
 
   /**
    * Defines the accessor `globalAgent` on a simulated process's HTTP module. V8 allocates accessors

@@ -1,6 +1,6 @@
 /**
  * The search derives its delays from the hosts' timers, so a delay may outlast a timeout that the
- * user never wrote: the keep-alive of an HTTP server, or the 10 s that `fetch` waits for a connection.
+ * user never wrote: the default keep-alive of a server, or the 10 s that `fetch` waits for a connection.
  * Nearly every test client would then fail, which says nothing about the system under test.
  *
  * So if default delays alone outlast a keep-alive, the server keeps the connection. The request then
@@ -17,7 +17,7 @@ import type { Endpoint } from "./endpoint.ts";
 const PROMPT_FAULTS: ReadonlySet<WorldFault> = new Set(["crash", "restart", "disconnect"]);
 
 /** How many ms undici waits by default: to connect, for more of a response, and for a ping's reply. */
-const UNDICI_TIMEOUTS = { connect: 10_000, response: 300_000, ping: 60_000 };
+export const UNDICI_TIMEOUTS = { connect: 10_000, response: 300_000, ping: 60_000 };
 
 const stoppedRuns = new WeakSet<Run>();
 /** For the client's end of each connection that a server has closed as idle: since when. */

@@ -17,8 +17,15 @@ import {
 } from "./addresses.ts";
 import { isBlocked } from "./block-lists.ts";
 import { Endpoint, type EndpointReader } from "./endpoint.ts";
-import { type Address, connectError, NO_PORT, nodeError, hostNotFoundError } from "./errors.ts";
-import { connect } from "./handshake.ts";
+import {
+  type Address,
+  connectError,
+  datagramError,
+  NO_PORT,
+  nodeError,
+  hostNotFoundError,
+} from "./errors.ts";
+import { bindClient, connect } from "./handshake.ts";
 import { noteWrite, tryStopAtUndiciTimeout } from "./platform-timeouts.ts";
 import { subclass } from "./subclass.ts";
 
@@ -33,7 +40,7 @@ export type SocketOptions = Omit<net.SocketConstructorOpts, "handle"> & {
 };
 
 export type ConnectOptions = SocketAddressOptions &
-  Pick<net.TcpSocketConnectOpts, "lookup" | "family" | "hints">;
+  Pick<net.TcpSocketConnectOpts, "lookup" | "family" | "hints" | "localAddress" | "localPort">;
 export type WriteCallback = (error?: Error | null) => void;
 
 interface Chunk {
@@ -173,9 +180,10 @@ export class Socket extends net.Socket {
         unsupportedFeature("connect on a socket that is already open is not simulated"),
       );
 
+    const from = path ? UNBOUND : localAddressOf(this[STATE].incarnation, options);
     const endpoint = attachEndpoint(this);
-    if (path) connectToAddress(this, endpoint, { address: path, port: portNumber });
-    else resolveAndConnect(this, endpoint, options, portNumber);
+    if (path) connectToAddress(this, endpoint, { address: path, port: portNumber }, from);
+    else resolveAndConnect(this, endpoint, options, portNumber, from);
     return this;
   }
 
@@ -285,11 +293,24 @@ const attachEndpoint = (socket: Socket): Endpoint => {
   return endpoint;
 };
 
+const UNBOUND: Address = { address: "0.0.0.0", port: 0 };
+
+const localAddressOf = (
+  { run }: Incarnation,
+  { localAddress, localPort }: ConnectOptions,
+): Address => {
+  if (!run.compatibility.hasUndici) return UNBOUND;
+  if (localAddress && net.isIP(localAddress) === 0)
+    throw nodeError("ERR_INVALID_IP_ADDRESS", `Invalid IP address: ${localAddress}`, TypeError);
+  return { address: localAddress || UNBOUND.address, port: localPort || UNBOUND.port };
+};
+
 const resolveAndConnect = (
   socket: Socket,
   endpoint: Endpoint,
   options: ConnectOptions,
   port: number,
+  from: Address,
 ): void => {
   const { incarnation } = endpoint;
   const { lookup, family, hints = 0 } = options;
@@ -301,7 +322,9 @@ const resolveAndConnect = (
     if (isName) socket.emit("lookup", error, address, address && net.isIP(address), host);
     if (error || address === undefined) socket.destroy(error ?? hostNotFoundError(host));
     else if (endpoint.isOpen)
-      socket[STATE].sendForCaller(() => connectToAddress(socket, endpoint, { address, port }));
+      socket[STATE].sendForCaller(() =>
+        connectToAddress(socket, endpoint, { address, port }, from),
+      );
   };
 
   if (isName && lookup) return lookup(host, { family, hints, all: true }, onResolved);
@@ -313,7 +336,10 @@ const resolveAndConnect = (
   );
 };
 
-const connectToAddress = (socket: Socket, endpoint: Endpoint, to: Address): void => {
+const connectToAddress = (socket: Socket, endpoint: Endpoint, to: Address, from: Address): void => {
+  const bindCode = bindClient(endpoint.incarnation, from);
+  if (bindCode !== null) return void socket.destroy(datagramError("bind", bindCode, from));
+
   const attempt = [to.address, to.port, net.isIP(to.address)];
   if (to.port !== NO_PORT) socket.emit("connectionAttempt", ...attempt);
   if (!endpoint.isOpen) return;
@@ -322,7 +348,7 @@ const connectToAddress = (socket: Socket, endpoint: Endpoint, to: Address): void
       nodeError("ERR_IP_BLOCKED", `IP(${to.address}) is blocked by net.BlockList`),
     );
 
-  connect(endpoint, to, (code) => {
+  connect(endpoint, to, from, (code) => {
     socket.connecting = false;
     if (code !== null) {
       const error = connectError(code, to);

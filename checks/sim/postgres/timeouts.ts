@@ -59,8 +59,11 @@ export const parseTimeouts = (values: readonly string[]): Timeouts => {
   return Object.fromEntries(entries) as Timeouts;
 };
 
-/** Matches a timeout in the startup parameter `options`, such as `-c lock_timeout=5s`. */
-const IN_OPTIONS = new RegExp(String.raw`(?:-c\s*|--)(${TIMEOUT_NAMES.join("|")})=(\S+)`, "g");
+/** Matches a timeout in the startup parameter `options`: `-c lock_timeout=5s`, or `--lock-timeout=5s`. */
+const IN_OPTIONS = new RegExp(
+  String.raw`(?:-c\s*|--)(${TIMEOUT_NAMES.join("|").replaceAll("_", "[-_]")})=(\S+)`,
+  "gi",
+);
 
 /**
  * Renames timeouts in a client's startup parameters, such as `lock_timeout` to
@@ -71,7 +74,10 @@ const IN_OPTIONS = new RegExp(String.raw`(?:-c\s*|--)(${TIMEOUT_NAMES.join("|")}
  */
 export const withVirtualTimeouts = (given: Readonly<Record<string, string>>) => {
   const { options = "", ...others } = given;
-  const inOptions = [...options.matchAll(IN_OPTIONS)].map(([, name, value]) => [name, value]);
+  const inOptions = [...options.matchAll(IN_OPTIONS)].map(([, name = "", value]) => [
+    name.toLowerCase().replaceAll("-", "_"),
+    value,
+  ]);
   const parameters: Record<string, string> = { ...Object.fromEntries(inOptions), ...others };
 
   const values = TIMEOUT_NAMES.map((name) => parameters[name] ?? String(DEFAULTS[name]));

@@ -22,6 +22,7 @@ import { KernelMachine } from "../kernel/machine.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
 import { declareAddons } from "../modules/declared-addons.ts";
 import { declareReplacements } from "../modules/replacements.ts";
+import { noteIgnoredFlags } from "../modules/environment.ts";
 import { hasStoppedAtTimeout } from "../net/platform-timeouts.ts";
 import { postgresDriver } from "../postgres/driver.ts";
 import type { Migration } from "../postgres/migration.ts";
@@ -330,6 +331,7 @@ export class Stage {
   #addMachine(name: string, options: HostOptions, run: (incarnation: Incarnation) => unknown) {
     const main = (incarnation: Incarnation): unknown => {
       setTimeZone(incarnation, options.env?.["TZ"]);
+      noteIgnoredFlags(incarnation);
       this.logs.watch(incarnation);
       if (options.supervised === true) this.#supervise(incarnation);
       return run(incarnation);

@@ -9,7 +9,13 @@ type Work = (fs: Fs, name: string, host: Host) => unknown;
 /** The kinds of caveat that keep two hosts with one disk from passing. */
 const refusedKinds = async (a: Work, b = a, options: WorldOptions = {}): Promise<string[]> => {
   const sharing = world((w) => {
-    const disk = w.disk({ "/count": "0", "/jobs/": {} });
+    const disk = w.disk({
+      "/count": "0",
+      "/jobs/": {},
+      "/spool/1": "",
+      "/to-a": "0",
+      "/to-b": "0",
+    });
     let finished = 0;
     for (const [name, work] of Object.entries({ a, b }))
       w.host(name, { disk }, async (host) => {
@@ -41,6 +47,24 @@ const replace = (fs: Fs, name: string, text: string): void => {
 
 const increment: Work = (fs, name) =>
   replace(fs, name, `${Number(fs.readFileSync("/count", "utf8")) + 1}`);
+
+/** Writes the other host's file, if the host's own has the given contents. */
+const answer =
+  (expected: string): Work =>
+  (fs, name) => {
+    if (fs.readFileSync(`/to-${name}`, "utf8") !== expected) return;
+    fs.writeFileSync(`/${name}.tmp`, "1");
+    fs.renameSync(`/${name}.tmp`, name === "a" ? "/to-b" : "/to-a");
+  };
+
+const append =
+  (...parts: string[]): Work =>
+  (fs) => {
+    for (const part of parts) fs.appendFileSync("/count", part);
+  };
+
+const readSpool: Work = (fs) =>
+  fs.readdirSync("/spool").map((job) => fs.readFileSync(`/spool/${job}`));
 
 const lock = async (fs: Fs, host: Host): Promise<void> => {
   while (!succeeds(() => fs.writeFileSync("/lock", host.name, { flag: "wx" }))) await host.sleep(5);
@@ -99,12 +123,33 @@ describe("synchronous calls on a shared disk leave the verdict open", () => {
     ],
   ])("after %s", async (_, a, b) => expect(await refusedKinds(a, b)).toContain("disk-race"));
 
-  test("if a reader could find a file that is being overwritten", async () => {
-    const kinds = await refusedKinds(
-      (fs) => fs.readFileSync("/count"),
-      (fs) => fs.writeFileSync("/count", "1"),
-    );
-    expect(kinds).toEqual(["half-written-file"]);
+  test.each<[string, Work, Work?]>([
+    ["a listing and then a read, beside a removal", readSpool, (fs) => fs.unlinkSync("/spool/1")],
+    [
+      "a removal and then a rename, beside a test",
+      (fs, name) => (fs.unlinkSync("/count"), replace(fs, name, "1")),
+      (fs) => fs.existsSync("/count"),
+    ],
+    ["a read of the file that the other writes", answer("0")],
+    ["a line in two appends", append("text", "\n")],
+    ["a temporary file that both use", (fs) => replace(fs, "both", "1\n")],
+    [
+      "two replacements, beside a reader of both",
+      (fs, name) => (replace(fs, name, "1"), fs.renameSync("/spool/1", "/to-a")),
+      (fs) => [fs.readFileSync("/count"), fs.readFileSync("/to-a")],
+    ],
+  ])("after %s, whichever host runs first", async (_, a, b) => {
+    expect(await refusedKinds(a, b)).toContain("disk-race");
+    if (b !== undefined) expect(await refusedKinds(b, a)).toContain("disk-race");
+  });
+
+  test.each<[string, Work]>([
+    ["a write", (fs) => fs.writeFileSync("/count", "1")],
+    ["a copy", (fs) => fs.copyFileSync("/to-a", "/count")],
+  ])("if a reader could find a file that %s overwrites", async (_, overwrite) => {
+    const read: Work = (fs) => fs.readFileSync("/count");
+    expect(await refusedKinds(read, overwrite)).toEqual(["half-written-file"]);
+    expect(await refusedKinds(overwrite, read)).toEqual(["half-written-file"]);
   });
 
   test("if a slow write could land after that of another host", async () => {
@@ -142,6 +187,31 @@ describe("synchronous calls on a shared disk pass", () => {
       "a producer and a consumer",
       (fs) => (fs.writeFileSync("/job", ""), fs.renameSync("/job", "/jobs/1")),
       (fs) => fs.readdirSync("/jobs").map((job) => fs.unlinkSync(`/jobs/${job}`)),
+    ],
+    ["appends of whole lines", append("one\n", "two\n")],
+    [
+      "a file that says when another is written",
+      (fs) => (fs.writeFileSync("/count", "1"), fs.mkdirSync("/ready")),
+      (fs) => fs.existsSync("/ready") && fs.readFileSync("/count"),
+    ],
+    ["hosts that take turns", answer("0"), answer("1")],
+    [
+      "a listing and then a read, beside a rename",
+      readSpool,
+      (fs) => fs.renameSync("/count", "/spool/1"),
+    ],
+    [
+      "a test and then a read, beside two replacements",
+      (fs) => fs.existsSync("/count") && fs.readFileSync("/count"),
+      (fs, name) => (replace(fs, name, "1"), replace(fs, name, "2")),
+    ],
+    [
+      "a line in two appends under a lock",
+      async (fs, name, host) => {
+        await lock(fs, host);
+        append("text", "\n")(fs, name, host);
+        fs.unlinkSync("/lock");
+      },
     ],
   ])("with %s", async (_, a, b) => expect(await refusedKinds(a, b)).toEqual([]));
 });

@@ -1,3 +1,4 @@
+import type Http from "node:http";
 import { describe, expect, test } from "vitest";
 import { type Host, simulate, world } from "../../../checks/sim.ts";
 import { fsOf } from "../disk/worlds.ts";
@@ -34,6 +35,60 @@ test("each host has the time zone of its TZ, and the machine keeps its own", asy
 
 test("an older token replays without time zones", async () => {
   expect((await offsetsIn("v5; 1"))["east"]).toEqual([offset(), offset(), offset()]);
+});
+
+test("each host has the locale of its env, except in the replay of an older token", async () => {
+  const formats = (locale?: string): unknown[] => [
+    (1.5).toLocaleString(locale),
+    new Intl.NumberFormat(locale).format(1.5),
+    new Date(NEW_YEAR).toLocaleDateString(locale),
+    "ä".localeCompare("z", locale),
+  ];
+  const seen: unknown[][] = [];
+  const envs = [
+    { LANG: "de_DE.UTF-8" },
+    { LANG: "de_DE.UTF-8", LC_ALL: "sv_SE" },
+    { LANG: "C" },
+    {},
+  ];
+  const localised = world((w) => {
+    for (const [at, env] of envs.entries())
+      w.host(`h${at}`, { env }, () => void (seen[at] = formats()));
+  });
+  await simulate(localised, { replay: "v6; 1" });
+  expect(seen).toEqual([formats("de-DE"), formats("sv-SE"), formats("en-US"), formats()]);
+  await simulate(localised, { replay: "v5; 1" });
+  expect(seen[0]).toEqual(formats());
+});
+
+describe("a setting that is not simulated leaves the result open where it would act", () => {
+  const PROXY = { NODE_USE_ENV_PROXY: "1", HTTP_PROXY: "http://proxy:3128" };
+  const byFetch = async (): Promise<unknown> => (await fetch("http://api/")).text();
+  const byHttp = (agent?: Http.AgentOptions) => async (host: Host) => {
+    const { Agent, get } = await host.import<typeof Http>("node:http");
+    get("http://api/", { agent: agent && new Agent(agent) }, (response) => response.resume());
+  };
+
+  test.for<[string, Record<string, string>, (host: Host) => unknown, boolean]>([
+    ["a proxy for fetch", PROXY, byFetch, true],
+    ["a proxy for the global agent", PROXY, byHttp(), true],
+    ["an agent's own proxy", {}, byHttp({ proxyEnv: PROXY }), true],
+    ["a proxy beside another agent", PROXY, byHttp({}), false],
+    ["a proxy with an exception", { ...PROXY, NO_PROXY: "db, api" }, byFetch, false],
+    ["a proxy that is not turned on", { HTTP_PROXY: PROXY.HTTP_PROXY }, byFetch, false],
+    ["a preloaded file", { NODE_OPTIONS: "-r ./setup.js" }, byFetch, true],
+    ["the size of the heap", { NODE_OPTIONS: "--max-old-space-size=99" }, byFetch, false],
+  ])("%s", async ([, env, send, isOpen]) => {
+    const subject = world((w) => {
+      w.host("api", async (host) => {
+        const { createServer } = await host.import<typeof Http>("node:http");
+        createServer((_, response) => response.end()).listen(80);
+      });
+      w.host("app", { start: 10, env }, send);
+    });
+    const { refused = [] } = await simulate(subject, { runs: 3 });
+    expect(refused.map(({ kind }) => kind)).toEqual(isOpen ? ["ignored-setting"] : []);
+  });
 });
 
 const reportOf = (main: (host: Host) => unknown, replay = "v6; 1") =>

@@ -113,6 +113,20 @@ const SCRIPTS: Record<string, Script> = {
     const { address } = server.address() as AddressInfo;
     return [open, ports, address, client.bytesWritten, peer.bytesRead, peer.readyState];
   },
+  "a local address and port": async ({ net, serve }) => {
+    const [server, spare] = [net.createServer(), net.createServer()];
+    const [port, localPort] = [await serve(server), await serve(spare)];
+    const codeOf = async (local: object) =>
+      (await once(net.connect({ port, host: HOST, ...local }), "error"))[0].code;
+    const taken = await codeOf({ localAddress: HOST, localPort });
+    await once(spare.close(), "close");
+
+    const client = net.connect({ port, host: HOST, localAddress: HOST, localPort });
+    const [[peer]] = await Promise.all([once(server, "connection"), once(client, "connect")]);
+    const isBound = peer.remotePort === localPort;
+    client.destroy();
+    return [taken, isBound, thrownBy(() => net.connect({ port, host: HOST, localAddress: "x" }))];
+  },
   "back-pressure": async (kit) => {
     const { client, peer } = await pair(kit);
     const bytes = Buffer.alloc(16 << 20, "abc");

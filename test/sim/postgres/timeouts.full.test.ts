@@ -40,6 +40,12 @@ const holder = async ({ sql, host }: Script) => {
   await sql("COMMIT");
 };
 
+it("takes a timeout from the startup options in any spelling", async () => {
+  const config = { options: "--Statement-Timeout=100" };
+  const hosts = { a: following(["SELECT pg_sleep(1)"]) };
+  expect(withoutTimes(await seenIn({ config, hosts }, LATEST))).toEqual(["57014"]);
+});
+
 describe("transaction_timeout", () => {
   it.for(Object.entries(TIMED_TRANSACTIONS))("%s", async ([, [steps, end]]) => {
     const seen = withoutTimes(await seenIn({ hosts: { a: following(steps) } }, LATEST));

@@ -84,6 +84,10 @@ export const HOST_ASSUMPTIONS = {
   "restricted-migrator": bound(
     ({ step, action }: TextOf<"step" | "action">) => `\`${step}\` does not need to ${action}`,
   ),
+  "ignored-setting": open(
+    ({ host, setting }: TextOf<"host" | "setting">) =>
+      `${host} works alike without ${setting}, which is not simulated`,
+  ),
   "valid-certificates": bound(
     () => "every TLS peer has a valid certificate: none is checked, and none can be read",
   ),
@@ -102,7 +106,7 @@ export const HOST_ASSUMPTIONS = {
   ]),
   "ordered-directory": bound(() => "the changes to a directory reach the disk in order"),
   "disk-race": open(({ path }: TextOf<"path">) => [
-    `no host writes ${path} between the synchronous calls with which another reads it and then writes`,
+    `no host uses ${path} between two synchronous calls of another`,
     "use node:fs/promises, between whose calls the search runs other hosts",
   ]),
   "half-written-file": open(({ path }: TextOf<"path">) => [

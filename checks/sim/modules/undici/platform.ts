@@ -6,6 +6,7 @@ import { currentIncarnation } from "../../kernel/context.ts";
 import { limitHandshake } from "../../net/connect-timeouts.ts";
 import { http2Module } from "../../net/http2/module.ts";
 import { openSocket } from "../../net/net-module.ts";
+import { noteSkippedProxy, proxyVariablesOf } from "../../net/proxies.ts";
 import { type Socket, STATE } from "../../net/socket.ts";
 import { openTlsSocket } from "../../net/tls-socket.ts";
 import { PLATFORM, processOf } from "../process.ts";
@@ -15,9 +16,10 @@ import { currentCaller } from "./callers.ts";
 export const createUndiciSockets = (): Socket[] => [];
 
 const connectBy =
-  (open: typeof openSocket) =>
+  (open: typeof openSocket, proxies: readonly string[]) =>
   (options: object): Socket => {
     const incarnation = currentIncarnation()!;
+    noteSkippedProxy(incarnation, proxyVariablesOf(incarnation), proxies, options);
     const socket = open(incarnation, options);
     socket[STATE].caller = currentCaller();
     incarnation.run.extension(createUndiciSockets).push(socket);
@@ -25,8 +27,18 @@ const connectBy =
   };
 
 export const SIMULATED_MODULES: Readonly<Record<string, object>> = {
-  net: { isIP: net.isIP, isIPv4: net.isIPv4, isIPv6: net.isIPv6, connect: connectBy(openSocket) },
-  tls: { connect: connectBy((...args) => limitHandshake(openTlsSocket(...args), "secureConnect")) },
+  net: {
+    isIP: net.isIP,
+    isIPv4: net.isIPv4,
+    isIPv6: net.isIPv6,
+    connect: connectBy(openSocket, ["HTTP_PROXY"]),
+  },
+  tls: {
+    connect: connectBy(
+      (...args) => limitHandshake(openTlsSocket(...args), "secureConnect"),
+      ["HTTPS_PROXY", "HTTP_PROXY"],
+    ),
+  },
   http2: {
     constants: http2.constants,
     connect: (...args: unknown[]): unknown =>

@@ -4,6 +4,7 @@
  */
 import { currentIncarnation } from "../../kernel/context.ts";
 import type { SimEvent } from "../../kernel/interfaces.ts";
+import { UNDICI_TIMEOUTS } from "../../net/platform-timeouts.ts";
 
 /** The period of the interval with which undici checks its long timeouts, in ms. */
 const TICK_MS = 499;
@@ -56,14 +57,48 @@ export const setIdleTimeout: SetTimeout = (callback, ms, argument) => {
   return new ConnectionTimer(ms, label, () => withoutStacks(() => callback(argument)));
 };
 
+/** The ms after which a coarse timer has fired at the latest. */
+const coarseDelayOf = (ms: number): number => Math.max(2, Math.ceil(ms / TICK_MS)) * TICK_MS;
+
+/** Lets the search derive a delay from a coarse timer, unless its length is undici's default. */
+const noteCoarseTimer = ({ name }: Function, ms: number): void => {
+  const run = currentIncarnation()?.run;
+  const { connect, response } = UNDICI_TIMEOUTS;
+  const isDefault = ms === (name === "onParserTimeout" ? response : connect);
+  if (run?.compatibility.hasUndici && !isDefault) run.timers.add(coarseDelayOf(ms));
+};
+
 /** Fires when undici's interval would, without the 600 steps of that interval in five minutes. */
 const setFastTimeout: SetTimeout = (callback, ms, argument) => {
-  const ticks = Math.max(2, Math.ceil(ms / TICK_MS));
+  noteCoarseTimer(callback, ms);
   const label = (): string => `fetch times out after ${ms} ms`;
-  return new ConnectionTimer(ticks * TICK_MS, label, () => callback(argument));
+  return new ConnectionTimer(coarseDelayOf(ms), label, () => callback(argument));
 };
 
 const clear = (timer: ConnectionTimer): void => timer.clear();
 
 /** Replaces undici's module of coarse timers. */
 export const fastTimers = { setFastTimeout, clearFastTimeout: clear, clearTimeout: clear };
+
+/** Whether a file is the module of coarse timers in a host's own copy of undici. */
+export const isUndiciTimers = (file: string): boolean =>
+  file.replaceAll("\\", "/").endsWith("/node_modules/undici/lib/util/timers.js");
+
+const watchCoarseTimers = (timers: Record<string, Function | undefined>): void => {
+  for (const name of ["setTimeout", "setFastTimeout"]) {
+    const start = timers[name];
+    if (start === undefined) continue;
+    timers[name] = (callback: Function, ms: number, argument: unknown): unknown => {
+      noteCoarseTimer(callback, ms);
+      return start(callback, ms, argument);
+    };
+  }
+};
+
+/** Wraps the function of that module, whose timers show the search only their common interval. */
+export const withWatchedTimers =
+  (run: Function) =>
+  (exports: object, require: unknown, module: NodeJS.Module, ...paths: string[]): void => {
+    run.call(exports, exports, require, module, ...paths);
+    watchCoarseTimers(module.exports);
+  };

@@ -1,8 +1,10 @@
 /**
  * The imitated Redis's SCAN, SSCAN, HSCAN and ZSCAN. A cursor is the position of the next item
  * (`hash-order.ts`). As in Redis, a scan therefore returns every item that exists throughout, whatever
- * else is added or deleted. It filters a page only after taking it, so a page may be empty.
+ * else is added or deleted. It filters a page only after taking it, so a page may be empty. Redis
+ * takes whole buckets of its hash table, so a page may also have up to two items more than `COUNT`.
  */
+import { currentIncarnation } from "../../kernel/context.ts";
 import { doubleText, type Reply } from "../resp.ts";
 import {
   type Commands,
@@ -48,8 +50,10 @@ const scan = (
   if (isWhole) return replyWith(0, items);
 
   const rest = withPositions(items).filter(({ position }) => position >= Number(cursor));
-  const page = rest.slice(0, count).map(({ item }) => item);
-  return replyWith(rest[count]?.position ?? 0, page);
+  const size = count + (hasHashTables() ? (rest[0]?.position ?? 0) % 3 : 0);
+  const page = rest.slice(0, size).map(({ item }) => item);
+  currentIncarnation()!.run.assume({ kind: "no-repeated-keys" }, "pass");
+  return replyWith(rest[size]?.position ?? 0, page);
 };
 
 const OPTIONS = { match: 1, count: 1 };

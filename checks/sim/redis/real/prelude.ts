@@ -225,6 +225,7 @@ const STREAMS = `
  * Lua code that makes those Redis commands deterministic whose results are random, or come in the
  * order of the server's randomly seeded hash tables. Items are ordered by their SHA-1 with the run's
  * salt instead, which is arbitrary but repeatable, and a SCAN cursor is a position in that order.
+ * Redis takes whole buckets, so a page may have up to two items more than COUNT.
  * Sets of integers are listed in ascending order, as Redis lists small ones.
  */
 const ORDER = `
@@ -295,6 +296,7 @@ const ORDER = `
       if position >= from then entries[#entries + 1] = { position, unpack(all, index, index + width - 1) } end
     end
     table.sort(entries, function(a, b) return a[1] < b[1] end)
+    if salt ~= '' and entries[1] then count = count + entries[1][1] % 3 end
     for index = 1, math.min(count, #entries) do
       for part = 1, matches[entries[index][2]] and width or 0 do page[#page + 1] = entries[index][part + 1] end
     end

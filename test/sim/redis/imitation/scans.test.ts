@@ -34,14 +34,16 @@ const MSET = `MSET ${NAMES.join(" 1 ")} 1`;
 
 describe("a scan of the simulated Redis", () => {
   it.for([
-    [MSET, "SCAN #", 20],
-    [MSET, "SCAN # COUNT 50 TYPE string", 4],
-    [`SADD s ${NAMES.join(" ")}`, "SSCAN s #", 20],
-    [`HSET h ${NAMES.join(" 1 ")} 1`, "HSCAN h #", 20],
-    [`ZADD z 1 ${NAMES.join(" 1 ")}`, "ZSCAN z #", 20],
+    [MSET, "SCAN #", 10],
+    [MSET, "SCAN # COUNT 50 TYPE string", 50],
+    [`SADD s ${NAMES.join(" ")}`, "SSCAN s #", 10],
+    [`HSET h ${NAMES.join(" 1 ")} 1`, "HSCAN h #", 10],
+    [`ZADD z 1 ${NAMES.join(" 1 ")}`, "ZSCAN z #", 10],
   ] as const)("returns each item once, in several pages: %#", async ([write, command, count]) => {
     const pages = await scanAfter(write, command);
-    expect(pages).toHaveLength(count);
+    const sizes = pages.slice(0, -1).map((page) => page.filter((text) => text !== "1").length);
+    expect(Math.min(...sizes)).toBeGreaterThanOrEqual(count);
+    expect(Math.max(...sizes)).toBeOneOf([count + 1, count + 2]);
     expect(
       pages
         .flat()
@@ -52,7 +54,7 @@ describe("a scan of the simulated Redis", () => {
 
   it("filters each page after taking it", async () => {
     const pages = await scanAfter(MSET, "SCAN # MATCH m7");
-    expect([pages.length, pages.flat()]).toEqual([20, ["m7"]]);
+    expect([pages.length > 15, pages.flat()]).toEqual([true, ["m7"]]);
   });
 
   it("misses no key if those that it has returned are deleted", async () => {

@@ -154,6 +154,7 @@ describe("every run", () => {
 
   it("scans each key once, also if those that it has seen are deleted", async () => {
     const found: string[] = [];
+    const sizes: number[] = [];
     const a = async ({ ask }: Script) => {
       found.length = 0;
       await ask(`MSET ${MEMBERS.join(" 1 ")} 1`);
@@ -161,12 +162,14 @@ describe("every run", () => {
       do {
         const [, next, page] = (await ask(`SCAN ${cursor}`)) as [string, string, string[]];
         const keys = page.slice(1).map((key) => key.slice(1));
-        expect(await ask(["DEL", ...keys])).toBe(":10");
+        expect(await ask(["DEL", ...keys])).toBe(`:${keys.length}`);
+        sizes.push(keys.length);
         found.push(...keys);
         cursor = next.slice(1);
       } while (cursor !== "0");
     };
-    await seenIn({ hosts: { a } });
+    await seenIn({ hosts: { a } }, { replay: "v6; 1" });
+    expect(Math.max(...sizes)).toBeGreaterThan(10);
     expect(found.toSorted()).toEqual(MEMBERS.toSorted());
   });
 
