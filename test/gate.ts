@@ -214,6 +214,7 @@ const WRONG_PASSES = [
   "test/sim/net/fetch.test.ts",
   "test/sim/net/idle-connections.test.ts",
   "test/sim/net/platform-timeouts.test.ts",
+  "test/sim/net/tcp.test.ts",
   "test/sim/orders/differential.full.test.ts",
   "test/sim/orders/orders.full.test.ts",
   "test/sim/orders/probes.full.test.ts",

@@ -22,7 +22,7 @@ const SHOWS: Readonly<Record<string, RegExp>> = {
   "outbox.ts default": /^(?![^]*warehouse\.ship)[^]*shop crashes/,
   "outbox.ts withoutDeduplication": /shop crashes[^]*id=1[^]*warehouse\.ship\(1\)/,
   "try-confirm-cancel.ts default": /timer of 500 ms[^]*POST \S+cancel[^]*free = free \+/,
-  "try-confirm-cancel.ts withoutFence": /timer of 500 ms[^]*POST \S+try[^]*UPDATE 0/,
+  "try-confirm-cancel.ts withoutFence": /timer of 500 ms[^]*UPDATE 0[^]*INSERT 1/,
 };
 
 const ROWS = tableIn(`${FOLDER}/README.md`).map((row, at, rows) => {

@@ -75,7 +75,7 @@ export interface Compatibility {
 
   /**
    * Whether `fetch` is undici's, as in Node, rather than an imitation. Sockets then also honour block
-   * lists, `reusePort` and `checkServerIdentity`, and object URLs follow the seed.
+   * lists, `reusePort`, `localAddress` and `checkServerIdentity`, and object URLs follow the seed.
    */
   readonly hasUndici: boolean;
   /** Whether default delays alone never cause a violation through a timeout of the platform. */
@@ -92,7 +92,7 @@ export interface Compatibility {
   /** Whether `SCAN` of the imitation of Redis has a cursor, and the order of keys follows the seed. */
   readonly scansByCursor: boolean;
   /**
-   * Whether a host has its own `TZ`, only strings in `process.env`, files that deny access, and the
+   * Whether a host has its own `TZ` and locale, only strings in `process.env`, files that deny access, and the
    * options of Node 26 for `fs`. A pending disk call may then also take effect in the middle of a step.
    */
   readonly hasHostEnvironment: boolean;

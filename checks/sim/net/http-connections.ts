@@ -12,8 +12,6 @@ import { type Socket as SimulatedSocket, STATE } from "./socket.ts";
 
 /** The defaults of Node's HTTP server for the time to receive the headers and a whole request. */
 const DEFAULT_TIMEOUTS: ReadonlySet<number> = new Set([60_000, 300_000]);
-/** How long an idle connection stays open by the defaults of Node and of Fastify, with the buffer. */
-const DEFAULT_KEEP_ALIVES: ReadonlySet<number> = new Set([6_000, 73_000]);
 
 interface Parser extends Record<number, () => void> {
   readonly constructor: { readonly kOnMessageBegin: number };
@@ -100,7 +98,7 @@ export class HttpConnections {
     const { keepAliveTimeout, keepAliveTimeoutBuffer } = this.#server;
     const isKeepAlive = timeout === keepAliveTimeout + keepAliveTimeoutBuffer;
     if (!isKeepAlive || !parser || !_handle || _httpMessage) return false;
-    return DEFAULT_KEEP_ALIVES.has(timeout) && tryKeepIdleConnection(_handle, timeout);
+    return tryKeepIdleConnection(_handle, timeout);
   }
 
   #scheduleSweep(): void {

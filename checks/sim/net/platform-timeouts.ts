@@ -1,6 +1,6 @@
 /**
  * The search derives its delays from the hosts' timers, so a delay may outlast a timeout that the
- * user never wrote: the default keep-alive of a server, or the 10 s that `fetch` waits for a connection.
+ * user never wrote: the keep-alive of an HTTP server, or the 10 s that `fetch` waits for a connection.
  * Nearly every test client would then fail, which says nothing about the system under test.
  *
  * So if default delays alone outlast a keep-alive, the server keeps the connection. The request then

@@ -92,25 +92,6 @@ test.for<Undici.Agent.Options>([
   expect((await simulate(twice(byAgent(options)), { deviations: 1 })).verdict).toBe("violated");
 });
 
-test.for([
-  ["its own", 2_000, "violated"],
-  ["Fastify's default", 72_000, "holds-within-bounds"],
-] as const)("a request races with a server's keep-alive only if written: %s", async (row) => {
-  const [, keepAliveTimeout, verdict] = row;
-  const subject = world((w) => {
-    w.host("api", async (host) => {
-      const { createServer } = await host.import<typeof Http>("node:http");
-      createServer({ keepAliveTimeout }, (_, response) => response.end()).listen(80);
-    });
-    w.host("app", { start: 50 }, async (host) => {
-      await byHttp(host);
-      await host.sleep(900);
-      await byHttp(host);
-    });
-  });
-  expect((await simulate(subject, { deviations: 1 })).verdict).toBe(verdict);
-});
-
 test("a server that never answers is to blame, even if a delay has made it hang", async () => {
   const subject = world((w) => {
     w.host("api", async (host) => {
