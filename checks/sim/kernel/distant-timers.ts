@@ -6,6 +6,8 @@
  * *skips* time: the clock jumps to shortly before the timer, and the events in between move along.
  * Heartbeats then have time to catch up before the timer fires. A skip can still break a correct
  * system, since a lease seems to have expired, so `search/prolong.ts` checks each failure after one.
+ *
+ * No fault or delay meets these timers, so the run also notes what each of them leads to.
  */
 import { DEFAULT_WORLD_DURATION } from "../../results/constants.ts";
 import { isLive } from "./event-loop.ts";
@@ -24,6 +26,8 @@ export type DistantTimerMode = "skip" | "control" | "early" | "none";
 const STEPS = 1_000;
 /** The most steps that one run spends on all its distant timers. */
 const MAX_STEPS = 20 * STEPS;
+/** The run lasts for this many periods of a timer that has fired, as far as `STEPS` steps reach. */
+const PERIODS = 32;
 
 export class DistantTimers {
   mode: DistantTimerMode = "skip";
@@ -31,7 +35,15 @@ export class DistantTimers {
   hasSkipped = false;
   /** The timers that have fired early and have read a clock, which showed the wrong time. */
   readonly misled: SimEvent[] = [];
+  /** The timers that have fired, with the timers and immediates that have followed from them. */
+  readonly fired: SimEvent[] = [];
+  /** The distant timers that have led to a message or other I/O. */
+  readonly withIo = new Set<SimEvent>();
+  /** By an event's id: the distant timer that is this event, or that has led to it. */
+  readonly sources = new Map<number, SimEvent>();
   readonly #run: Run;
+  /** The source of the current step, and the id of the first event that the step may schedule. */
+  #step: { readonly source: SimEvent; readonly firstId: number } | null = null;
   readonly #early = new Set<SimEvent>();
   /** The early timer that takes the current step. */
   #running: SimEvent | null = null;
@@ -40,7 +52,8 @@ export class DistantTimers {
   #firstStep = 0;
   /** When the latest timer fired, or the latest skip ended. */
   #since = { time: 0, steps: 0 };
-  #hasFired = false;
+  /** The virtual time up to which the run goes on once all timers have fired. */
+  #until = -Infinity;
 
   constructor(run: Run) {
     this.#run = run;
@@ -57,10 +70,7 @@ export class DistantTimers {
     if (run.steps - this.#firstStep >= MAX_STEPS) return false;
 
     const hasStepsLeft = run.steps - this.#since.steps < STEPS;
-    if (pending[0] === undefined) {
-      const isSoon = run.queue.peek()!.due <= this.#since.time + DEFAULT_WORLD_DURATION;
-      return this.#hasFired && hasStepsLeft && isSoon;
-    }
+    if (pending[0] === undefined) return hasStepsLeft && run.queue.peek()!.due <= this.#until;
 
     if (hasStepsLeft) return true;
     if (this.mode === "none") return false;
@@ -71,11 +81,13 @@ export class DistantTimers {
 
   /** Must be called before an event runs. */
   beginStep(event: SimEvent): void {
+    this.#follow(event);
     const at = this.#pending?.indexOf(event) ?? -1;
     if (at < 0) return;
 
     this.#pending!.splice(at, 1);
-    this.#hasFired = true;
+    const rest = Math.max(DEFAULT_WORLD_DURATION, PERIODS * event.task.duration!);
+    this.#until = Math.max(this.#until, this.#run.now + rest);
     this.#restart();
     if (this.#early.has(event)) this.#running = event;
   }
@@ -84,14 +96,32 @@ export class DistantTimers {
   endStep(): void {
     if (this.#running !== null && this.#run.clockReads > 0) this.misled.push(this.#running);
     this.#running = null;
+    if (this.#step === null) return;
+
+    const { source, firstId } = this.#step;
+    for (let id = firstId; id < this.#run.nextEventId; id++) this.sources.set(id, source);
+    this.#step = null;
+  }
+
+  #follow(event: SimEvent): void {
+    const source = this.sources.get(event.id);
+    if (source === undefined) return;
+
+    this.#step = { source, firstId: this.#run.nextEventId };
+    if (event.task.kind === "timer" || event.task.kind === "immediate") this.fired.push(event);
+    else this.withIo.add(source);
   }
 
   #start(usualEnd: number): SimEvent[] {
     this.#firstStep = this.#run.steps;
     this.#restart();
-    return this.#run.queue.pending
-      .filter(({ task, since }) => task.hasRef?.() === false && since <= usualEnd)
-      .filter(({ task }) => task.duration !== undefined && task.duration > usualEnd)
+    const timers = this.#run.queue.pending.filter(
+      ({ task, since }) => since <= usualEnd && (task.duration ?? 0) > usualEnd,
+    );
+    // A timer without `unref` may fire on the way to the others.
+    for (const timer of timers) this.sources.set(timer.id, timer);
+    return timers
+      .filter(({ task }) => task.hasRef?.() === false)
       .toSorted((a, b) => a.due - b.due || a.order - b.order);
   }
 
@@ -123,7 +153,8 @@ export class DistantTimers {
   #replaceByNothing(timer: SimEvent): void {
     const { due, incarnation, task } = timer;
     timer.isCancelled = true;
-    this.#pending![0] = incarnation!.setTimer(due - this.#run.now, task.label.bind(task), () => {});
+    const label = task.label.bind(task);
+    this.#pending![0] = incarnation!.setTimer(due - this.#run.now, label, () => {}, task.duration);
   }
 }
 

@@ -117,6 +117,8 @@ export class Scheduler {
   #usualEnd = 0;
   /** Null until a prolonged run has only its distant timers left to fire. */
   #distant: DistantTimers | null = null;
+  /** The virtual time by which liveness properties must hold again; null until those have fired. */
+  #goalsDueAt: number | null = null;
 
   constructor(run: Run, monitor: Monitor, limits: RunLimits) {
     this.#run = run;
@@ -238,7 +240,7 @@ export class Scheduler {
     let next = this.#skipToLiveEvent();
     if (this.#idle.offerBefore(next)) next = this.#skipToLiveEvent();
     if (next === undefined) {
-      if (this.#lastStep === null) this.#monitor.checkLiveness(true);
+      if (this.#lastStep === null || this.#firesDistantTimers) this.#monitor.checkLiveness(true);
       return undefined;
     }
 
@@ -286,7 +288,7 @@ export class Scheduler {
 
   /**
    * Like `tryEndRun`, but goes on up to `limits.until`, and then to the distant timers. Liveness is
-   * decided at the usual end.
+   * checked at the usual end, and again after those timers.
    */
   #tryEndProlongedRun(nextDue: number): boolean {
     const run = this.#run;
@@ -297,12 +299,21 @@ export class Scheduler {
       this.#usualEnd = run.now;
     }
 
-    const { until = 0, duration, steps } = this.#limits;
+    const { until = 0, settle, steps } = this.#limits;
     if (this.#distant === null && nextDue <= until && run.steps < this.#lastStep) return false;
-    if (!run.compatibility.firesDistantTimers || until === 0 || duration !== null) return true;
+    if (!this.#firesDistantTimers || run.steps >= steps) return true;
 
     this.#distant ??= distantTimersOf(run);
-    return run.steps >= steps || !this.#distant.tryContinue(this.#usualEnd);
+    if (this.#goalsDueAt === null && this.#distant.tryContinue(this.#usualEnd)) return false;
+
+    this.#goalsDueAt ??= run.now + settle;
+    const isTimeUp = nextDue > this.#goalsDueAt;
+    return this.#monitor.checkLiveness(isTimeUp) || isTimeUp;
+  }
+
+  get #firesDistantTimers(): boolean {
+    const { until = 0, duration } = this.#limits;
+    return this.#run.compatibility.firesDistantTimers && until > 0 && duration === null;
   }
 
   /**

@@ -17,7 +17,7 @@ import { placeOf } from "../kernel/places.ts";
 import { placeOfUncaught, uncaughtReason } from "../trace/reason.ts";
 import type { Stage } from "../world/stage.ts";
 import { currentFailure, isUncaughtError, type RunFailure } from "../world/failures.ts";
-import { addCutRuns, type CutRuns, noteIfCut } from "./cut-runs.ts";
+import { addCutRuns, type CutRuns, noteIfCut, pendingTimersIn } from "./cut-runs.ts";
 import type { RunResult } from "./play.ts";
 import { hungHostsIn } from "./unfinished-hosts.ts";
 import { isUnsetField, type LoggedRun, loggedRunOf } from "./unset-fields.ts";
@@ -117,6 +117,12 @@ export const emptyCounts = () => ({
   /** The hosts whose main function is still at work after a prolonged run, each with its token. */
   busyForEver: new Map<string, string>(),
   cut: new Map() as CutRuns,
+  /** The virtual ms of the longest run. */
+  longestRun: 0,
+  /** For a consensus test: the lengths of the pending timers that were longer than their runs. */
+  longTimers: new Set<number>(),
+  /** The hosts whose process has ended with one of the `errors`. */
+  thrown: new Set<string>(),
   /** The uncaught errors that a search for other properties has met, by their hosts and places. */
   errors: new Map<string, PlacedWarning>(),
   /** For a consensus test: the `activeNodes` of all runs. */
@@ -188,6 +194,9 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
   for (const name of hungHostsIn(result))
     if (!totals.hung.has(name)) totals.hung.set(name, tokenOf(result.schedule));
   noteIfCut(totals.cut, result);
+  totals.longestRun = Math.max(totals.longestRun, run.now);
+  for (const { task } of stage.consensus ? pendingTimersIn(run) : [])
+    if (task._idleTimeout > run.now) totals.longTimers.add(task._idleTimeout);
 
   for (const [text, { warning, stack }] of run.warnings)
     if (!totals.warnings.has(text)) addWarning(totals, warning, placeOf(stack));
@@ -235,10 +244,11 @@ const failuresIn = (result: RunResult) =>
   });
 
 /** Notes the uncaught errors of a run that are no violations, each with the first run that has it. */
-export const addErrors = ({ errors }: RunCounts, result: RunResult): void => {
+export const addErrors = ({ errors, thrown }: RunCounts, result: RunResult): void => {
   for (const { failure, stage, schedule } of scheduledFailuresIn(result)) {
     if (!isOnlyNoted(failure, stage)) continue;
     const uncaught = failure.uncaught!;
+    thrown.add(uncaught.host);
     getOrCreate(errors, `${uncaught.host} ${placeOfUncaught(failure)}`, (): PlacedWarning => {
       const reason = uncaughtReason(uncaught);
       return {
@@ -330,12 +340,15 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
     "started",
     "finished",
     "restarted",
+    "thrown",
     "activeNodes",
     "ignored",
     "generated",
     "renamed",
   ] as const)
     for (const name of counts[key]) totals[key].add(name);
+  for (const ms of counts.longTimers) totals.longTimers.add(ms);
+  totals.longestRun = Math.max(totals.longestRun, counts.longestRun);
   raiseMostSpent(totals, counts.mostSpent);
   addRefusals(totals, counts.refused.values());
   for (const entry of counts.loggedRuns) totals.loggedRuns.set(...entry);

@@ -2,7 +2,8 @@
 import { distantTimersOf } from "../kernel/distant-timers.ts";
 import { tokenOf } from "../kernel/token.ts";
 import { addErrors, addWarning, findingOf, type RunCounts } from "./counts.ts";
-import { type CutRun, pendingTimersIn, runsToProlong } from "./cut-runs.ts";
+import { type CutRun, runsToProlong } from "./cut-runs.ts";
+import { addLongTimers } from "./long-timers.ts";
 import { type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
 import { rerun } from "./replay.ts";
 import { errorRuleOf } from "./settings.ts";
@@ -19,6 +20,7 @@ export const prolongCutRuns = async (
 ): Promise<void> => {
   const { settings } = subjectOf(undefined);
   const hasDuration = settings.duration !== null;
+  const undone = new Set<string>();
   for (const cut of runsToProlong(totals.cut, hasDuration)) {
     const subject = { ...subjectOf(cut.schedule.trial?.key), goesPast: errorRuleOf(settings) };
     const result = await untilStopped(prolong(subject, cut));
@@ -27,15 +29,30 @@ export const prolongCutRuns = async (
       return;
     }
 
-    const found = findingOf(result);
+    const goal = hasDuration ? null : undoneGoalIn(result);
+    if (goal !== null && !undone.has(goal)) {
+      undone.add(goal);
+      addWarning(totals, { kind: "undone-goal", property: goal, token: tokenOf(result.schedule) });
+    }
+
+    const found = goal === null ? findingOf(result) : null;
     if (found === null) addHosts(totals, cut, result);
     if (hasDuration) continue;
     totals.found = found;
     addErrors(totals, result);
     if (found !== null) return;
-    addUnreachedTimers(totals, cut, result);
+    addLongTimers(totals, cut, result.run);
   }
 };
+
+/**
+ * The `eventually` property that has held at the usual end of a prolonged run, and no longer does.
+ * That is no violation, since a correct clean-up also removes what a goal may look for.
+ */
+const undoneGoalIn = ({ stage, property }: RunResult): string | null =>
+  stage.properties.selected.some(({ name, kind }) => name === property && kind === "eventually")
+    ? property
+    : null;
 
 /**
  * Returns the prolonged run. A failure after a skip to a distant timer counts only if the skip alone
@@ -67,13 +84,4 @@ const addHosts = (totals: RunCounts, { lastDue }: CutRun, result: RunResult): vo
   for (const { name } of unfinishedHostsIn(result))
     if (working.includes(name) && !totals.busyForEver.has(name))
       totals.busyForEver.set(name, tokenOf(schedule));
-};
-
-/** Users who set no `duration` expect every timer to fire, even after `unref`. */
-const addUnreachedTimers = (totals: RunCounts, { end }: CutRun, { run }: RunResult): void => {
-  const pending = pendingTimersIn(run).filter(
-    ({ task, since }) => since <= end && task._idleTimeout > end,
-  );
-  for (const { task, machine } of [...pending, ...distantTimersOf(run).misled])
-    addWarning(totals, { kind: "unreached-timer", host: machine!.name, ms: task.duration! });
 };

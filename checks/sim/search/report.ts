@@ -25,6 +25,7 @@ import { reasonOf } from "../trace/reason.ts";
 import type { ConfirmedViolation } from "./confirm.ts";
 import type { PlacedWarning, RunCounts } from "./counts.ts";
 import type { ListedFailure } from "./failure-list.ts";
+import { unfiredTimerAssumptions } from "./long-timers.ts";
 import type { RunResult, Subject } from "./play.ts";
 import { raceAssumptions, racesOf } from "./race-report.ts";
 import { type SharedCode, sharedCodeAssumptions } from "./shared-code.ts";
@@ -258,6 +259,7 @@ const assumptionsOfSearch = (
       .filter((host) => baseline.stage.logs.hasPrinted(host))
       .map((host) => ({ kind: "unread-host", host }) as const),
     ...(isPass && search.replayed === null ? runningHostAssumptions(totals, baseline) : []),
+    ...(isPass && search.replayed === null ? unfiredTimerAssumptions(totals) : []),
     ...(isPass ? unspentBudgetAssumptions(search.budgets ?? []) : []),
   ];
 };

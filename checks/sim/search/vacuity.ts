@@ -32,9 +32,10 @@ export const vacuityOf = (totals: RunCounts, baseline: RunResult, settings: Sett
   const reasons = consensus?.vacuity(totals) ?? [];
   if (reasons.length > 0) return reasons;
 
+  const hasAnyEnded = totals.finished.size + totals.thrown.size > 0;
   if (totals.busy === 0)
     reasons.push("nothing happened: no host set a timer, sent a message or awaited its disk");
-  else if (totals.finished.size === 0 && baseline.run.choices.isOpen && witnesses.length === 0)
+  else if (!hasAnyEnded && baseline.run.choices.isOpen && witnesses.length === 0)
     reasons.push("every host waits for something that never happens");
 
   for (const { name } of hosts)
@@ -81,7 +82,7 @@ export const runningHostAssumptions = (
 const warningsOfHosts = (totals: RunCounts, baseline: RunResult): readonly WorldWarning[] => {
   const { started, hung, busyForEver } = totals;
   const { run } = baseline;
-  const finished = new Set([...totals.finished, ...totals.finishedLate]);
+  const finished = new Set([...totals.finished, ...totals.finishedLate, ...totals.thrown]);
   const working = workingHostsIn(baseline);
   const workers = workersIn(baseline);
 

@@ -13,6 +13,7 @@ import { bareValue, columnValuesOf } from "./cells.ts";
 import { isNamedLikeId, type MaskedCell, type MaskedRow } from "./generated.ts";
 import type { SerialCall } from "./refusals.ts";
 import { haveSameForm } from "./renaming.ts";
+import { isReply } from "./replies.ts";
 import { wordTest } from "./texts.ts";
 
 type Rows = readonly MaskedRow[];
@@ -29,6 +30,7 @@ const isQuantity = wordTest("n count amount total quantity qty balance price sto
 interface Site {
   readonly column: string;
   readonly isExternal: boolean;
+  readonly isInReply: boolean;
   /** The numbers at this site in each of the two runs, and in the runs with large ids. */
   readonly numbers: readonly [number[], number[], number[]];
 }
@@ -75,7 +77,7 @@ export const findEmbeddedIds = (
   const split = runs.map((rows, run) => rows.map((row) => splitRow(row, run, sites, patternOf)));
   for (const row of withLargeIds) splitRow(row, LARGE, sites, patternOf);
 
-  const readingsOf = ({ numbers, isExternal }: Site): readonly string[] => {
+  const readingsOf = ({ numbers, isExternal, isInReply }: Site): readonly string[] => {
     const actual = numbers[0].toSorted((a, b) => a - b);
     const serial = numbers[1].toSorted((a, b) => a - b);
     if (actual.length + serial.length === 0) return [DATA];
@@ -94,7 +96,8 @@ export const findEmbeddedIds = (
     const confirmed = fitting.filter((source) =>
       numbers[LARGE].every((number) => ids[LARGE]!.has(`${source} ${number}`)),
     );
-    if (isExternal && numbers[LARGE].length > 0 && confirmed.length > 0) return confirmed;
+    const isSent = isExternal || isInReply;
+    if (isSent && numbers[LARGE].length > 0 && confirmed.length > 0) return confirmed;
     return [
       ...(isPermuted ? [DATA] : []),
       ...fitting,
@@ -160,6 +163,7 @@ const splitRow = (
       const site = getOrCreate(sites, key, (): Site => ({
         column,
         isExternal,
+        isInReply: isReply(row.table),
         numbers: [[], [], []],
       }));
       site.numbers[run]!.push(Number(digits));

@@ -10,7 +10,7 @@ import type { RaceSettings } from "./trials.ts";
 
 /**
  * What a comparison includes besides statuses and data:
- * - `bodies`: the bodies of the replies.
+ * - `bodies`: the bodies of the replies, and their headers `Location` and `ETag`.
  * - `redis`: the order of lists and streams, and whether a key expires.
  * - `fault`: outside calls and Redis's data, although the run had a fault.
  */
@@ -23,7 +23,11 @@ const KINDS = {
 } as const;
 
 export interface OpenDifference {
-  readonly kind: (typeof KINDS)[FurtherComparison] | "repeated-call" | "failed-retry";
+  readonly kind:
+    | (typeof KINDS)[FurtherComparison]
+    | "shared-value"
+    | "repeated-call"
+    | "failed-retry";
   readonly difference: string;
 }
 

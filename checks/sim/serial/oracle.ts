@@ -17,6 +17,7 @@ import {
 import type { Omission } from "./omissions.ts";
 import type { CacheProbe, RaceSender, TrialOutcome } from "./sender.ts";
 import { type RaceViolation, SerialOrders, type SerialRuns } from "./serial-orders.ts";
+import { findSharedValues } from "./shared-values.ts";
 import { SERIAL_REPEATS } from "./trials.ts";
 
 const UNREAD = "a run ended before its tables could be read";
@@ -51,6 +52,8 @@ interface JudgedRun {
 type Watch = (trial: RaceTrial, seed: number) => Promise<WatchedRun | null>;
 
 const seedsUpTo = (last: number): readonly number[] => range(last).map((at) => at + 1);
+
+const reseed = (run: JudgedRun) => run.repeat(run.seed === 1 ? 2 : 1);
 
 const requestsKey = ({ names }: RaceTrial): string => [...new Set(names)].toSorted().join("+");
 
@@ -153,6 +156,8 @@ class Oracle {
       if (difference !== null) open.push(openDifferenceOf(further, difference));
       ignored.push(...closer.ignored.filter(([part]) => !ignored.some(([own]) => own === part)));
     }
+    if (!open.some(({ kind }) => kind === "unexplained-body"))
+      open.push(...(await findSharedValues(run.sender, runs!, () => reseed(run))));
     return { ...judgement, ignored, open };
   }
 
@@ -167,7 +172,7 @@ class Oracle {
     const key = `${run.seed}; ${trial.key}; ${run.further}; ${judgement.violation?.sentence}`;
     if (judgement.violation === null || this.#confirmed.has(key)) return judgement;
 
-    const reseeded = await this.#compare(run, await run.repeat(run.seed === 1 ? 2 : 1), all);
+    const reseeded = await this.#compare(run, await reseed(run), all);
     if (reseeded.violation !== null) {
       this.#confirmed.add(key);
       return judgement;

@@ -4,6 +4,7 @@
  */
 import { truncated } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
+import { type FlatRow, flattenRows } from "./cells.ts";
 import { withoutIdSegments, wordTest } from "./texts.ts";
 
 export interface RaceReply {
@@ -12,7 +13,34 @@ export interface RaceReply {
   readonly body?: unknown;
   /** The target of a redirect, without its origin. */
   readonly location?: string;
+  /** The headers that are compared like fields of the body. */
+  readonly headers?: { readonly location?: string; readonly etag?: string };
 }
+
+/** Matches a hash. Frameworks compute it from the body, so it differs whenever a generated id does. */
+const DIGEST = /[a-z\d+/]{6}/i;
+
+export const raceReplyOf = (
+  response: Pick<RaceReply, "status" | "body" | "headers">,
+): RaceReply => {
+  const { status, headers: { location: target, etag } = {} } = response;
+  const body: unknown = JSON.parse(JSON.stringify(response.body ?? null));
+  const location = target?.replace(/^\w+:\/\/[^/]*/, "");
+  const isRedirect = status >= 300 && status < 400;
+  const hasOwnTag = etag !== undefined && !(body && DIGEST.test(etag));
+  const headers = { ...(location && { location }), ...(hasOwnTag && { etag }) };
+  return { status, body, headers, ...(isRedirect && location && { location }) };
+};
+
+export const replyTable = (at: number): string => `reply #${at + 1}`;
+export const isReply = (table: string): boolean => table.startsWith("reply #");
+
+/** The body and the compared headers as one row, with columns such as `buy.body.id` and `buy.etag`. */
+export const replyRows = (
+  name: string,
+  { body, headers }: RaceReply,
+  ignore: readonly string[],
+): readonly FlatRow[] => flattenRows([[name, [{ body, ...headers }]]], ignore);
 
 const isLoginPage = wordTest("log-in sign-in sessions?-new authorize");
 const isErrorPage = wordTest(

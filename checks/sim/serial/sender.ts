@@ -1,7 +1,6 @@
 /** The client of `w.races` in one run. It sends the run's requests, and records their effects. */
 import { isWhole } from "../../base/options.ts";
 import type { Application } from "../app/application.ts";
-import type { AppResponse } from "../app/options.ts";
 import { serviceLogOf } from "../app/service.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { Incarnation, Run } from "../kernel/interfaces.ts";
@@ -15,7 +14,7 @@ import { countDoubtfulReads } from "./calls.ts";
 import type { FlatRow } from "./cells.ts";
 import { REDIS_REWRITE, REDIS_WRITE, type TimedStatement } from "./conflicts.ts";
 import type { RaceOptions, RaceRequest } from "./options.ts";
-import { isIndefinite, type RaceReply } from "./replies.ts";
+import { isIndefinite, type RaceReply, raceReplyOf } from "./replies.ts";
 import { type ComparedServers, StateReader } from "./state-reader.ts";
 import type { TableContents } from "./tables.ts";
 import type { RunClock } from "./times.ts";
@@ -333,11 +332,7 @@ export class RaceSender {
         `w.races: ${name} must return its response, as (client) => client.get("/") does`,
       );
 
-    const { status } = reply;
-    const target = (reply as Partial<AppResponse>).headers?.["location"];
-    const location = status >= 300 && status < 400 && target?.replace(/^\w+:\/\/[^/]*/, "");
-    const body: unknown = JSON.parse(JSON.stringify(reply.body ?? null));
-    return { status, body, ...(location && { location }) };
+    return raceReplyOf(reply);
   }
 
   /** The ms until all delays and faults so far are over. */

@@ -11,7 +11,7 @@ import type { RaceTrial } from "../kernel/trial.ts";
 import { raceAdvice } from "./advice.ts";
 import type { BackgroundWork } from "./background.ts";
 import { CacheComparison, findReaders, type CacheReaders } from "./caches.ts";
-import { changedRows, columnValuesOf, type FlatRow, flattenRows, isPartOf } from "./cells.ts";
+import { changedRows, columnValuesOf, type FlatRow, isPartOf } from "./cells.ts";
 import { findPairConflicts, type PairConflicts } from "./conflicts.ts";
 import { type RowDifference, rowDifferences } from "./difference.ts";
 import { findEmbeddedIds, findOverwrittenColumns } from "./embedded-ids.ts";
@@ -37,10 +37,13 @@ import {
   differingSegments,
   effectiveStatus,
   isIndefinite,
+  isReply,
   isSoftRefusal,
   type RaceReply,
   raceReplyText,
   replyKey,
+  replyRows,
+  replyTable,
 } from "./replies.ts";
 import type { TrialOutcome } from "./sender.ts";
 import { clusterTimes, findUnsteadyColumns, type RunClock } from "./times.ts";
@@ -368,8 +371,8 @@ export class SerialOrders {
     const { ignore } = this.#settings;
     const bodies = this.#settings.bodies === true || this.#further === "bodies";
     const replies = new Map(order.map((at, position) => [at, run.replies[position]!]));
-    const bodyRows = (bodies ? [...replies] : []).flatMap(([at, { body }]) =>
-      flattenRows([[this.#names[at]!, [{ body }]]], ignore).map((row) => ({
+    const bodyRows = (bodies ? [...replies] : []).flatMap(([at, reply]) =>
+      replyRows(this.#names[at]!, reply, ignore).map((row) => ({
         ...row,
         table: replyTable(at),
       })),
@@ -527,6 +530,3 @@ export class SerialOrders {
     return null;
   }
 }
-
-const replyTable = (at: number): string => `reply #${at + 1}`;
-const isReply = (table: string): boolean => table.startsWith("reply #");

@@ -22,7 +22,7 @@ export class StateReader {
   readonly #ignore: readonly string[];
   readonly #requests: readonly string[];
 
-  /** @param requests the names of the requests, whose bodies `ignore` may name. */
+  /** @param requests the names of the requests, whose replies `ignore` may name. */
   constructor(servers: ComparedServers, ignore: readonly string[], requests: readonly string[]) {
     const { databases, redisServers } = servers;
     this.#tables = databases.map((host) => new TableReader(host, databases.length > 1));
@@ -61,7 +61,10 @@ export class StateReader {
       ...this.#redisServers.map(({ name }) => name),
       ...serviceLogOf(process.run).hostnames,
     ];
-    const known = [...columns, ...hosts, ...this.#requests.map((name) => `${name}.body`)];
+    const replies = this.#requests.flatMap((name) =>
+      ["body", "location", "etag"].map((part) => `${name}.${part}`),
+    );
+    const known = [...columns, ...hosts, ...replies];
     for (const name of this.#ignore)
       if (!known.some((column) => isPartOf(column, name) || isPartOf(name, column)))
         process.refuse(

@@ -1,7 +1,14 @@
-/** A prolonged run fires each pending timer with `unref` once, however far off it is. */
+/** A prolonged run fires each pending timer with `unref`, however far off it is. */
 import timers from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { simulate, type World, world, type WorldOptions } from "../../../checks/sim.ts";
+import {
+  consensus,
+  type Host,
+  simulate,
+  type World,
+  world,
+  type WorldOptions,
+} from "../../../checks/sim.ts";
 
 const DAY = 86_400_000;
 
@@ -34,7 +41,7 @@ describe.for([
     });
 
   it("leaves nothing open if it is harmless", async () =>
-    expect(await outcomeOf(sessions(7 * DAY))).toEqual([]));
+    expect(await outcomeOf(sessions(365 * DAY))).toEqual([]));
 
   it("runs at its own time, with a token that replays it", async () => {
     const { property, schedule } = await simulate(sessions(DAY / 2), { runs: 5 });
@@ -42,10 +49,124 @@ describe.for([
     expect(await outcomeOf(sessions(DAY / 2), { replay: schedule!.token })).toBe(property);
   });
 
+  /** A world whose only host runs `job` daily. */
+  const daily = (job: (charge: () => void, host: Host) => void) =>
+    world((w) => {
+      let charges = 0;
+      w.host("a", async (host) => {
+        setInterval(() => job(() => void charges++, host), DAY).unref();
+        await host.sleep(5);
+        if (heartbeat !== null) setInterval(() => {}, heartbeat);
+      });
+      w.always("charges nothing", () => charges === 0);
+    });
+
+  it("does not pass if it sets a long timer that does harm", async () => {
+    const chained = daily((charge, host) => {
+      void host.sleep(10).then(() => host.sleep(DAY / 12).then(charge));
+    });
+    expect(await outcomeOf(chained)).toEqual(
+      heartbeat === null ? "charges nothing" : ["unreached-timer"],
+    );
+  });
+
+  it("is open if it leads to I/O, which no delay has met", async () => {
+    const calling = daily((_, host) => {
+      void host.sleep(10).then(() => host.remote("db", { sweep: () => {} }).sweep());
+    });
+    expect(await outcomeOf(calling)).toEqual(["unreached-timer"]);
+  });
+
+  it("may set its own timer again, and is named by the pass", async () => {
+    const nightly = world((w) => {
+      w.host("a", async (host) => {
+        const sweep = () => void setTimeout(sweep, DAY).unref();
+        setTimeout(sweep, DAY / 5).unref();
+        await host.sleep(5);
+        if (heartbeat !== null) setInterval(() => {}, heartbeat);
+      });
+    });
+    const { refused, assumptions } = await simulate(nightly, { runs: 5 });
+    expect(refused).toBeUndefined();
+    expect(assumptions).toContainEqual(expect.stringContaining("a's timer of 17,280,000 ms"));
+  });
+
+  it("is open if it undoes a goal, with a token that shows it", async () => {
+    const forgetful = world((w) => {
+      const orders = new Set<string>();
+      w.host("a", async (host) => {
+        setInterval(() => orders.clear(), DAY).unref();
+        await host.sleep(5).then(() => orders.add("paid"));
+        if (heartbeat !== null) setInterval(() => {}, heartbeat);
+      });
+      w.eventually("keeps the order", () => orders.has("paid"));
+    });
+    const { refused = [] } = await simulate(forgetful, { runs: 5 });
+    expect(refused.map(({ kind }) => kind)).toEqual(["undone-goal"]);
+    const [, replay] = /"(v6; .*?)"/.exec(refused[0]!.text)!;
+    expect(await outcomeOf(forgetful, { replay: replay! })).toBe("keeps the order");
+  });
+
   it("does not run for a token of version 5, or beyond a `duration`", async () => {
     expect(await outcomeOf(sessions(DAY / 2), { replay: "v5; 1; until 1000" })).toEqual([]);
     expect(await outcomeOf(sessions(DAY / 2), { runs: 5, duration: 1000 })).toEqual([]);
   });
+});
+
+it("an idle system fires a daily timer again", async () => {
+  const subject = world((w) => {
+    let days = 0;
+    w.host("a", (host) => host.sleep(5).then(() => setInterval(() => days++, DAY).unref()));
+    w.always("lasts a week", () => days < 8);
+  });
+  expect(await outcomeOf(subject)).toBe("lasts a week");
+});
+
+it("a goal may be false for a moment after a timer", async () => {
+  const subject = world((w) => {
+    let isWarm = false;
+    w.host("a", () => {
+      setInterval(() => (isWarm = true), 100);
+      setInterval(() => (isWarm = false), 150);
+      setInterval(() => (isWarm = false), DAY).unref();
+    });
+    w.eventually("is warm", () => isWarm);
+  });
+  expect(await outcomeOf(subject)).toEqual([]);
+});
+
+it("a consensus test names the timers that no run has fired", async () => {
+  const compacting = (period: number) =>
+    consensus({
+      electionTimeout: 100,
+      storage: "none",
+      progress: "none",
+      faults: { duplicate: 0 },
+      start(node) {
+        let height = 0;
+        const append = () => {
+          const block = { height: height++, command: node.nextCommand() };
+          node.apply(block.command);
+          for (const peer of node.peers) node.send(peer, block);
+        };
+        setInterval(() => {}, period);
+        if (node.id === "n2") setInterval(append, 200);
+        return {
+          receive(_, block: { height: number; command: string }) {
+            if (block.height !== height) return;
+            node.apply(block.command);
+            height++;
+          },
+        };
+      },
+    });
+  const timersIn = async (period: number) =>
+    (await simulate(compacting(period), { runs: 20 })).assumptions.filter((text) =>
+      text.includes("timers of"),
+    );
+
+  expect(await timersIn(3_600_000)).toEqual([expect.stringContaining("3,600,000 ms")]);
+  expect(await timersIn(500)).toEqual([]);
 });
 
 it("fires every such timer, also one that is set through a promise or at the very start", async () => {

@@ -73,3 +73,12 @@ it("notes a failing exit status too", async () => {
   });
   expect((await simulate(exiting, SELECTED)).refused?.[0]?.kind).toBe("unrelated-error");
 });
+
+it("does not say that a host waits if an error has ended it", async () => {
+  const throwing = world((w) => {
+    w.host("a", (host) => host.sleep(1).then(() => Promise.reject(new Error("no config"))));
+    w.always(PROPERTY, () => true);
+  });
+  const { vacuity, refused = [] } = await simulate(throwing, SELECTED);
+  expect([vacuity, refused.map(({ kind }) => kind)]).toEqual([[], ["unrelated-error"]]);
+});

@@ -22,6 +22,20 @@ test("a body that no serial order gives is open until `bodies` is set", async ()
 test("generated values in bodies leave nothing open", async () =>
   expect(await refusedIn("bodies with new ids and times")).toEqual([]));
 
+test("generated values in headers leave nothing open, nor does a shared time", async () =>
+  expect(await refusedIn("headers with new ids, and a token that depends on the time")).toEqual(
+    [],
+  ));
+
+test.each([
+  ["the same location", "unexplained-body", "location"],
+  ["the same entity tag", "unexplained-body", "etag"],
+  ["the same token", "shared-value", "body.token"],
+])("%s in two replies is open until its field is ignored", async (name, kind, field) => {
+  expect(await refusedIn(name)).toEqual([kind]);
+  expect(await refusedIn(name, { ignore: [`a.${field}`, `b.${field}`] })).toEqual([]);
+});
+
 test.each([
   ["updates that are queued out of order", "unexplained-redis", "redis:updates.position"],
   ["a key that loses its expiry", "unexplained-redis", "redis:cart.expires"],

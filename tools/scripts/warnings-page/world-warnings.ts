@@ -97,6 +97,14 @@ export const EXPLAINED_WORLD_WARNINGS: {
       "Replay the token to see what it waits for. If it may wait for ever, as a candidate for a " +
       "lock does, do not await that.",
   },
+  "undone-goal": {
+    title: "A goal that a later timer undoes",
+    example: { kind: "undone-goal", property: "the order is kept", token: "TOKEN" },
+    meaning:
+      "An `eventually` property holds at the usual end of a run. It is false again once the " +
+      "prolonged run has fired the pending timers, such as that of a clean-up.",
+    remedy: "Replay the token to see the timer. If it is meant to do that, set a `duration`.",
+  },
   "unrelated-error": {
     title: "An uncaught error beside the selected properties",
     example: { kind: "unrelated-error", reason: "probe throws Error: too slow", token: "TOKEN" },
@@ -110,7 +118,7 @@ export const EXPLAINED_WORLD_WARNINGS: {
     example: { kind: "unreached-timer", host: "worker", ms: 3_600_000 },
     meaning:
       "A run ends while a long timer is pending, although it was prolonged, so it does not test the " +
-      "timer's callback.",
+      "timer's callback. Or the timer fires only at the very end, where no fault or delay meets its I/O.",
     remedy: "Set a `duration` that is longer than the timer, or shorten the timer in the test.",
   },
   "unexplained-body": {
@@ -125,6 +133,19 @@ export const EXPLAINED_WORLD_WARNINGS: {
       "Two concurrent requests of `w.races` leave the right data, but one gets a body that it gets " +
       "in no serial order. That may be a ticket that is handed out twice, or only another wording.",
     remedy: "Set the option `bodies`, or put the harmless field in `ignore`.",
+  },
+  "shared-value": {
+    title: "One random value in two replies",
+    example: {
+      kind: "shared-value",
+      requests: "login and login at once",
+      difference: "login.body.token",
+      token: "TOKEN",
+    },
+    meaning:
+      "Both requests get the same random value, although each gets its own in a serial order. " +
+      "One client may have got the other's token.",
+    remedy: "If the requests may share the value, `ignore` its field. If not, the run is a race.",
   },
   "unexplained-redis": {
     title: "An order or expiry in Redis that no serial order leaves",

@@ -25,6 +25,14 @@ export const SEARCH_ASSUMPTIONS = {
     `nothing fails later in the function of ${listed(hosts, "or")}, which the end of each run has cut off`,
     "if it is meant to return, raise `duration`",
   ]),
+  "distant-timer": bound(({ host, ms }: TextOf<"host"> & AmountOf<"ms">) => [
+    `${host}'s timer of ${grouped(ms)} ms, which has fired only without faults and delays, does no harm with them or at a later firing`,
+    "a longer `duration` tests that",
+  ]),
+  "unfired-timers": bound(({ ms, hasLonger }: AmountOf<"ms"> & { hasLonger: boolean }) => [
+    `the nodes' timers of ${grouped(ms)} ms${hasLonger ? " or more" : ""}, which no run has fired, do no harm`,
+    "shorten them for the test, or raise `duration`",
+  ]),
   "sampled-sides": bound(() => "the random runs suffice for partitions that cut off several hosts"),
   "quiet-set-up": bound(
     () => "nothing goes wrong during set-up, which `exploreSetUp: true` would check",

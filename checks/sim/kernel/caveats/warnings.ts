@@ -57,13 +57,23 @@ export const WORLD_WARNINGS = {
     `in the run "${token}", ${reason}`,
     "the selected properties leave out that error, so replay the run to see it",
   ]),
-  "unreached-timer": open(({ host, ms }: TextOf<"host"> & AmountOf<"ms">) => [
-    `a run ends before ${host}'s timer of ${grouped(ms)} ms fires`,
+  "unreached-timer": open((timer: TextOf<"host"> & AmountOf<"ms"> & { hasIo?: boolean }) => [
+    timer.hasIo
+      ? `no fault or delay meets the I/O of ${timer.host}'s timer of ${grouped(timer.ms)} ms`
+      : `a run ends before ${timer.host}'s timer of ${grouped(timer.ms)} ms fires`,
     "a longer `duration` reaches it",
+  ]),
+  "undone-goal": open(({ property, token }: TextOf<"property" | "token">) => [
+    `"${property}" becomes true, but is false again after later timers, in the run "${token}"`,
+    "replay that run, or if that is intended, set a `duration`",
   ]),
   "unexplained-body": open(({ requests, difference, token }: Difference) => [
     `${requests} get a body that no serial order explains, in the run "${token}" (${difference})`,
     "give w.races the option `bodies: true` if that is a race, or else `bodies: false`",
+  ]),
+  "shared-value": open(({ requests, difference, token }: Difference) => [
+    `${requests} get the same random value in ${difference}, as in no serial order, in the run "${token}"`,
+    "if that is harmless, put the field in `ignore`",
   ]),
   "unexplained-redis": open(({ requests, difference, token }: Difference) => [
     `${requests} leave an order or expiry in Redis that no serial order does, in the run "${token}" (${difference})`,

@@ -1,4 +1,5 @@
 /** Services whose statuses and data agree with a serial order, although something else does not. */
+import { hash, randomBytes } from "node:crypto";
 import {
   account,
   add,
@@ -13,13 +14,50 @@ import {
   type Service,
   set,
   sleep,
+  sql,
 } from "./toolkit.ts";
+
+const digestOf = (value: number): string => hash("sha1", String(value));
+
+/** Inserts an order, and returns the latest, which may be that of the other request. */
+const latestOrder = async (who: string) => {
+  await insert("orders", who).then(() => sleep(30));
+  return sql("SELECT * FROM orders ORDER BY id DESC LIMIT 1");
+};
 
 export const DIFFERING: Record<string, Service> = {
   "the same ticket": {
     handle: async () => {
       await add().then(() => sleep(30));
       return { status: 200, body: { ticket: (await account()).n } };
+    },
+  },
+  "the same location": {
+    handle: async () => {
+      const { id } = await latestOrder("guest");
+      return { status: 201, headers: { location: `/orders/${id}` } };
+    },
+  },
+  "the same entity tag": {
+    handle: async () => {
+      await add().then(() => sleep(30));
+      return { status: 200, headers: { etag: `"${(await account()).n}"` } };
+    },
+  },
+  "the same token": {
+    handle: async () => {
+      const { who: token } = await latestOrder(randomBytes(12).toString("hex"));
+      return { status: 201, body: { token } };
+    },
+  },
+  "headers with new ids, and a token that depends on the time": {
+    handle: async (who) => {
+      const session = digestOf(Math.floor(Date.now() / 1000));
+      const id = await insert("orders", who);
+      if (who === "a") await sleep(30);
+      await set("notes", who);
+      const headers = { location: `/orders/${id}`, etag: `W/"${digestOf(id)}"` };
+      return { status: 201, headers, body: { id, session } };
     },
   },
   "bodies with new ids and times": {
