@@ -4,6 +4,7 @@ import { faultCountText } from "../../results/faults.ts";
 import { ASSUMES } from "../../results/world-labels.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { unspentBudgetAssumptions, worldCaveatText } from "../../sim/kernel/caveats.ts";
+import { LATEST_TOKEN_VERSION } from "../../sim/kernel/compatibility.ts";
 import { assumingText, printSubjectWarning } from "../check/caveats.ts";
 import { assumptionList } from "../render/assumption-list.ts";
 
@@ -47,7 +48,8 @@ export const raceReplayLines = (report: WorldReport): readonly string[] => {
   const { races, search, schedule, run, problem } = report;
   if (races === undefined || schedule || run || problem) return [];
 
-  const token = sanitize(JSON.stringify(`${search.seed}; ${races.trials[0]!.name}`));
+  const parts = [`v${LATEST_TOKEN_VERSION}`, search.seed, races.trials[0]!.name];
+  const token = sanitize(JSON.stringify(parts.join("; ")));
   return [
     `To see a run, pass a token such as ${token} as the option \`replay\`, or with --replay.`,
   ];

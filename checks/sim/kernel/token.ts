@@ -46,7 +46,10 @@ export const parseReplayToken = (token: string): RunSchedule => {
 
   const [seed = "", ...parts] = words;
   if (!/^\d+$/.test(seed) || Number(seed) >= 2 ** 32)
-    throw optionError("replay", `a token starts with its seed, as in "1; disk a #4=5"`);
+    throw optionError(
+      "replay",
+      `a token starts with its seed, after any version, as in "v6; 1; disk a #4=5"`,
+    );
 
   const trial = parseTrial(parts[0] ?? "", Number(seed));
   if (trial !== null) parts.shift();
