@@ -92,6 +92,11 @@ const OF_CALLS = {
     `${difference}, so a transfer is lost or the read is stale`,
     "mark a final read, or give only the total with --initial",
   ]),
+  "unordered-balances": open((difference: string) => [
+    "a read may show any choice of the transfers that have begun",
+    difference,
+    "if the bank promises no order of its reads, give only the total with --initial",
+  ]),
   "unread-transfers": bound(() => ["the transfers after the last read are not lost"]),
   "unknown-transfers": open(() => [
     "one choice of the transfers of unknown outcome explains all accounts",

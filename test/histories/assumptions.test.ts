@@ -103,7 +103,7 @@ describe("a check without search", () => {
     [BANK, [], transfer, balances],
     [{ object: "bank", initial: 2 }, ["only their total"], transfer, balances],
     [
-      { object: "bank" },
+      { object: "bank", negativeBalances: true },
       ["initial total is 2", "after the last read"],
       read({ a: 1, b: 1 }),
       transfer,

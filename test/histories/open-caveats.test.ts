@@ -100,6 +100,26 @@ describe("a failed compare-and-set", () => {
     expect(await check(text, { failedCas: "observed" })).toEqual(["no"]);
   });
 
+  const failingWith = (fields: string) =>
+    edn(["write", "1"], ["cas", "[1 9]", "[1 9]", "fail"], ["read", "nil", "1"]).replace(
+      ":type :fail",
+      `:type :fail ${fields}`,
+    );
+
+  it("without an error needs no assumption", async () => {
+    const history = readHistory(failingWith(":time 5"));
+    expect((await checkHistory(history.operations, history)).assumptions).toBeUndefined();
+  });
+
+  it.each([
+    [":reason :precondition-failed", ["no"]],
+    [":outcome :mismatch", ["no"]],
+    [":cause :wrong-version", ["yes", "failed-cas"]],
+    [":reason :unavailable", ["yes"]],
+  ])("takes its error from %s", async (fields, result) => {
+    expect(await check(failingWith(fields))).toEqual(result);
+  });
+
   it("is settled by its option", async () => {
     const text = edn(["write", "1"], failing(1), ["read", "nil", "1"]);
     expect(await check(text, { failedCas: "skipped" })).toEqual(["yes"]);

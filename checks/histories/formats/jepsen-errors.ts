@@ -45,6 +45,10 @@ export const interpretFailedCas = (
 export const isMissingKeyError = (error: Json): boolean =>
   error !== null && MISSING.test(errorNameOf(error));
 
+/** Whether a value is the name of an error that shows the register's state. */
+export const reportsComparison = (value: Json): boolean =>
+  typeof value === "string" && [MISMATCH, MISSING].some((name) => name.test(errorNameOf(value)));
+
 const errorNameOf = (error: Json): string => {
   const text = excerptForError(isJsonList(error) ? error[0] : error).toLowerCase();
   const name = /^\["?:?([^\s"\]]+)/.exec(text)?.[1] ?? text;

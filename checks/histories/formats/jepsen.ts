@@ -24,7 +24,7 @@ import {
   wordOf,
 } from "./entry.ts";
 import { type CompletionEvent, type Event, type InvocationEvent, Reread } from "./event.ts";
-import { interpretFailedCas, isMissingKeyError } from "./jepsen-errors.ts";
+import { interpretFailedCas, isMissingKeyError, reportsComparison } from "./jepsen-errors.ts";
 import { hasKafkaSteps, KAFKA_SETUP, KafkaClient } from "./kafka.ts";
 import type { Pass } from "./reading.ts";
 
@@ -251,11 +251,25 @@ const showsKeys = (
   return isNested && !isJsonList(key) && isJsonList(argument);
 };
 
+const ERROR_FIELD = /err|reason|cause|exception|message|msg|why|code|status|result/;
+
 /**
- * The error of a failed operation. Old Jepsen tests put it in `:value`: `:fail :cas :timed-out`.
+ * The error of a failed operation. Old Jepsen tests put it in `:value`, as in `:fail :cas :timed-out`,
+ * and some clients in a field of their own, such as `:reason`.
  */
-const errorIn = ({ fields: { error, value } }: HistoryEntry): Json =>
-  error ?? (typeof value === "string" ? value : null);
+const errorIn = ({ fields }: HistoryEntry): Json => {
+  const { error, value } = fields;
+  const inOwnField = (): Json => {
+    const others = Object.entries(fields).filter(
+      ([name, text]) => !["key", "value"].includes(name) && text !== null,
+    );
+    const found =
+      others.find(([, text]) => reportsComparison(text)) ??
+      others.find(([name]) => ERROR_FIELD.test(name));
+    return found?.[1] ?? null;
+  };
+  return error ?? (typeof value === "string" ? value : inOwnField());
+};
 
 const shapeOf = (value: Json): string | number => (isJsonList(value) ? value.length : typeof value);
 

@@ -174,10 +174,10 @@ const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Oper
   let skipped = 0;
   let strays = 0;
 
-  const addFailedCas = (operation: Operation, byDefault: Interpretation, isBare = false): void => {
+  const addFailedCas = (operation: Operation, byDefault: Interpretation): void => {
     if ((policy.failedCas ?? byDefault) === "observed") return void operations.push(operation);
     skipped++;
-    if (policy.failedCas === undefined && !isBare) ambiguous.push(operation);
+    if (policy.failedCas === undefined) ambiguous.push(operation);
   };
   const addNilRead = (operation: Operation): void => {
     if (policy.readsOfNil === undefined) ambiguous.push(operation);
@@ -198,14 +198,18 @@ const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Oper
 
     const { answer, defaultInterpretation, isAbsent = false, call = invoked.event.call } = event;
     if (event.kind === "failed") {
+      // Jepsen defines a bare `:fail` as a call without an effect, so by default it is not ambiguous.
+      const isPlainFailure =
+        event.isBare === true &&
+        defaultInterpretation === "skipped" &&
+        policy.failedCas === undefined;
       if (isAbsent && isRead(call.do)) absences.push(createOperation(invoked, null, at));
-      else if (defaultInterpretation === undefined)
+      else if (defaultInterpretation === undefined || isPlainFailure)
         failed.push({ ...createOperation(invoked, undefined, at), isFailed: true });
       else
         addFailedCas(
           createOperation(invoked, isAbsent ? "absent" : false, at),
           defaultInterpretation,
-          event.isBare,
         );
     } else if ((policy.readsOfNil ?? defaultInterpretation) !== "skipped")
       operations.push(createOperation(invoked, answer, at, call));

@@ -3,19 +3,30 @@
  * lost, is applied twice, or takes effect although it failed.
  *
  * A final read must show all acknowledged transfers, and some of the others. Any other read may be
- * stale, so it must only show some of the transfers that have begun.
+ * stale, so it must only show some of the transfers that have begun. If these are not the transfers of
+ * one moment, or a client's reads go back in time, the result is open (`snapshots.ts`).
  */
 import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { gcd } from "../../base/values.ts";
 import { historyCaveat } from "../../results/history-caveats.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
 import { keyText } from "../linearizability/values.ts";
-import { type CheckerFindings, closingReads } from "./findings.ts";
+import { type CheckerFindings, closingReads, valueExcerpt } from "./findings.ts";
+import { type BankRead, BankSnapshots, type TimedTransfer } from "./snapshots.ts";
 import { type Addend, GrowingSums, SUMS_STEPS, sumsFor } from "./subset-sums.ts";
 import { someTransfersMake } from "./transfer-choice.ts";
 
 type Amounts = Readonly<Record<string, number>>;
-type Findings = Pick<CheckerFindings<"wrong-balance">, "report" | "assume">;
+type Findings = Pick<
+  CheckerFindings<"wrong-balance" | "negative-balance">,
+  "report" | "assume" | "count"
+>;
+
+interface Rules {
+  /** Whether the history marks its final reads. Otherwise its last reads are compared. */
+  readonly isMarked: boolean;
+  readonly negativeBalances: boolean;
+}
 
 /** Fractional amounts are compared in millionths. */
 const FRACTION_SCALE = 1e6;
@@ -27,13 +38,12 @@ const amountOf = ({ call }: Operation): number => call["amount"] as number;
  * @param part the calls on one bank.
  * @param reads its reads that have the right accounts and the right total.
  * @param stated the initial balances; null to take them from a read that precedes all transfers.
- * @param isMarked whether the history marks its final reads. Otherwise its last reads are compared.
  */
 export const compareBalances = (
   part: readonly Operation[],
   reads: readonly Operation[],
   stated: Amounts | null,
-  isMarked: boolean,
+  { isMarked, negativeBalances }: Rules,
   findings: Findings,
 ): void => {
   const giveUp = (reason: string) => findings.assume(historyCaveat("uncompared-balances", reason));
@@ -54,6 +64,9 @@ export const compareBalances = (
   const lastReads = isMarked ? finals : [...closingReads(part, reads, false), reads.at(-1)!];
   for (const read of new Set(lastReads))
     if (!ledger.checkLastRead(read)) return giveUp("too many have an unknown outcome");
+
+  if (transfers.length > 0) ledger.checkSnapshots(reads);
+  if (!negativeBalances) ledger.checkOverdrafts(opening ?? reads[0]!);
 
   const { start } = lastReads.at(-1)!;
   if (transfers.some(({ end }) => end !== null && end >= start))
@@ -80,6 +93,9 @@ class Ledger {
   readonly #changes: readonly Change[];
   readonly #byAccount: ReadonlyMap<string, readonly Change[]>;
   readonly #budget = { steps: SUMS_STEPS };
+  /** Whether some read does not match the transfers, and whether that is certainly a violation. */
+  #hasDifference = false;
+  #isRefuted = false;
 
   /**
    * @param transfers in the order of their invocations.
@@ -127,11 +143,88 @@ class Ledger {
         (name) => !sumsOf(name).mayHave(this.#changeIn(read, name) / unit),
       );
       if (account !== undefined)
-        this.#findings.report("wrong-balance", () => [
+        this.#reportRead(
+          read,
           `a read shows ${amountsOf(read)[account]} in the account ${account}, which no choice of its transfers leaves`,
-          [...this.#opening, ...this.#transfers.filter(({ start }) => start <= read.end!), read],
+        );
+    }
+  }
+
+  /** Compares all accounts of each read at once, and each read with the previous one of its client. */
+  checkSnapshots(reads: readonly Operation[]): void {
+    if (this.#isRefuted) return;
+
+    const accounts = Object.keys(this.#initial);
+    const snapshots = new BankSnapshots(accounts.length, this.#indexed(this.#transfers, accounts));
+    const previous = new Map<Operation["client"], BankRead>();
+    let doubt: string | undefined;
+
+    for (const operation of byInvocation(reads)) {
+      const { client } = operation;
+      const read = { operation, changes: accounts.map((name) => this.#changeIn(operation, name)) };
+      const defect = snapshots.defectOf(read, previous.get(client));
+      const subject = () => `client ${client} read ${valueExcerpt(amountsOf(operation))}`;
+
+      if (defect === null) previous.set(client, read);
+      else if (defect === "fractured")
+        this.#reportRead(operation, "no choice of the transfers explains all accounts of a read");
+      else if (defect === "undecided")
+        this.#findings.count("read", "compared only account by account, to save time");
+      else if (defect === "backwards")
+        doubt ??= `${subject()}, which lacks a transfer that it had read before`;
+      else doubt ??= `${subject()}, which matches the transfers of no moment`;
+    }
+    if (doubt !== undefined && !this.#hasDifference)
+      this.#findings.assume(historyCaveat("unordered-balances", doubt));
+  }
+
+  /**
+   * Reports an account whose acknowledged debits exceed all that it can have received by then.
+   * @param first a read for the conflict, which is then a history that can be checked by itself.
+   */
+  checkOverdrafts(first: Operation): void {
+    // After a difference, the acknowledged transfers no longer say what the balances were.
+    if (this.#hasDifference) return;
+
+    const timeOf = ({ amount, operation }: Change): number =>
+      amount > 0 ? operation.start : (operation.end ?? Infinity);
+
+    for (const [account, balance] of Object.entries(this.#initial)) {
+      const changes = (this.#byAccount.get(account) ?? [])
+        .filter((change) => timeOf(change) < Infinity)
+        .toSorted((a, b) => timeOf(a) - timeOf(b) || b.amount - a.amount);
+      let most = this.#unitsOf(balance);
+      const at = changes.findIndex(({ amount }) => (most += amount) < 0 && amount < 0);
+      if (at >= 0)
+        this.#findings.report("negative-balance", () => [
+          `acknowledged transfers overdraw the account ${account}, and leave at most ${most / this.#scale}`,
+          [
+            first,
+            ...this.#transfers.filter(({ start }) => start <= first.end!),
+            ...changes.slice(0, at + 1).map(({ operation }) => operation),
+          ],
         ]);
     }
+  }
+
+  #reportRead(read: Operation, explanation: string): void {
+    this.#hasDifference = this.#isRefuted = true;
+    this.#findings.report("wrong-balance", () => [
+      explanation,
+      [...this.#opening, ...this.#transfers.filter(({ start }) => start <= read.end!), read],
+    ]);
+  }
+
+  /** The transfers among these accounts, which they name by their indices. */
+  #indexed(transfers: readonly Operation[], accounts: readonly string[]): TimedTransfer[] {
+    const indices = new Map(accounts.map((account, at) => [account, at]));
+    return transfers.flatMap((transfer) => {
+      const { call, start, end } = transfer;
+      const from = indices.get(keyText(call["from"]!));
+      const to = indices.get(keyText(call["to"]!));
+      const amount = this.#unitsOf(amountOf(transfer));
+      return from === undefined || to === undefined ? [] : [{ from, to, amount, start, end }];
+    });
   }
 
   /** Checks that a read shows all acknowledged transfers. Returns false if that costs too much. */
@@ -162,16 +255,11 @@ class Ledger {
 
   /** A transfer of unknown outcome must count as done for both of its accounts, or for neither. */
   #checkOneChoice(read: Operation, missing: ReadonlyMap<string, number>): void {
-    const indices = new Map([...missing.keys()].map((account, at) => [account, at]));
     const begun = this.#transfers.filter(({ start }) => start <= read.end!);
-    const uncertain = begun
-      .filter(({ end }) => end === null || end >= read.start)
-      .flatMap((transfer) => {
-        const from = indices.get(keyText(transfer.call["from"]!));
-        const to = indices.get(keyText(transfer.call["to"]!));
-        const amount = this.#unitsOf(amountOf(transfer));
-        return from === undefined || to === undefined ? [] : [{ from, to, amount }];
-      });
+    const uncertain = this.#indexed(
+      begun.filter(({ end }) => end === null || end >= read.start),
+      [...missing.keys()],
+    );
 
     const isExplained = someTransfersMake([...missing.values()], uncertain);
     if (isExplained === null) this.#findings.assume(historyCaveat("unknown-transfers"));
@@ -183,6 +271,8 @@ class Ledger {
 
   #reportDifference(read: Operation, difference: string, transfers: readonly Operation[]): void {
     const calls = [...this.#opening, ...transfers, read];
+    this.#hasDifference = true;
+    this.#isRefuted ||= read.isFinal === true;
     if (read.isFinal) this.#findings.report("wrong-balance", () => [difference, calls]);
     else this.#findings.assume(historyCaveat("stale-balances", difference));
   }

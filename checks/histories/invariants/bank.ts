@@ -74,7 +74,7 @@ export const bankChecker: InvariantChecker<Name> = {
         checkBalances(read, total, negativeBalances, findings),
       );
       if (typeof initial === "number") findings.assume(historyCaveat("only-total"));
-      else compareBalances(part, balancedReads, balances, isMarked, findings);
+      else compareBalances(part, balancedReads, balances, { isMarked, negativeBalances }, findings);
     }
 
     // If the balances never change, the pass is vacuous: a bank that ignored all transfers would

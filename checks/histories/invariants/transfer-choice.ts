@@ -3,6 +3,7 @@
  * subset-sum problem in several dimensions. A depth-first search settles one account after the other,
  * and backtracks when the transfers that are left cannot make up an account's difference.
  */
+import type { SumsBudget } from "./subset-sums.ts";
 
 /** A transfer of a whole amount between two accounts, which are given by their indices. */
 export interface IndexedTransfer {
@@ -16,11 +17,12 @@ const MAX_DEAD_ENDS = 200_000;
 
 /**
  * Returns whether a subset of the transfers changes each account by its entry of `changes`; null if
- * the search gives up.
+ * the search gives up, or has used up the budget.
  */
 export const someTransfersMake = (
   changes: readonly number[],
   transfers: readonly IndexedTransfer[],
+  budget: SumsBudget = { steps: Infinity },
 ): boolean | null => {
   const ordered = transfers
     .filter(({ from, to }) => from !== to)
@@ -45,7 +47,7 @@ export const someTransfersMake = (
       accounts.decide(ordered[path.length]!, tried[0]!, -1);
       options = tried.slice(1);
     }
-    if (deadEnds.size > MAX_DEAD_ENDS) return null;
+    if (deadEnds.size > MAX_DEAD_ENDS || --budget.steps < 0) return null;
 
     accounts.decide(ordered[path.length]!, options[0]!, 1);
     path.push(options);

@@ -60,10 +60,57 @@ describe("a bank", () => {
       pending(moving("c", "d", 1)),
       final(read({ a: 0, b: 1, c: 1, d: 2 })),
     ],
+    [
+      "a read of half of each of two transfers",
+      "wrong-balance 1 2 3 4",
+      read({ a: 1, b: 1, c: 1, d: 1 }),
+      moving("a", "b", 1),
+      moving("c", "d", 1),
+      read({ a: 0, b: 1, c: 1, d: 2 }),
+      final(read({ a: 0, b: 2, c: 0, d: 2 })),
+    ],
+    [
+      "an overdraft that no read shows",
+      "negative-balance 1 2",
+      balances(5, 5),
+      moving("a", "b", 6),
+      moving("b", "a", 2),
+      final(balances(1, 9)),
+    ],
+    [
+      "a debit that a transfer of unknown outcome covers",
+      "yes",
+      balances(5, 5),
+      pending(moving("b", "a", 2)),
+      moving("a", "b", 6),
+      final(balances(1, 9)),
+    ],
     ["reads of no account", "vacuous", read({}), transfer, read({})],
     ["no read", "vacuous", transfer, pending(read({}))],
   ])("judges %s: %s", async (_, outcome, ...steps) => {
     expect(await outcomeOf(BANK, ...steps)).toBe(outcome);
+  });
+
+  const by = (client: string, step: Step): Step => ({ ...step, client });
+  const two = moving("a", "b", 2);
+
+  it.each<[string, string[], ...Step[]]>([
+    ["are stale", [], transfer, two, balances(5, 5), balances(4, 6)],
+    ["are staler at another client", [], transfer, two, balances(4, 6), by("bob", balances(5, 5))],
+    ["go back in time", ["unordered-balances"], transfer, two, balances(4, 6), balances(5, 5)],
+    ["skip a transfer", ["unordered-balances"], transfer, two, balances(3, 7)],
+    [
+      "lose a transfer of unknown outcome",
+      ["unordered-balances"],
+      pending(transfer),
+      balances(4, 6),
+      balances(5, 5),
+      two,
+    ],
+  ])("whose reads %s leaves open %j", async (_, kinds, ...steps) => {
+    const history = inTurn(...steps, final(balances(2, 8)));
+    const { verdict, refused = [] } = await checkAll(history, { ...BANK, initial: { a: 5, b: 5 } });
+    expect([verdict, ...refused.map(({ kind }) => kind)]).toEqual(["yes", ...kinds]);
   });
 
   it("says that it inferred the total, which is that of most reads", async () => {
@@ -114,6 +161,38 @@ describe("a bank", () => {
     await expect(outcomeOf({ ...BANK, initial: "ten" }, transfer)).rejects.toThrow(
       'the initial value of a bank is a total or a map of balances, actual "ten"',
     );
+  });
+
+  it.each([1, 2, 3, 4])("that is correct leaves nothing open, with the seed %i", async (seed) => {
+    const random = new Random(seed);
+    const now = [900, 900, 900, 900];
+    const initial = Object.fromEntries(now.entries());
+    const history = simulate(
+      {
+        next: () =>
+          random.below(2) === 0
+            ? { do: "read" }
+            : {
+                do: "transfer",
+                from: random.below(4),
+                to: random.below(4),
+                amount: 1 + random.below(9),
+              },
+        apply: (call) => {
+          if (call.do === "read") return Object.fromEntries(now.entries());
+          now[call["from"] as number]! -= call["amount"] as number;
+          now[call["to"] as number]! += call["amount"] as number;
+          return null;
+        },
+        *finalReads() {
+          yield { do: "read" };
+        },
+      },
+      random,
+      600,
+    );
+    const { verdict, refused, notes } = await checkAll(history, { ...BANK, initial });
+    expect([verdict, refused, notes]).toEqual(["yes", undefined, []]);
   });
 
   it.each([
