@@ -55,6 +55,15 @@ it.for<[string, Envelope]>([
   ["a field with that name", ({ id }, block) => ({ voteSig: `${id}/${block.length}` })],
   ["a keyed hash", ({ id }, block) => ({ s: sha(id + block) })],
   [
+    "a keyed hash that is named as a digest",
+    ({ id }, block) => ({ from: id, hash: sha(id + block) }),
+  ],
+  ["a keyed hash deep in the message", ({ id }, block) => ({ a: { b: { c: sha(id + block) } } })],
+  [
+    "a signature of two parts",
+    ({ id }) => ({ header: { signature: { r: `${id} has signed this block`, s: 1 } } }),
+  ],
+  [
     "an HMAC beside ideal signatures",
     (node, block) => ({ ...ideal(node, block), tag: hmac(node.id, block) }),
   ],
@@ -65,6 +74,12 @@ it.for<[string, Envelope]>([
 it.for<[string, Envelope]>([
   ["nothing", () => ({})],
   ["the digest of a block", (_, block) => ({ d: sha(block) })],
+  ["a digest with that name", (_, block) => ({ vote: { block: { hash: sha(block) } } })],
+  ["the digest of their own data", ({ id }) => ({ data: `${id}'s batch`, hash: sha(id) })],
+  [
+    "digests that others quote",
+    ({ id }) => ({ hash: sha(id), parent: sha(id === "n2" ? "n3" : "n2") }),
+  ],
   ["a nonce", () => ({ nonce: crypto.randomBytes(16) })],
   ["an ideal signature that nobody verifies", ({ sign }, block) => ({ sig: sign(block) })],
   [
