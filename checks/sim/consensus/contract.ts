@@ -24,6 +24,7 @@ import type {
 import type { Stage } from "../world/stage.ts";
 import type { Host, WorldBuilder } from "../world/world.ts";
 import { AgreedLog } from "./agreed-log.ts";
+import { ChangeHistory } from "./change-history.ts";
 import {
   activeNodesOf,
   assumeOperations,
@@ -119,7 +120,13 @@ export class ContractRun implements ConsensusState {
     const served = new ServedRequests(this.#run, usualMarks);
     const service = new NodeService(this.#run, settings, served, this.nodes, this.#members.initial);
     this.#service = service;
-    const ledgers = { log: this.#log, reads: this.#reads, members: this.#members, service };
+    const ledgers = {
+      log: this.#log,
+      reads: this.#reads,
+      members: this.#members,
+      changeHistory: new ChangeHistory(),
+      service,
+    };
     this.#recovery = new ClusterRecovery(this.#run, settings, {
       ...ledgers,
       nodes: this.nodes,

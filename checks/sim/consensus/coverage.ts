@@ -10,7 +10,7 @@ import type { Properties } from "../world/properties.ts";
 import { ENCODED_FIELD, RECEIVED_LIE, VISIBLE_INTEGER } from "./lies/liars.ts";
 import { hasOwnSignatures } from "./lies/own-signatures.ts";
 import { IDEAL_SIGNATURE } from "./lies/signatures.ts";
-import { followerTally } from "./node-service.ts";
+import { followerTally, unservingNodes } from "./node-service.ts";
 import { outageTalliesOf } from "./outage.ts";
 import { CHANGE_IN_OUTAGE, confirmedTally, JOINT_CHANGE } from "./served.ts";
 import type { ContractSettings } from "./settings.ts";
@@ -132,6 +132,7 @@ export const untestedAssumptions = (
   ...(settings.progress === "none" ? [] : untestedOutages(marks)),
   ...(settings.contract === "log" ? untestedFeatures(marks) : []),
   ...untestedFollowers(settings, marks),
+  ...unservingNodes(marks),
   ...(settings.liars > 0 ? untestedLies(marks) : []),
   ...(settings.goroutines && !marks.has(GOROUTINE_STALL) ? [{ kind: "no-stalls" } as const] : []),
   ...(marks.has("restore") && !marks.has(SENT_SNAPSHOT)

@@ -1,11 +1,13 @@
 /**
  * With `clients: "any"`, the user has said that followers serve clients. So after the faults, each
  * voter must again give every service that followers give in the fault-free run. A node that does not
- * give it there, such as a witness, is exempt.
+ * give it there, such as a witness, is exempt. If it does not even refuse the requests, the result is open.
  */
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import type { Run } from "../kernel/interfaces.ts";
 import { marksOf, MEMBERSHIP_REQUEST, tally } from "../kernel/marks.ts";
 import type { ObservedNode } from "../world/consensus-state.ts";
+import type { Replica } from "./options.ts";
 import type { ServedRequests } from "./served.ts";
 import type { ContractSettings } from "./settings.ts";
 
@@ -21,6 +23,39 @@ const SERVICES: readonly ClientService[] = ["command", "acknowledgement", "read"
 /** The tally which says that followers give a service in the fault-free run. */
 export const followerTally = (service: ClientService) => `${service} at follower` as const;
 const nodeTally = (service: ClientService, id: string) => `${service} at ${id}` as const;
+/** The tallies of a node that owes no service, that leaves requests for it hanging, or gives it in any run. */
+const stateTally = (state: "exempt" | "hanging" | "given", service: ClientService, id = "") =>
+  `${state} ${service} ${id}` as const;
+
+const DUTIES = {
+  command: "serve commands",
+  acknowledgement: "acknowledge commands",
+  read: "serve reads",
+};
+
+/** Names the nodes of which a search with these marks has not required a service. */
+export const unservingNodes = (marks: ReadonlyMap<string, number>): WorldAssumption[] =>
+  SERVICES.flatMap((service) => {
+    const idsIn = (state: "exempt" | "hanging"): string[] => {
+      const prefix = stateTally(state, service);
+      const kinds = [...marks.keys()].filter((kind) => kind.startsWith(prefix));
+      return kinds.map((kind) => kind.slice(prefix.length)).toSorted();
+    };
+    // The fault-free run may have removed a node before it could serve.
+    const hanging = idsIn("hanging").filter((id) => !marks.has(stateTally("given", service, id)));
+    const exempt = idsIn("exempt").filter((id) => !hanging.includes(id));
+    const duty = DUTIES[service];
+    return [
+      { kind: "hanging-requests", nodes: hanging, duty } as const,
+      { kind: "exempt-nodes", nodes: exempt, duty } as const,
+    ].filter(({ nodes }) => nodes.length > 0);
+  });
+
+interface OpenRequest {
+  readonly id: string;
+  readonly operation: keyof Replica;
+  readonly since: number;
+}
 
 export class NodeService {
   readonly #run: Run;
@@ -30,6 +65,8 @@ export class NodeService {
   readonly #initialIds: readonly string[];
   /** The services given for requests that began after the faults, and after any `awaitAgain`. */
   #given = new Set<string>();
+  /** The requests of the fault-free run that have neither an answer nor a refusal. */
+  readonly #unanswered = new Set<OpenRequest>();
 
   constructor(
     run: Run,
@@ -59,14 +96,24 @@ export class NodeService {
     const { isLeader, term } = node.status;
     return (service) => {
       given?.add(nodeTally(service, node.id));
+      const hasFollowed =
+        isLeader === false && node.status.isLeader === false && node.status.term === term;
+      if (hasFollowed) tally(this.#run, stateTally("given", service, node.id));
       if (!this.#served.isCalibration) return;
 
       tally(this.#run, nodeTally(service, node.id));
-      const hasFollowed =
-        isLeader === false && node.status.isLeader === false && node.status.term === term;
       if (hasFollowed || (isLeader === undefined && this.#isGivenWithoutHandover(service)))
         tally(this.#run, followerTally(service));
     };
+  }
+
+  /** Notes that a client calls an operation. Returns the function to call at its answer or refusal. */
+  awaitAnswer({ id }: ObservedNode, operation: keyof Replica): () => void {
+    if (!this.#isChecked || !this.#served.isCalibration) return () => {};
+
+    const request = { id, operation, since: this.#run.now };
+    this.#unanswered.add(request);
+    return () => this.#unanswered.delete(request);
   }
 
   /**
@@ -95,6 +142,34 @@ export class NodeService {
   finish(): void {
     for (const kind of SERVICES.map(followerTally))
       if (this.#served.has(kind)) tally(this.#run, kind);
+
+    for (const { id, isByzantine } of this.#isChecked ? this.#nodes : [])
+      if (!isByzantine) this.#tallyLacks(id);
+  }
+
+  #tallyLacks(id: string): void {
+    const lacks = (service: ClientService): boolean =>
+      !this.#served.has(nodeTally(service, id)) && !this.#isGivenByAll(service);
+
+    for (const service of SERVICES.filter(lacks)) {
+      const isUsual = this.#served.has(followerTally(service));
+      // A node may acknowledge a command by applying it, and leave the request without an answer.
+      if (service === "acknowledgement" && (!isUsual || lacks("command"))) continue;
+
+      if (isUsual) tally(this.#run, stateTally("exempt", service, id));
+      if (this.#initialIds.includes(id) && this.#hangs(id, service === "read" ? "read" : "propose"))
+        tally(this.#run, stateTally("hanging", service, id));
+    }
+  }
+
+  /** Whether a request has been waiting for half of the run. */
+  #hangs(id: string, operation: keyof Replica): boolean {
+    return this.#unanswered
+      .values()
+      .some(
+        (request) =>
+          request.id === id && request.operation === operation && request.since < this.#run.now / 2,
+      );
   }
 
   /** A spare node owes what all initial members give. */

@@ -2,7 +2,7 @@
  * The liveness of the contract. Once the faults are over, the cluster gets these goals in turn, and
  * has the time `settle` for each:
  * 1. Its members apply a new command, and it answers a read. With `clients: "any"`, each voter serves
- *    its own clients (`node-service.ts`).
+ *    its own clients (`node-service.ts`). The voters show the confirmed changes (`change-history.ts`).
  * 2. It does so again after a minority is lost for good (`outage.ts`).
  * 3. It confirms membership changes (`final-changes.ts`), and then commits again.
  *
@@ -15,6 +15,7 @@ import { faultsOf } from "../kernel/faults.ts";
 import type { Run } from "../kernel/interfaces.ts";
 import type { ObservedNode } from "../world/consensus-state.ts";
 import type { AgreedLog } from "./agreed-log.ts";
+import type { ChangeHistory } from "./change-history.ts";
 import type { Exchanges } from "./exchanges.ts";
 import { FinalChanges } from "./final-changes.ts";
 import { isLeading, type Leaders } from "./leaders.ts";
@@ -45,6 +46,7 @@ interface Cluster {
   readonly reads: LogReads;
   readonly leaders: Leaders;
   readonly members: MemberChanges;
+  readonly changeHistory: ChangeHistory;
   readonly exchanges: Exchanges;
   readonly served: ServedRequests;
   readonly service: NodeService;
@@ -297,9 +299,21 @@ export class ClusterRecovery {
     return (
       logStall(log, required) ??
       votersStall(leader, required) ??
+      this.#missingChange(leaders.latest === null ? required : leader ? [leader] : []) ??
       (needsRead && !reads.hasNewRead ? "no read is answered" : null) ??
       this.#cluster.service.stall(required.filter(({ id }) => voters.includes(id)))
     );
+  }
+
+  /**
+   * Names a confirmed change that one of these nodes does not show; null if there is none. This is a
+   * goal and no invariant, since a node may report a joint or an older configuration for a while.
+   */
+  #missingChange(nodes: readonly ObservedNode[]): string | null {
+    // A liar may forge a request for any change.
+    if (!this.#run.compatibility.hasStrictProgress || this.#settings.liars > 0) return null;
+    const { changeHistory } = this.#cluster;
+    return nodes.map((node) => changeHistory.contradictionAt(node)).find(Boolean) ?? null;
   }
 }
 

@@ -13,6 +13,7 @@ import type { Incarnation, Run } from "../kernel/interfaces.ts";
 import { mark, MEMBERSHIP_REQUEST, tally } from "../kernel/marks.ts";
 import type { ObservedNode } from "../world/consensus-state.ts";
 import type { AgreedLog } from "./agreed-log.ts";
+import type { ChangeHistory } from "./change-history.ts";
 import { NO_LEADER, unreadTally } from "./coverage.ts";
 import type { ChangeRequest } from "./final-changes.ts";
 import { isLeading } from "./leaders.ts";
@@ -81,6 +82,7 @@ interface Ledgers {
   readonly log: AgreedLog;
   readonly reads: LogReads;
   readonly members: MemberChanges;
+  readonly changeHistory: ChangeHistory;
   readonly recovery: ClusterRecovery;
   readonly service: NodeService;
 }
@@ -308,11 +310,12 @@ export class LogClients {
 
   #requestChange(running: RunningNode, { change, onConfirmed, onRefused }: ChangeRequest): void {
     const { node, process } = running;
-    const { members } = this.#ledgers;
+    const { members, changeHistory } = this.#ledgers;
     const { operation, added, removed } = change;
     if (!process.isAlive) return;
 
     members.request(change);
+    const recordConfirmation = changeHistory.begin(node, change);
     mark(process, MEMBERSHIP_REQUEST, `is asked to ${changeText(change, "add", "remove")}`);
     const args =
       operation === "changeMembers" ? [[...added], [...removed]] : [...added, ...removed];
@@ -321,6 +324,7 @@ export class LogClients {
       tally(this.#run, confirmedTally(operation));
       if (isJointChange(change)) tally(this.#run, JOINT_CHANGE);
       members.confirm(change);
+      recordConfirmation();
       onConfirmed?.();
     };
     // A follower's refusal may only mean that it does not lead.
@@ -356,12 +360,19 @@ export class LogClients {
     onResult: (result: unknown, isDirect: boolean) => void = () => {},
     onRefusal = (): void => {},
   ): void {
-    if (process.isAlive)
-      performRequest(process, name, operation, onResult, (error) => {
-        this.#refusals.set(name, error);
-        node.refusal = { operation: name, error, at: this.#run.now };
-        onRefusal();
-      });
+    if (!process.isAlive) return;
+
+    const recordAnswer = this.#ledgers.service.awaitAnswer(node, name);
+    const succeed = (result: unknown, isDirect: boolean): void => {
+      recordAnswer();
+      onResult(result, isDirect);
+    };
+    performRequest(process, name, operation, succeed, (error) => {
+      recordAnswer();
+      this.#refusals.set(name, error);
+      node.refusal = { operation: name, error, at: this.#run.now };
+      onRefusal();
+    });
   }
 }
 

@@ -1,4 +1,4 @@
-/** What progress requires of followers with `clients: "any"`, and of joint changes. */
+/** What progress requires of followers with `clients: "any"`, and of membership changes. */
 import { describe, expect, it } from "vitest";
 import {
   consensus,
@@ -112,7 +112,41 @@ it("an added node must serve as all initial members do", async () => {
 
 it("a witness, which never serves a read, passes", async () => {
   const change: Change = ({ id }) => (id === "n3" ? { read: () => undefined } : {});
-  expect((await search(change, SAMPLE)).verdict).toBe("nothing-found");
+  const { verdict, refused, assumptions } = await search(change, SAMPLE);
+  expect([verdict, refused]).toEqual(["nothing-found", undefined]);
+  expect(assumptions.join()).toContain("n3 and n4 need not serve reads");
+});
+
+it.for<[string, Change]>([
+  ["n3 need not serve reads", ({ id }) => (id === "n3" ? { read: never } : {})],
+  ["n3 need not serve commands", ({ id }) => (id === "n3" ? { propose: never } : {})],
+  ["n2 and n3 need not serve reads", ({ id }) => (id === "n1" ? {} : { read: never })],
+])("requests that hang without faults leave open whether %s", async ([text, change]) => {
+  expect((await search(change, SAMPLE)).refused).toMatchObject([
+    { kind: "hanging-requests", text: expect.stringContaining(text) },
+  ]);
+});
+
+describe("a confirmed change", () => {
+  type Lists = [added: string[], removed: string[]];
+
+  it.for<[string, (...lists: Lists) => Lists]>([
+    ["changes nothing", () => [[], []]],
+    ["removes nobody", (added) => [added, []]],
+    ["adds nobody", (_, removed) => [[], removed]],
+    ["is only half made", (added, removed) => [added, added.length > 0 ? [] : removed]],
+  ])("violates progress if it %s", async ([, alter]) => {
+    const change: Change = (_, base) => ({
+      changeMembers: async (added, removed) =>
+        !removed.includes("n1") && base.changeMembers(...alter(added, removed)),
+    });
+    expect((await search(change, SAMPLE)).reason).toMatch(/is confirmed, yet the voters at n1/);
+  });
+
+  it("may be undone by a forwarded request that the network repeats", async () => {
+    const options = { faults: { duplicate: 100 }, accepts: ["repeated-commands"] } as const;
+    expect((await search(() => ({}), SAMPLE, options)).verdict).toBe("nothing-found");
+  });
 });
 
 it("followers that refuse all requests pass, and the pass says so", async () => {

@@ -47,6 +47,14 @@ export const CONSENSUS_ASSUMPTIONS = {
     ({ requests }: TextsOf<"requests">) =>
       `a follower need not serve ${listed(requests, "or")}, since none was seen to do so without faults`,
   ),
+  "exempt-nodes": bound(
+    ({ nodes, duty }: TextsOf<"nodes"> & TextOf<"duty">) =>
+      `${listed(nodes)} need not ${duty}, which only other nodes did without faults`,
+  ),
+  "hanging-requests": open(({ nodes, duty }: TextsOf<"nodes"> & TextOf<"duty">) => [
+    `${listed(nodes)} need not ${duty}, though such requests hang there even without faults`,
+    'with `clients: "any"`, each node must answer a request or refuse it',
+  ]),
   "uncertain-members": bound(
     () =>
       "a node need not catch up once its removal is requested, or until its addition is confirmed, and an interrupted change need not succeed later",
