@@ -26,7 +26,7 @@ export interface RuleCall {
   readonly run: (input?: RuleInput) => readonly Outcome<object>[];
 }
 
-export type RuleInput = readonly [state: object, event: object];
+type RuleInput = readonly [state: object, event: object];
 
 /**
  * After a search, some calls of each rule are run again and inspected. The calls are grouped by
