@@ -49,10 +49,19 @@ export interface RunSchedule {
  * - `timing`: a latency, or a late timer;
  * - `order`: delaying I/O or keeping a host busy, just long enough that two events race;
  * - `cut`: how the bytes of a TCP stream are divided into reads;
+ * - `reply`: the same for a real server's reply, which only some random runs try;
  * - `outcome`: the effect of a fault that has occurred, such as which unsynced data is lost;
  * - `before`, `after`, `io`: a fault before a step, after a step, or in an I/O operation.
  */
-export type ChoiceKind = "timing" | "order" | "cut" | "outcome" | "before" | "after" | "io";
+export type ChoiceKind =
+  | "timing"
+  | "order"
+  | "cut"
+  | "reply"
+  | "outcome"
+  | "before"
+  | "after"
+  | "io";
 
 /**
  * The alternatives to the default of a choice, in groups. A random search draws a group and then a

@@ -163,8 +163,8 @@ export const chooseCuts = (link: Link, mode: CutMode, bytes: Buffer): readonly n
  * have names, which do not depend on its bytes.
  */
 const REPLY_CUTS: ChoiceOptions = {
-  kind: "cut",
-  menu: () => [["half"]],
+  kind: "reply",
+  menu: () => [],
   allows: isNamedCut,
   draw: (random) => random.pick(NAMED_CUTS),
 };

@@ -31,6 +31,7 @@ const GROUPS: Readonly<Record<ChoiceKind, ChoiceGroup>> = {
   timing: "delays",
   order: "orders",
   cut: "cuts",
+  reply: "cuts",
   outcome: "faults",
   before: "faults",
   after: "faults",

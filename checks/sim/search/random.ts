@@ -28,9 +28,23 @@ import type { Settings } from "./settings.ts";
 /** A number for each kind of choice, such as how often it comes up in the fault-free run. */
 export type ChoiceCounts = Readonly<Record<ChoiceKind, number>>;
 
-export const NO_CHOICES = { timing: 0, order: 0, cut: 0, outcome: 0, before: 0, after: 0, io: 0 };
+export const NO_CHOICES = {
+  timing: 0,
+  order: 0,
+  cut: 0,
+  reply: 0,
+  outcome: 0,
+  before: 0,
+  after: 0,
+  io: 0,
+};
 
 const RATES = [0.01, 0.05, 0.2, 0.5];
+/**
+ * Replies of real servers are split in one random run of this many, each with this probability. Their
+ * clients are mostly well-tested libraries, so the races between requests get the other runs.
+ */
+const REPLY_SPLITS = { period: 14, phase: 10, rate: 0.5 };
 const MAX_FEW = 4;
 /**
  * The most faults that a random run plans for each kind in `FAULT_KINDS`. Changing it would change
@@ -122,8 +136,12 @@ export const randomStrategy = (
       : [],
   );
 
+  const splitsReplies = index % REPLY_SPLITS.period === REPLY_SPLITS.phase;
+
   const choose: ChoiceStrategy = (point) => {
     const { kind } = point;
+    if (kind === "reply")
+      return splitsReplies && random.next() < REPLY_SPLITS.rate ? point.draw!(random) : null;
     if (kind === "order") return order(point);
     if (kind === "outcome") return random.next() < 0.5 ? drawValue(point, random) : null;
     const burst = bursts.get(kind);

@@ -140,7 +140,7 @@ describe("a real server", () => {
   });
 });
 
-/** Lists what a client receives of a real server's reply `1234`, in all runs with one deviation. */
+/** Lists what a client receives of a real server's reply `1234`, in the runs of a search. */
 const receptions = async (options: WorldOptions): Promise<string[]> => {
   const outcomes = new Set<string>();
   const subject = world((w) => {
@@ -153,17 +153,17 @@ const receptions = async (options: WorldOptions): Promise<string[]> => {
     });
     w.eventually("is recorded", () => !!outcomes.add(seen.join(" ")));
   });
-  await simulate(subject, { deviations: 1, ...options });
+  await simulate(subject, options);
   return [...outcomes];
 };
 
 it("a real server's reply may arrive in two parts", async () => {
-  expect(await receptions({})).toEqual(expect.arrayContaining(["1234", "12 34"]));
+  expect(await receptions({ runs: 600 })).toEqual(expect.arrayContaining(["1234", "12 34"]));
 });
 
 describe("the fault disconnect", () => {
   it("may cut a real server's reply short", async () => {
-    expect(await receptions({ faults: { disconnect: 1 } })).toEqual(
+    expect(await receptions({ deviations: 1, faults: { disconnect: 1 } })).toEqual(
       expect.arrayContaining(["reset", "12 reset", "123 reset", "1234 reset"]),
     );
   });
