@@ -21,7 +21,12 @@ import { inactiveParts, rulesThatNeverFire } from "../unexercised/activity.ts";
 import { discardedValuesOf } from "../unexercised/discarded.ts";
 import { restartWarningsOf, sparedByFaults } from "../unexercised/faults.ts";
 import { isUnfailing, weakProperties } from "../unexercised/properties.ts";
-import { callsOfBranches, sampledCalls } from "../unexercised/rule-calls.ts";
+import {
+  callsOfBranches,
+  callsSending,
+  type RuleCall,
+  sampledCalls,
+} from "../unexercised/rule-calls.ts";
 import {
   orderDependentObservations,
   orderDependentRules,
@@ -68,10 +73,22 @@ export const collectPassNotes = (
     if (taken < review || doubtsIn(seen).length === 0) break;
   }
 
-  const calls = [
-    ...sampledCalls(runs.tables),
-    ...callsOfBranches(graphs.tables, graphs.branches.all).sample,
+  // The graphs have ties that no run has, such as two values for one ballot. So a dependence on the
+  // order of a set is only suspected there, and counts if it shows in any call of the random runs.
+  const orderDependence = (tables: Tables, calls: readonly RuleCall[]) => [
+    ...orderDependentRules(instance, calls, () => mayProbe(task)),
+    ...orderDependentObservations(instance, statesInTables(tables), properties, () =>
+      mayProbe(task),
+    ),
   ];
+  const { sample } = callsOfBranches(graphs.tables, graphs.branches.all);
+  const suspects = orderDependence(graphs.tables, sample);
+  while (suspects.length > 0 && taken < REVIEWS.at(-1)! && simulation.next().done !== true) taken++;
+  const realCalls = [
+    ...sampledCalls(runs.tables),
+    ...suspects.flatMap(({ name }) => [...callsSending(runs.tables, name, [])]),
+  ];
+
   const unexercised = [
     // The graphs run no recorders, so they cannot see that a rule's only effect is on the history.
     ...certain.unexercised.filter((entry) =>
@@ -82,10 +99,7 @@ export const collectPassNotes = (
     ...weakProperties(runs.tables, properties, () => mayProbe(task)).filter(
       (entry) => isUnfailing(entry) || isCertain(entry),
     ),
-    ...orderDependentRules(instance, calls, () => mayProbe(task)),
-    ...orderDependentObservations(instance, statesInTables(graphs.tables), properties, () =>
-      mayProbe(task),
-    ),
+    ...(hasTime() ? orderDependence(runs.tables, realCalls) : suspects),
     ...unlistedPropertiesOf(task),
   ];
 
