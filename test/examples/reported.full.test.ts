@@ -43,7 +43,7 @@ const RACES: Readonly<Record<string, Race>> = {
   },
   "postgres.js commits the rest of a failed transaction on a new connection": {
     world: postgresReconnect,
-    knownRun: 31,
+    knownRun: 25,
     property: "a transfer is atomic",
     shows: /#1 UPDATE .*'ann'[^]*#1 error 25P03[^]*#2 UPDATE .*'bob'[^]*#2 commits/,
     known: "v2; 1; net app>audit #1=race",
@@ -107,7 +107,7 @@ type RandomCase = readonly [title: string, remedied: World, racy: World, runs: n
 
 /** The remedies of the races that have a `knownRun`. Their usual sample has no systematic runs. */
 const RANDOM_CASES: readonly RandomCase[] = [
-  ["postgres.js 4.4.0", postgres, postgresReconnect, 35],
+  ["postgres.js 4.4.0", postgres, postgresReconnect, 30],
   ["express-session without resave, if the session is unchanged", withoutResave, sessionLogout, 10],
   ["BullMQ, if it keeps jobs for five minutes", withAge, bullmqWait, 27],
 ];

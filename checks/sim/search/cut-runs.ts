@@ -59,7 +59,7 @@ export const noteIfCut = (known: CutRuns, result: RunResult): void => {
 
   const timers = pendingTimersIn(run);
   const lastDue = timers.reduce(
-    (last, { due }) => (due <= MAX_DURATION ? Math.max(last, due) : last),
+    (last, { due }) => (due - run.now <= MAX_DURATION ? Math.max(last, due) : last),
     run.now,
   );
   const { seed, deviations, version, trial } = result.schedule;

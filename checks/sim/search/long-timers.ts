@@ -22,7 +22,7 @@ const repeats = (timer: SimEvent, fired: SimEvent, isFirst: boolean): boolean =>
 
 /**
  * Adds what a prolonged run leaves untested. Users who set no `duration` expect every timer to fire,
- * even after `unref`, and its I/O to meet faults and delays.
+ * even after `unref`. The I/O of one host's job is a bound, but the jobs of several hosts could race.
  */
 export const addLongTimers = (totals: RunCounts, { end }: CutRun, run: Run): void => {
   const { fired, misled, sources, withIo } = distantTimersOf(run);
@@ -36,9 +36,10 @@ export const addLongTimers = (totals: RunCounts, { end }: CutRun, run: Run): voi
 
   for (const timer of [...pendingTimersIn(run).filter(isUnreached), ...misled])
     addWarning(totals, { kind: "unreached-timer", ...detailsOf(timer) });
-  for (const timer of withIo)
+  const racing = new Set([...withIo].map(({ machine }) => machine)).size > 1 ? [...withIo] : [];
+  for (const timer of racing)
     addWarning(totals, { kind: "unreached-timer", ...detailsOf(timer), hasIo: true });
-  for (const timer of fired.filter((event) => isDistant(event) && !withIo.has(event))) {
+  for (const timer of fired.filter((event) => isDistant(event) && !racing.includes(event))) {
     const assumption = { kind: "distant-timer", ...detailsOf(timer) } as const;
     totals.assumptions.set(worldCaveatText(assumption), assumption);
   }

@@ -70,11 +70,20 @@ describe.for([
     );
   });
 
-  it("is open if it leads to I/O, which no delay has met", async () => {
-    const calling = daily((_, host) => {
-      void host.sleep(10).then(() => host.remote("db", { sweep: () => {} }).sweep());
+  it.for([
+    [["a"], []],
+    [["a", "b"], ["unreached-timer"]],
+  ])("that leads to I/O is open only if hosts could race: %j", async ([names, open]) => {
+    const calling = world((w) => {
+      const db = { sweep: () => {} };
+      for (const name of names!)
+        w.host(name, async (host) => {
+          setInterval(() => void host.remote("db", db).sweep(), DAY).unref();
+          await host.sleep(5);
+          if (heartbeat !== null) setInterval(() => {}, heartbeat);
+        });
     });
-    expect(await outcomeOf(calling)).toEqual(["unreached-timer"]);
+    expect([...new Set(await outcomeOf(calling))]).toEqual(open);
   });
 
   it("may set its own timer again, and is named by the pass", async () => {
