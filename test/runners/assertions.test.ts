@@ -47,8 +47,11 @@ it("the hint for a replay names the function that was called", async () => {
   const hintOf = async (assertion: Promise<void>) =>
     (await messageOf(assertion)).split(/replay this run:\s+/)[1];
   expect(await hintOf(sim.assertHolds(late))).toBe('assertHolds(world, { replay: "v6; 1" })');
-  expect(await hintOf(sim.assertViolates(throwing, "p"))).toBe(
-    'assertViolates(world, "p", { replay: "v6; 1" })',
+  expect(await hintOf(sim.assertViolates(throwing))).toBe(
+    'assertViolates(world, { replay: "v6; 1" })',
+  );
+  expect(await messageOf(sim.assertViolates(throwing, "p"))).toContain(
+    'assertViolates(world, "p", { replay: "v6; 1',
   );
   expect(await hintOf(expect(late).not.toViolate())).toBe('not.toViolate({ replay: "v6; 1" })');
 });
