@@ -8,7 +8,7 @@ import { onlyNodeFirst } from "../test-files.ts";
 import { quickFiles } from "./quick.ts";
 
 /** In recorded CPU seconds, which include the overhead of recording footprints. */
-export const GATE_BUDGET = 3_600;
+export const GATE_BUDGET = 3_800;
 /** A costlier file is left to the rotation, if its only claim to the gate is that it detects a mutant. */
 const MAX_DETECTOR_SECONDS = 5;
 
