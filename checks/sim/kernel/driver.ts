@@ -91,11 +91,7 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
 
       enter(null);
       stepBeat[0] = 0;
-      if (isOver) {
-        for (const listener of run.onEnd) listener();
-        reportStranded(run);
-        return resolve();
-      }
+      if (isOver) return resolve(endRun(run));
       if (run.isSuspended)
         return void workOutside(run).then(() => queueBatch(BATCH.resumed), reject);
 
@@ -105,6 +101,12 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
 
     queueBatch(BATCH.first);
   });
+
+/** Asynchronous, so that a listener that throws fails the search, which would otherwise hang. */
+const endRun = async (run: Run): Promise<void> => {
+  for (const listener of run.onEnd) listener();
+  reportStranded(run);
+};
 
 /**
  * Does the real work that a suspended run waits for, such as a query to a real server. No step is
