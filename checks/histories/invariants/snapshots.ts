@@ -25,7 +25,10 @@ export interface BankRead {
  */
 export type ReadDefect = "fractured" | "no-moment" | "backwards" | "undecided";
 
-/** The steps of search that all reads share, that each read adds, and that one read may take. */
+/**
+ * The budget, in steps of search, for explaining the reads. All reads draw on one pool, which starts
+ * at `shared` and grows by `added` with each read. One read may take up to `most`.
+ */
 const STEPS = { shared: 500_000, added: 200, most: 100_000 };
 
 const minus = (left: readonly number[], right: readonly number[]): number[] =>

@@ -19,7 +19,7 @@ const MAX_MAGNITUDE = 2 ** 20;
 const MAX_LARGE_ITEMS = 128;
 const COLLECTIONS: ReadonlySet<Shape["kind"]> = new Set(["list", "set", "map"]);
 
-/** Draws the strings and integers that matter to one use of random values. */
+/** Supplies the strings and integers of random values, so that a caller can favour those it needs. */
 export interface Dictionary {
   readonly string: () => string;
   readonly integer: () => number;

@@ -35,7 +35,7 @@ interface Accepted {
 export class IdleConnections {
   readonly #run: Run;
   readonly #byServer = new Map<Machine, Accepted>();
-  /** The values of the current choice. */
+  /** The disconnections that the search may choose from at the current step. */
   #offered: string[] = [];
   #lastOfferAt = -1;
   readonly #options: ChoiceOptions = {

@@ -120,7 +120,7 @@ export class RunLog {
   promises: Record<"created" | "resumed", Error[][]> | null = null;
   /** Null unless the run is recorded as a counterexample, and its world has a real server. */
   context: RequestContext | null = null;
-  /** Whether only a few promises get a stack trace, which costs far more than a promise. */
+  /** True if stack traces are captured for only a sample of the promises, since each capture is slow. */
   readonly samplesPromises: boolean;
   #unattributed: Deviation | null = null;
 
