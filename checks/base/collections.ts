@@ -4,29 +4,6 @@
 export const range = (count: number): readonly number[] =>
   Array.from({ length: count }, (_, index) => index);
 
-/** A `Map` or a `WeakMap`. */
-interface Table<Key, Value> {
-  get(key: Key): Value | undefined;
-  set(key: Key, value: Value): unknown;
-}
-
-/**
- * Returns the value under a key, after creating and storing it if needed. Avoid this function in
- * hot loops, where allocating its callback for each call is costly.
- */
-export const getOrCreate = <Key, Value>(
-  table: Table<Key, Value>,
-  key: NoInfer<Key>,
-  make: () => NoInfer<Value>,
-): Value => {
-  let value = table.get(key);
-  if (value === undefined) {
-    value = make();
-    table.set(key, value);
-  }
-  return value;
-};
-
 /** Adds to the count under a key, which starts at 0. */
 export const increase = <Key>(counts: Map<Key, number>, key: Key, by = 1): void =>
   void counts.set(key, (counts.get(key) ?? 0) + by);
@@ -35,24 +12,6 @@ export const increase = <Key>(counts: Map<Key, number>, key: Key, by = 1): void 
 export const cached = <T, V>(compute: (value: V) => T): ((value: V) => T) => {
   const known = new Map<V, T>();
   return (value) => known.get(value) ?? known.set(value, compute(value)).get(value)!;
-};
-
-/**
- * Groups items by key, in order of first appearance. It implements `Map.groupBy` for a model's code
- * (`model/by-value.ts`), and so must not call that.
- */
-export const groupedBy = <T, Key>(
-  items: Iterable<T>,
-  keyOf: (item: T) => Key,
-): ReadonlyMap<Key, readonly T[]> => {
-  const groups = new Map<Key, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
 };
 
 /** Keeps the first item for each key, in the original order, and stops after `limit` items. */

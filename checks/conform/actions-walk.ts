@@ -7,7 +7,6 @@
  * generated once, with the path to the first global state in which the pair occurs.
  */
 import type { Loss } from "../../impl/adapter.ts";
-import { getOrCreate } from "../base/collections.ts";
 import { attempt, InvalidModel } from "../base/errors.ts";
 import type { Search } from "../engine/search/search.ts";
 import type { Tables } from "../engine/states/tables.ts";
@@ -117,14 +116,16 @@ export class ActionsWalk {
     for (let row = 0; row < found.size; row++) {
       const { left } = environment.value(found.columns(row)[instance.nodes.length]!);
       const faults = left.filter((_, pool) => instance.budgets.pools[pool]!.isLimit !== true);
-      const phase = getOrCreate(phases, faults.join(), () => phases.size);
+      const phase = phases.getOrInsertComputed(faults.join(), () => phases.size);
       for (const reached of this.#markNewNodes(row, phase)) {
         const path = this.pathTo(row, reached.node);
         const notice = eventsOf(path.past).findLast(isNotice);
         if (notice === undefined) continue;
 
         const key = withoutAge(tables, notice.event);
-        const covered = getOrCreate(coveredAfter, key, () => emptyCoveredPairs(instance.nodes));
+        const covered = coveredAfter.getOrInsertComputed(key, () =>
+          emptyCoveredPairs(instance.nodes),
+        );
         const expectations = this.cover(reached, covered);
         if (expectations.length > 0)
           yield [row, { ...path, ...reached, expectations, isRepeated: true }];

@@ -10,7 +10,6 @@
 import type { Loss } from "../../impl/adapter.ts";
 import { type Alternative, choiceOf } from "../../models/language/one-of.ts";
 import { equal, type Outcome } from "../../models/language/protocol.ts";
-import { getOrCreate } from "../base/collections.ts";
 import { InvalidModel, unlessThrows } from "../base/errors.ts";
 import { type AnyRule, callRule, outcomesOfRule } from "../model/apply.ts";
 import { enterModel, leaveModel } from "../model/determinism.ts";
@@ -96,7 +95,7 @@ class Probes {
   after(node: Node, state: object, event: number, choice?: string): Probe {
     const probe = this.byState.get(state)!;
     const { memos } = this.#comparer;
-    return getOrCreate(probe.next, `${withoutAge(memos, event)} ${choice ?? ""}`, () => {
+    return probe.next.getOrInsertComputed(`${withoutAge(memos, event)} ${choice ?? ""}`, () => {
       const stimulus = { event, choice, ...(probe.loss !== null && { loss: probe.loss }) };
       const local = memos.steps.internState(node.index, state);
       const past = [...probe.past, [local, stimulus] as const];

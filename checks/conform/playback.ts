@@ -6,7 +6,6 @@
  */
 import type { Loss, NodeEvent, RunningNode } from "../../impl/adapter.ts";
 import type { Send } from "../../models/language/protocol.ts";
-import { getOrCreate } from "../base/collections.ts";
 import { print } from "../model/schema/print.ts";
 import type { Suspension } from "../results/conform-report.ts";
 
@@ -111,13 +110,14 @@ export class MoveHistory {
 
   after(move: NodeMove): MoveHistory {
     const key = move.kind === "take" ? keyOfEvent(move.event) : print(move);
-    return getOrCreate(this.children, key, () => new MoveHistory(move));
+    return this.children.getOrInsertComputed(key, () => new MoveHistory(move));
   }
 }
 
 const eventKeys = new WeakMap<NodeEvent, string>();
 
-const keyOfEvent = (event: NodeEvent): string => getOrCreate(eventKeys, event, () => print(event));
+const keyOfEvent = (event: NodeEvent): string =>
+  eventKeys.getOrInsertComputed(event, () => print(event));
 
 /**
  * Lets synchronous test code drive an asynchronous node. It runs none of the node's code, but looks

@@ -7,7 +7,6 @@
  * instant of expiry and long afterwards.
  */
 import type { Loss } from "../../impl/adapter.ts";
-import { getOrCreate } from "../base/collections.ts";
 import { PairMap } from "../base/memory/pair-map.ts";
 import type { Search } from "../engine/search/search.ts";
 import type { Node } from "../model/instance.ts";
@@ -129,7 +128,7 @@ export class TimeWalk {
   #recordTested(testCase: TestCase): TestCase {
     const { node, local, expectations } = testCase;
     if (hasClock(node) && expectations[0]!.loss === undefined)
-      getOrCreate(this.#tested[node.index]!, local, () => []).push(...expectations);
+      this.#tested[node.index]!.getOrInsertComputed(local, () => []).push(...expectations);
     return testCase;
   }
 
@@ -146,7 +145,7 @@ export class TimeWalk {
     if (deadline < Infinity || (isDue && node.faults.pause < 0)) return;
 
     const duration = Math.max(instance.time!.longest, instance.time!.resolution);
-    getOrCreate(this.#detours, `${node.id} idles in ${local}`, () => ({
+    this.#detours.getOrInsertComputed(`${node.id} idles in ${local}`, () => ({
       row,
       node,
       duration,
@@ -165,7 +164,7 @@ export class TimeWalk {
     const after = (time: number): number =>
       time === 0 ? from : afterElapse(tables, node, from, elapseEvent(tables.instance, time));
     const key = `${node.id} expires from ${after(duration - tables.instance.time!.resolution)}`;
-    getOrCreate(this.#detours, key, () => ({ row, node, duration, local: after(duration) }));
+    this.#detours.getOrInsertComputed(key, () => ({ row, node, duration, local: after(duration) }));
   }
 
   /**

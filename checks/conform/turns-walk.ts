@@ -3,7 +3,6 @@
  * a node can receive in a round. The search takes a node's whole round (its turn) as one step, but
  * an implementation receives messages singly, so each turn is expanded into its events.
  */
-import { getOrCreate } from "../base/collections.ts";
 import { PairMap } from "../base/memory/pair-map.ts";
 import type { TurnOutcome } from "../engine/rounds/turns.ts";
 import type { Search } from "../engine/search/search.ts";
@@ -77,7 +76,7 @@ export class TurnsWalk {
     const rows = found.rowsTo(row);
     let past = noEvents;
     for (const [at, next] of rows.slice(1).entries()) {
-      const turn = getOrCreate(this.#turnsByRow, next, () => this.#turnTo(next, rows[at]!));
+      const turn = this.#turnsByRow.getOrInsertComputed(next, () => this.#turnTo(next, rows[at]!));
       if (turn.node !== node.index) continue;
       const events = turn.fires.map((step) => steps.event(step));
       past = withEvents(past, events, at);
@@ -181,9 +180,12 @@ export class TurnTestCases {
 
       for (const envelope of new Set(unread)) {
         const rest = unread.toSpliced(unread.indexOf(envelope), 1);
-        const next = getOrCreate(stages, rest.join(), () => ({ unread: rest, states: new Map() }));
+        const next = stages.getOrInsertComputed(rest.join(), () => ({
+          unread: rest,
+          states: new Map(),
+        }));
         const reached = yield* this.#coverEvent(position, messageEvent(envelope), frontier);
-        for (const [local, past] of reached) getOrCreate(next.states, local, () => past);
+        for (const [local, past] of reached) next.states.getOrInsertComputed(local, () => past);
       }
     }
     return frontier;

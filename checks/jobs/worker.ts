@@ -1,5 +1,4 @@
 /** Entry point of a worker process, which runs the jobs that its parent sends. */
-import { getOrCreate } from "../base/collections.ts";
 import { shownFiles } from "../base/host/paths.ts";
 import { startThread } from "../base/host/helper-thread.ts";
 import { watchParent } from "../base/host/watchdog/programs.ts";
@@ -21,7 +20,9 @@ const handlerOf = <Job extends PortableJob, Value>(
   const loaded = new Map<string, Promise<RunJob<Job, Value> | null>>();
   return async (job, share) => {
     const kind = await importKind();
-    const run = await getOrCreate(loaded, `${job.model} ${job.digest}`, () => kind.load(job));
+    const run = await loaded.getOrInsertComputed(`${job.model} ${job.digest}`, () =>
+      kind.load(job),
+    );
     if (run === null) return { kind: "different" };
     if (share === undefined) return { kind: "ready" };
 

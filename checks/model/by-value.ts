@@ -9,7 +9,6 @@
  */
 // Methods are moved between objects here, and are never called without their receiver.
 /* oxlint-disable typescript/unbound-method */
-import { groupedBy } from "../base/collections.ts";
 import { copyLookups, storedKey } from "./identity-tables.ts";
 
 type Method = (this: Set<unknown>, key: unknown, value?: unknown) => unknown;
@@ -93,8 +92,10 @@ const groupBy = <Key, Item>(
   items: Iterable<Item>,
   keyOf: (item: Item, at: number) => Key,
 ): Map<Key, Item[]> => {
+  const groups = new Map<Key, Item[]>();
   let at = 0;
-  return groupedBy(items, (item) => keyOf(item, at++)) as Map<Key, Item[]>;
+  for (const item of items) groups.getOrInsert(keyOf(item, at++), []).push(item);
+  return groups;
 };
 
 const sets = Set.prototype as Methods<"has" | "add" | "delete"> & typeof SET_ALGEBRA;
@@ -133,11 +134,6 @@ const NATIVE: typeof BY_VALUE = {
   groupBy: Map.groupBy,
 };
 
-// A browser may lack any of these three groups, and a patch must not add one.
-const HAS_ALGEBRA = "union" in sets;
-const HAS_UPSERTS = "getOrInsert" in maps;
-const HAS_GROUP_BY = "groupBy" in Map;
-
 /**
  * Patches `Set` and `Map` to compare keys by value, or restores them. The patch is process-wide,
  * but no other code sees it, because it lasts only while a model's synchronous code runs.
@@ -156,18 +152,14 @@ export const compareByValue = (isOn: boolean): void => {
   maps.get = methods.mapGet;
   maps.set = methods.mapSet;
   maps.delete = methods.mapDelete;
-  if (HAS_ALGEBRA) {
-    sets.union = methods.union;
-    sets.intersection = methods.intersection;
-    sets.difference = methods.difference;
-    sets.symmetricDifference = methods.symmetricDifference;
-    sets.isSubsetOf = methods.isSubsetOf;
-    sets.isSupersetOf = methods.isSupersetOf;
-    sets.isDisjointFrom = methods.isDisjointFrom;
-  }
-  if (HAS_UPSERTS) {
-    maps.getOrInsert = methods.getOrInsert;
-    maps.getOrInsertComputed = methods.getOrInsertComputed;
-  }
-  if (HAS_GROUP_BY) Map.groupBy = methods.groupBy;
+  sets.union = methods.union;
+  sets.intersection = methods.intersection;
+  sets.difference = methods.difference;
+  sets.symmetricDifference = methods.symmetricDifference;
+  sets.isSubsetOf = methods.isSubsetOf;
+  sets.isSupersetOf = methods.isSupersetOf;
+  sets.isDisjointFrom = methods.isDisjointFrom;
+  maps.getOrInsert = methods.getOrInsert;
+  maps.getOrInsertComputed = methods.getOrInsertComputed;
+  Map.groupBy = methods.groupBy;
 };

@@ -1,5 +1,4 @@
 /** Collects warnings about model code that is valid but probably unintended. */
-import { getOrCreate } from "../base/collections.ts";
 import { locateRules } from "../base/host/host.ts";
 import { type ModelWarning, modelWarningText } from "../results/warnings.ts";
 
@@ -18,7 +17,7 @@ export const warn = (
 ): void => {
   const place =
     origin === null || typeof origin === "string" ? origin : (locateRules([origin])[0] ?? null);
-  const warnings = getOrCreate(WARNINGS, parameters as object, () => new Map());
+  const warnings = WARNINGS.getOrInsertComputed(parameters as object, () => new Map());
   const located = { ...warning, place };
   const text = modelWarningText(located);
   if (warning.kind !== "restored" || !warnings.has(text)) warnings.set(text, located);

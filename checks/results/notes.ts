@@ -2,7 +2,6 @@
  * The notes on the parts of a model that a pass never exercised, such as a message that no node
  * sends. The table gives each kind its class (see `caveats.ts`) and its text.
  */
-import { groupedBy } from "../base/collections.ts";
 import { counted, listed } from "../base/text.ts";
 import { bound, type Caveat, type CaveatKind, open, vacuous } from "./caveats.ts";
 import type { Unexercised } from "./report.ts";
@@ -109,7 +108,7 @@ export const caveatsOfNotes = (
   unexercised: readonly Unexercised[],
   hasTraitors = false,
 ): readonly Caveat[] => {
-  const groups = groupedBy(unexercised, ({ kind, name, of }) =>
+  const groups = Map.groupBy(unexercised, ({ kind, name, of }) =>
     of === undefined ? kind : `${kind} ${name}`,
   );
   return [...groups.values()].map((entries) => {

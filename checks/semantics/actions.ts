@@ -4,7 +4,6 @@
  * its kind in the low bits, and above them the id of the message, timer or other object that it
  * acts on.
  */
-import { getOrCreate } from "../base/collections.ts";
 import { PairMap } from "../base/memory/pair-map.ts";
 import type { Instance } from "../model/instance.ts";
 import { FAULT_ACTIONS, faultRow } from "../results/faults.ts";
@@ -182,7 +181,7 @@ export class MidSteps {
   internFileCrash(action: number, fileCrash: number, choice: string | undefined): number {
     const crash = this.#intern("mid-step", action, 3 * fileCrash + 1, { leaving: 0, fileCrash });
     if (choice === undefined) return crash;
-    const label = getOrCreate(this.#labels, choice, () => this.#labels.size);
+    const label = this.#labels.getOrInsertComputed(choice, () => this.#labels.size);
     return this.#intern("mid-step", crash, label, { choice });
   }
 

@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { getOrCreate } from "../../checks/base/collections.ts";
 import { prngOf } from "../fuzz/prng.ts";
 import { type Law, runLaw } from "./law.ts";
 import { OF_METHODS, REQUIRED_LABELS } from "./of-methods.ts";
@@ -8,7 +7,8 @@ const SEED = 1;
 
 /** Each family runs once, although two tests need its result. */
 const samples = new Map<Law, ReturnType<typeof runLaw>>();
-const sampleOf = (law: Law) => getOrCreate(samples, law, () => runLaw(law, SEED, law.quickModels));
+const sampleOf = (law: Law) =>
+  samples.getOrInsertComputed(law, () => runLaw(law, SEED, law.quickModels));
 
 it.each(OF_METHODS.map((law) => [law.statement, law] as const))("%s", async (_, law) => {
   await expect(sampleOf(law)).resolves.not.toHaveLength(0);

@@ -1,6 +1,5 @@
 /** The law of proofs by flows: across rounds, the solver allows all that the plain search reaches. */
 import { strict as assert } from "node:assert";
-import { groupedBy } from "../../checks/base/collections.ts";
 import { check } from "../../checks/analyses/check/check.ts";
 import { findPossibleSteps } from "../../checks/proofs/prove/activity/possible-steps.ts";
 import { isSize } from "../../checks/proofs/prove/encoding/terms.ts";
@@ -60,7 +59,7 @@ const goalAt = ({ locations }: FlowAutomaton, census: readonly string[]): FlowGo
   kind: "sometimes",
   target: ({ nodesIn }) =>
     and(
-      [...groupedBy(census, (one) => one)].map(([standing, { length }]) =>
+      [...Map.groupBy(census, (one) => one)].map(([standing, { length }]) =>
         eq(nodesIn(locations.filter(({ state }) => standingOf(state) === standing)), length),
       ),
     ),

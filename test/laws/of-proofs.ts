@@ -11,7 +11,7 @@ import { Family } from "../../checks/proofs/prove/family.ts";
 import { OutsideFragment } from "../../checks/proofs/prove/fragment.ts";
 import { faultSizeText } from "../../checks/proofs/prove/sizes.ts";
 import { Prover } from "../../checks/proofs/prove/prover.ts";
-import { getOrCreate, groupedBy, range } from "../../checks/base/collections.ts";
+import { range } from "../../checks/base/collections.ts";
 import { check } from "../../checks/analyses/check/check.ts";
 import { prove } from "../../checks/index.ts";
 import type { FaultSize, PropertyProof } from "../../checks/results/prove-report.ts";
@@ -62,7 +62,7 @@ const searched = async (spec: ThresholdSpec, { domain, model }: Family) => {
     const report = await searchAt(spec, model, size);
     if (report.states > MAX_STATES / 5) mostLoyal = loyal - Number(report.stopped !== null);
     for (const { name, status } of report.properties) {
-      const { reached, excluded } = getOrCreate(findings, name, () => ({
+      const { reached, excluded } = findings.getOrInsertComputed(name, () => ({
         reached: [],
         excluded: [],
       }));
@@ -126,12 +126,12 @@ const goalAt = ({ locations, family }: Automaton, { nodes, atRest }: Census): Go
   const occupants = locations.flatMap((location) =>
     (family.mayCrash ? [true, false] : [true]).map((up) => ({ location, up })),
   );
-  const classes = groupedBy(occupants, ({ location: { role, state }, up }) =>
+  const classes = Map.groupBy(occupants, ({ location: { role, state }, up }) =>
     standingOf(role.name, state, up),
   );
   const target: Goal["target"] = (count) =>
     and(
-      [...groupedBy(nodes, (one) => one)].map(([standing, { length }]) =>
+      [...Map.groupBy(nodes, (one) => one)].map(([standing, { length }]) =>
         eq(count(classes.get(standing) ?? []), length),
       ),
     );

@@ -35,8 +35,8 @@ export const FLOWS: readonly Mutant[] = [
   {
     name: "all-rounds-share-a-leader",
     ...inFlows("encoding/recipients"),
-    find: "groupedBy(led, ({ key }) => key)",
-    replace: "groupedBy(led, () => 0)",
+    find: "Map.groupBy(led, ({ key }) => key)",
+    replace: "Map.groupBy(led, () => 0)",
   },
   {
     name: "a-leader-sends-only-once",

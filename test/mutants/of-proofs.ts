@@ -196,8 +196,8 @@ export const PROOFS: readonly Mutant[] = [
   {
     name: "a-cohort-hears-two-votes-of-a-traitor",
     ...inEncoding("cohorts"),
-    find: "groupedBy(cohort.channels, lieGroupOf)",
-    replace: "groupedBy(cohort.channels, (one) => one)",
+    find: "Map.groupBy(cohort.channels, lieGroupOf)",
+    replace: "Map.groupBy(cohort.channels, (one) => one)",
   },
   {
     name: "every-crash-must-happen",

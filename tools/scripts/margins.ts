@@ -1,7 +1,6 @@
 /** Computes the margin of the playground's editor: the slips in each line of a showpiece. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { groupedBy } from "../../checks/base/collections.ts";
 import { digestOf } from "../../checks/base/host/host.ts";
 import {
   editorTextOf,
@@ -35,7 +34,7 @@ const slipsOf = (model: Model, text: string) => {
     .filter(({ site, line }) => line < end && (line > first || site.kind === "durable"))
     .toSorted((a, b) => a.site.id.localeCompare(b.site.id, "en", { numeric: true }));
 
-  const byName = groupedBy(slips, ({ site }) => `${site.within}: ${site.wholeChange}`);
+  const byName = Map.groupBy(slips, ({ site }) => `${site.within}: ${site.wholeChange}`);
   return [...byName].flatMap(([name, equals]) =>
     equals.map((slip, at) => ({ ...slip, name: at === 0 ? name : `${name} (${at + 1})` })),
   );

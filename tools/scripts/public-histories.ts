@@ -11,7 +11,6 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { groupedBy } from "../../checks/base/collections.ts";
 
 const main = fileURLToPath(new URL("../../dist/checks/cli/main.js", import.meta.url));
 const [folder] = process.argv.slice(2);
@@ -49,7 +48,7 @@ interface Report {
 const OF_TRANSACTIONS: Readonly<Record<string, string>> = { possible: "yes", excluded: "no" };
 
 let wrong = 0;
-for (const [command, some] of groupedBy(rows, (row) => row.command)) {
+for (const [command, some] of Map.groupBy(rows, (row) => row.command)) {
   const args = [main, ...command.split(" "), "--json", ...some.map(({ file }) => file)];
   const { stdout, stderr } = spawnSync(process.execPath, args, {
     encoding: "utf8",

@@ -1,7 +1,6 @@
 /** Generates `examples/stack/README.md` and the guide's table from a search of each world there. */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { groupedBy } from "../../checks/base/collections.ts";
 import { markdownTable } from "../../checks/reports/render/markdown.ts";
 import { simulate, type World } from "../../checks/sim.ts";
 
@@ -62,7 +61,7 @@ export const stackRows = async (runs = RUNS): Promise<string[][]> => {
 /** The guide, with a row for each result in its table of packages. */
 export const withStackTable = (guide: string, rows: readonly string[][]): string => {
   const named = ([link, version]: string[]): string => `${/\[(.*)\]/.exec(link!)![1]} ${version}`;
-  const grouped = [...groupedBy(rows, (row) => row[2]!)];
+  const grouped = [...Map.groupBy(rows, (row) => row[2]!)];
   const cells = grouped.map(([result, some]) => [some.map(named).join(", "), result]);
   const table = markdownTable(["packages", `in ${RUNS} runs`], cells).join("\n");
   return guide.replace(/^\| packages \|.*(?:\n\|.*)*/m, () => table);

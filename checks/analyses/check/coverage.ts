@@ -1,5 +1,5 @@
 /** Builds the coverage part of a report. */
-import { getOrCreate, groupedBy, increase } from "../../base/collections.ts";
+import { increase } from "../../base/collections.ts";
 import { statesByLevel } from "../../engine/search/levels.ts";
 import type { Search } from "../../engine/search/search.ts";
 import { hasFiles } from "../../model/faults/restarts.ts";
@@ -68,7 +68,7 @@ const widestOf = ({ tables: { instance, adversary } }: Search): Pick<Coverage, "
   const tried = instance.nodes.flatMap(({ index, inputs }) => {
     const timersAndRequests = inputs.filter(({ kind }) => kind !== "restart");
     const events = [...timersAndRequests, ...instance.joint.filter(({ node }) => node === index)];
-    const byRule = [...groupedBy(events, ({ name }) => name)];
+    const byRule = [...Map.groupBy(events, ({ name }) => name)];
     return byRule.map(([rule, { length }]) => ({ rule, values: length, isForged: false }));
   });
   const [widest] = [...forged, ...tried].toSorted((a, b) => b.values - a.values);
@@ -81,7 +81,7 @@ export const actionCountsOf = (tables: Search["tables"]): Coverage["actions"] =>
   const byRole = new Map<string | null, Map<EncodedKind, number>>();
   for (const [node, kinds] of steps.coverage.kinds.entries()) {
     const role = instance.nodes[node]?.role ?? null;
-    const sums = getOrCreate(byRole, role, () => new Map());
+    const sums = byRole.getOrInsertComputed(role, () => new Map());
     for (const [kind, times] of kinds) increase(sums, kind, times);
   }
 
@@ -103,7 +103,7 @@ const fieldsOf = ({ tables }: Search): Coverage["fields"] => {
   for (const { index, role } of instance.nodes)
     for (let local = 0; local < Math.min(SAMPLE_SIZE, steps.localCount(index)); local++)
       for (const [field, value] of visibleEntries(steps.state(index, local)))
-        getOrCreate(values, `${role}.${field}`, () => new Set()).add(keyOf(value));
+        values.getOrInsertComputed(`${role}.${field}`, () => new Set()).add(keyOf(value));
 
   return [...values]
     .map(([name, known]) => {

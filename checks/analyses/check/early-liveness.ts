@@ -6,7 +6,6 @@
  * A prefix is checked each time the search has doubled, and all expanded states are checked once a
  * limit has stopped it. These checks never show that a property holds.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { Deadline } from "../../base/deadline.ts";
 import { Interrupted } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
@@ -205,7 +204,9 @@ export class EarlyLivenessCheck {
   ): Promise<void> {
     const unreduced = new Map<string, Promise<CheckingSearch>>();
     const searchWithout = (without: readonly Reduction[]): Promise<CheckingSearch> =>
-      getOrCreate(unreduced, without.join(), () => this.#searchUpTo(rows, without, allowance));
+      unreduced.getOrInsertComputed(without.join(), () =>
+        this.#searchUpTo(rows, without, allowance),
+      );
 
     for (const { property, search: first } of targets) {
       const fallbacks: LivenessFallback[] = [];

@@ -1,5 +1,4 @@
 /** The phase of `check` that explores the state space and checks safety properties. */
-import { getOrCreate } from "../../base/collections.ts";
 import { host } from "../../base/host/host.ts";
 import { whyNotReducible } from "../../engine/reductions/partial-order/applicability.ts";
 import { searchReduced } from "../../engine/reductions/partial-order/attempts.ts";
@@ -188,7 +187,7 @@ const summarise = (
   const otherSearches = new Map<string, Promise<CheckingSearch>>();
   const searchWithout = async (reductions: readonly Reduction[]): Promise<CheckingSearch> => {
     if (reductions.length === 0) return search;
-    return getOrCreate(otherSearches, reductions.join(), () =>
+    return otherSearches.getOrInsertComputed(reductions.join(), () =>
       runFullSearch(task, tablesWithout(task, reductions), earlyLiveness),
     );
   };

@@ -3,7 +3,7 @@
  * generals. That finds the slips which random traitors miss, as when a mailbox overflows only after
  * 64 messages.
  */
-import { groupedBy, range } from "../../base/collections.ts";
+import { range } from "../../base/collections.ts";
 import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { orNull } from "../../base/values.ts";
@@ -110,7 +110,7 @@ const sizeOf = ({ lieutenants, traitors, relays }: Roles): number =>
   lieutenants.length + traitors + relays;
 
 const burstIn = ({ steps, traitors }: Counterexample): number => {
-  const links = steps.flatMap(({ reads }) => [...groupedBy(reads, ({ from }) => from)]);
+  const links = steps.flatMap(({ reads }) => [...Map.groupBy(reads, ({ from }) => from)]);
   const lengths = links.map(([from, { length }]) => (traitors.includes(from) ? length : 0));
   return Math.max(0, ...lengths);
 };

@@ -8,7 +8,6 @@
  * servers are checked separately, from the model's real initial states.
  */
 import type { Agreement, Model } from "../../../models/language/protocol.ts";
-import { groupedBy } from "../../base/collections.ts";
 import { subsetsOf } from "../../base/combinatorics.ts";
 import { UsageError } from "../../base/errors.ts";
 import { instanceOf } from "../../model/instance.ts";
@@ -241,7 +240,7 @@ const serverOf = ({ shared }: Agreement, node: string): string =>
  */
 const serversOf = (agreement: Agreement, { initial, steps }: Counterexample): readonly Server[] => {
   const nodes = Object.keys(initial);
-  const servers = [...groupedBy(nodes, (node) => serverOf(agreement, node)).values()];
+  const servers = [...Map.groupBy(nodes, (node) => serverOf(agreement, node)).values()];
   const leader = servers.find((server) => server.includes(steps[0]!.node!))!;
   return [leader, ...servers.filter((server) => server !== leader)];
 };

@@ -2,7 +2,7 @@
  * Finds a forged message for each branch that traitors can trigger. The engine's transition lists
  * would lose some: they omit forgeries without effect, and keep one of those with the same effect.
  */
-import { areEqual, distinctBy, getOrCreate } from "../../base/collections.ts";
+import { areEqual, distinctBy } from "../../base/collections.ts";
 import { membersOf } from "../../engine/memos/environment.ts";
 import { successors } from "../../engine/states/successors.ts";
 import { type Tables, traitorsInState } from "../../engine/states/tables.ts";
@@ -38,7 +38,7 @@ export class ForgedTargets {
       const cell = before[node.index]!;
       if (!table.isUp(cell) || !table.isLoyal(cell)) return [];
       const key = [node.index, table.local(cell), table.coalition(cell), before[cells.length]];
-      return getOrCreate(this.#known, key.join(), () => this.#forgeriesFor(node, before));
+      return this.#known.getOrInsertComputed(key.join(), () => this.#forgeriesFor(node, before));
     });
     return forgeries
       .filter(({ targets }) => targets.some(isWanted))

@@ -2,7 +2,7 @@
  * The state graph of a search, with the targets of each step. Unlike `successors`, it includes the
  * steps that change nothing, such as the repeated delivery of a message that a `set` network keeps.
  */
-import { areEqual, getOrCreate } from "../../base/collections.ts";
+import { areEqual } from "../../base/collections.ts";
 import type { Pacer } from "../../base/pacer.ts";
 import type { Search } from "../../engine/search/search.ts";
 import { afterEntry, decodeListAction, sendsOf } from "../../engine/states/successors.ts";
@@ -71,10 +71,12 @@ export class TargetGraph {
         );
         if (open.length === 0) keys.add(key);
         for (const step of this.#enabledAmong(open, place, columns))
-          for (const target of step.targets) getOrCreate(firsts, target, () => ({ row, step }));
+          for (const target of step.targets)
+            firsts.getOrInsertComputed(target, () => ({ row, step }));
       }
       for (const step of this.#forged.stepsFrom(columns, (target) => !firsts.has(target)))
-        for (const target of step.targets) getOrCreate(firsts, target, () => ({ row, step }));
+        for (const target of step.targets)
+          firsts.getOrInsertComputed(target, () => ({ row, step }));
       states++;
       if (pacer.pollSliceEnd()) stopped = await pacer.pause();
     }
@@ -114,7 +116,9 @@ export class TargetGraph {
       const action = decodeListAction(tables, column, code, step);
       if (action.kind === "joint") return { action, entry, targets: null };
       const key = `${column} ${code} ${step}`;
-      const targets = getOrCreate(this.#known, key, () => this.#targets.ofAction(action, step));
+      const targets = this.#known.getOrInsertComputed(key, () =>
+        this.#targets.ofAction(action, step),
+      );
       return { action, entry, targets };
     };
 

@@ -2,7 +2,6 @@
  * Maps a step to the targets that it covers. Targets name roles and not nodes, so a scenario with
  * more nodes has few more of them.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Starts } from "../../engine/states/start-table.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { CoverTarget } from "../../results/cover-report.ts";
@@ -62,7 +61,7 @@ export class CoverTargets {
 
   #effectText(changes: readonly LocalChange[], sends: readonly number[]): string {
     const states = changes.map(({ node, before, after }) => `${node} ${before} ${after}`);
-    return getOrCreate(this.#effects, `${states.join()};${sends.join()}`, () =>
+    return this.#effects.getOrInsertComputed(`${states.join()};${sends.join()}`, () =>
       effectText(this.#tables, changes, sends),
     );
   }
@@ -71,11 +70,16 @@ export class CoverTargets {
     const rule = eventOf(this.#tables, action)!.name;
     const outcome = action.choice ?? null;
     const name = `${rule}${outcome === null ? "" : ` (${outcome})`}: ${effect}`;
-    return getOrCreate(this.#byName, name, () => ({ kind: "branch", name, rule, outcome }));
+    return this.#byName.getOrInsertComputed(name, () => ({ kind: "branch", name, rule, outcome }));
   }
 
   #target(kind: CoverTarget["kind"], name: string): CoverTarget {
-    return getOrCreate(this.#byName, name, () => ({ kind, name, rule: null, outcome: null }));
+    return this.#byName.getOrInsertComputed(name, () => ({
+      kind,
+      name,
+      rule: null,
+      outcome: null,
+    }));
   }
 
   /** Names the fault that an action is or includes; null if there is none. */

@@ -3,7 +3,6 @@
  * Values that differ only in a detail get the same words: every client is "some client", and a set
  * is "empty" or "not empty".
  */
-import { groupedBy } from "../../base/collections.ts";
 import type { Instance } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
 import { isPlainObject, partsOf, type Shape, structFields } from "../../model/schema/shape.ts";
@@ -62,7 +61,7 @@ const positionsBelow = (parent: Position): readonly Position[] =>
 
 const fieldsAt = ({ path, shapes, collection, valuesIn }: Position): readonly Position[] => {
   const fields = shapes.flatMap(structFields).filter(({ name }) => !isHiddenField(name));
-  return [...groupedBy(fields, ({ name }) => name)].map(([name, declared]) => ({
+  return [...Map.groupBy(fields, ({ name }) => name)].map(([name, declared]) => ({
     path: [...path, name],
     shapes: declared.flatMap(({ shape }) => variantsOf(shape)),
     collection,

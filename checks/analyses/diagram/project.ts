@@ -3,7 +3,7 @@
  * transition of the diagram occurs in some run. A path through the diagram need not, since the
  * other fields may rule it out.
  */
-import { cached, getOrCreate, groupedBy } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import type { StateDiagram } from "../../results/state-diagram.ts";
 import { NO_VALUE, type DrawableField } from "./fields.ts";
 import type { LocalGraphs } from "./local-graphs.ts";
@@ -50,7 +50,7 @@ export const projectOnto = (
         if (from === to && !hasEffect) continue;
 
         const newEdge = (): Edge => ({ from, to, event, sends: new Map() });
-        const edge = getOrCreate(edges, `${event} ${from} ${to}`, newEdge);
+        const edge = edges.getOrInsertComputed(`${event} ${from} ${to}`, newEdge);
         edge.sends.set(sends.join(), sends);
       }
 
@@ -73,7 +73,7 @@ const statesByEntry = (
 
 /** Numbers the states in breadth-first order, and keeps the first `MAX_DRAWN_STATES`. */
 const numberStates = (initial: ReadonlySet<StateKey>, edges: readonly Edge[]): Projection => {
-  const outgoing = groupedBy(edges, ({ from }) => from);
+  const outgoing = Map.groupBy(edges, ({ from }) => from);
   const reached = new Set(initial);
   for (const state of reached) for (const { to } of outgoing.get(state) ?? []) reached.add(to);
 

@@ -2,7 +2,7 @@
  * Compares what the nodes of a surviving mutant do with what the correct nodes do. Messages in flight
  * are left out, so a mutant that only sends more or fewer copies makes no difference.
  */
-import { cached, getOrCreate, groupedBy, range, reachableFrom } from "../../base/collections.ts";
+import { cached, range, reachableFrom } from "../../base/collections.ts";
 import { listed, truncated } from "../../base/text.ts";
 import { isCompound } from "../../base/values.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
@@ -55,7 +55,7 @@ export const behaviourOf = ({ found, tables }: CheckingSearch): Behaviour => {
       const locals = cells.map((table, node) =>
         table.isLoyal(columns[node]!) ? table.local(columns[node]!) : -1,
       );
-      getOrCreate(combinations, locals.join(), () =>
+      combinations.getOrInsertComputed(locals.join(), () =>
         locals.map((local, node) => (local < 0 ? TRAITOR : statesOf[node]!(local))),
       );
     }
@@ -108,7 +108,7 @@ export const newStateIn = (
  */
 export const newMoveIn = (other: Behaviour, known: Behaviour, ignored?: string): string | null => {
   const idOf = numbererOf(ignored);
-  const movesFrom = groupedBy(known.moves, ([before]) => idOf(before));
+  const movesFrom = Map.groupBy(known.moves, ([before]) => idOf(before));
   const directlyAfter = cached((id: number) => [
     ...new Set(movesFrom.get(id)?.map(([, after]) => idOf(after))),
   ]);
@@ -127,7 +127,7 @@ const numbererOf = (ignored: string | undefined) => {
   const ids = new Map<string, number>();
   return cached((state: NodeState) => {
     const texts = state.filter(({ field }) => field !== ignored).map(({ text }) => text);
-    return getOrCreate(ids, texts.join(), () => ids.size);
+    return ids.getOrInsertComputed(texts.join(), () => ids.size);
   });
 };
 
@@ -174,6 +174,6 @@ const valuesByField = ({ states }: Behaviour): ReadonlyMap<string, ReadonlyMap<s
   const values = new Map<string, Map<string, Json>>();
   for (const state of new Set(states.flat()))
     for (const { role, field, value } of state)
-      getOrCreate(values, `${role}.${field}`, () => new Map()).set(print(value), value);
+      values.getOrInsertComputed(`${role}.${field}`, () => new Map()).set(print(value), value);
   return values;
 };

@@ -4,7 +4,7 @@
  * Turns in which nothing can happen are taken automatically.
  */
 import { equal } from "../../../models/language/protocol.ts";
-import { areEqual, groupedBy, distinctBy } from "../../base/collections.ts";
+import { areEqual, distinctBy } from "../../base/collections.ts";
 import { subsetsOf } from "../../base/combinatorics.ts";
 import { isRecord } from "../../base/values.ts";
 import { applyRule } from "../../model/apply.ts";
@@ -333,7 +333,7 @@ const combinationsOf = (names: readonly string[]): readonly (readonly string[])[
  */
 const choicesOf = (offers: ReadonlyMap<string, Offer>): readonly MoveChoice[] => {
   const useful = [...offers].filter(([, { isTrue, isAccepted }]) => isTrue || isAccepted);
-  return Array.from(groupedBy(useful, ([, { slot }]) => slot).values(), (slot) => {
+  return Array.from(Map.groupBy(useful, ([, { slot }]) => slot).values(), (slot) => {
     const messages = slot.map(([, { message }]) => message);
     const { from, to, tag } = messages[0]!;
     const truths = slot.filter(([, { isTrue }]) => isTrue).map(([name]) => name);

@@ -4,7 +4,6 @@
  * commander's order and votes are equal under a permutation of same-role nodes and of the orders.
  */
 import type { Observed, Scenes } from "../../../models/language/protocol.ts";
-import { groupedBy } from "../../base/collections.ts";
 import { orders } from "../../base/combinatorics.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
@@ -45,7 +44,7 @@ export const casesOf = (
   if (rows.length > MAX_RUNS) return null;
 
   const outcomeOf = outcomeReader(tables, table, vote);
-  const runs = groupedBy(
+  const runs = Map.groupBy(
     rows.map((row) => outcomeOf(found.columns(row))),
     textOf,
   );

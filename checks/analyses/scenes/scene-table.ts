@@ -3,7 +3,7 @@
  * and each loyal node's view (the messages it received).
  */
 import type { Observation, Observed, Scenes } from "../../../models/language/protocol.ts";
-import { cached, getOrCreate } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import { ABSENT, nodeProjection } from "../../engine/evaluation/projections.ts";
@@ -111,12 +111,15 @@ export class SceneTable {
   #internOrder(order: Observed): number {
     if (order === null || this.givers.length === 0) return -1;
     const text = typeof order === "string" ? order : print(order);
-    return getOrCreate(this.#orderNumbers, text, () => this.orders.push(text) - 1);
+    return this.#orderNumbers.getOrInsertComputed(text, () => this.orders.push(text) - 1);
   }
 
   #internView(reader: number, view: Observed): number {
     if (view === ABSENT) return -1;
-    return getOrCreate(this.#viewNumbers[reader]!, textOf(view), () => this.views.push(view) - 1);
+    return this.#viewNumbers[reader]!.getOrInsertComputed(
+      textOf(view),
+      () => this.views.push(view) - 1,
+    );
   }
 }
 

@@ -3,7 +3,7 @@
  * run draws its own weights for rules, nodes and faults, so that runs differ widely. Users store
  * seeds, so the order of the random draws must not change.
  */
-import { areEqual, getOrCreate, increase } from "../../base/collections.ts";
+import { areEqual, increase } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
 import type { Instance } from "../../model/instance.ts";
 import { actionClassOf, isFault } from "../../semantics/actions.ts";
@@ -132,10 +132,13 @@ class BiasedPicker {
   /** Returns the step from which a kind of fault is likely, and draws that step on first use. */
   #scheduleFault(fault: string): number {
     const left = Math.max(0, this.#faultHorizon - this.#stepsTaken);
-    return getOrCreate(this.#faultSteps, fault, () => this.#stepsTaken + this.#random.below(left));
+    return this.#faultSteps.getOrInsertComputed(
+      fault,
+      () => this.#stepsTaken + this.#random.below(left),
+    );
   }
 
   #weightOf(key: string, penaltyBits: number): number {
-    return getOrCreate(this.#weights, key, () => 2 ** (-penaltyBits * this.#random.next()));
+    return this.#weights.getOrInsertComputed(key, () => 2 ** (-penaltyBits * this.#random.next()));
   }
 }

@@ -4,7 +4,7 @@
  * Unlike `check` and guided simulation, unguided runs are not searched for cycles.
  */
 import type { Within } from "../../../models/language/protocol.ts";
-import { areEqual, getOrCreate } from "../../base/collections.ts";
+import { areEqual } from "../../base/collections.ts";
 import { endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { withFewestLies } from "../../semantics/traces/fewest-lies.ts";
@@ -175,6 +175,6 @@ export class LivenessChecker {
    */
   #confirmViolation(path: WalkedPath): boolean {
     const state = path.moments.at(-1)!.columns.join();
-    return getOrCreate(this.#confirmed, state, () => Boolean(this.#replay(path)));
+    return this.#confirmed.getOrInsertComputed(state, () => Boolean(this.#replay(path)));
   }
 }

@@ -4,7 +4,7 @@
  * listed. A liveness property must be violated without a cycle: by a prefix of the run, or because
  * the run may stay in its last state forever.
  */
-import { distinctBy, groupedBy } from "../../base/collections.ts";
+import { distinctBy } from "../../base/collections.ts";
 import { ddmin } from "../../base/ddmin.ts";
 import { attempt, InvalidModel, OutsideSchema, unlessThrows } from "../../base/errors.ts";
 import { isPastDeadline } from "../../base/replay-deadline.ts";
@@ -168,7 +168,7 @@ class RunShrinker {
 
   /** Tries to remove each set of the actions that have the same key, unless that is null. */
   #removeGroups(keyOf: (action: Action) => string | number | null): void {
-    const groups = [...groupedBy(this.#best.actions, keyOf)].toReversed();
+    const groups = [...Map.groupBy(this.#best.actions, keyOf)].toReversed();
     for (const [key, { length }] of groups)
       if (key !== null && length > 1)
         this.#tryShorter(

@@ -1,5 +1,5 @@
 /** Merges JSON reports of `check --all`, and rejects reports that are inconsistent. */
-import { distinctBy, groupedBy } from "../../base/collections.ts";
+import { distinctBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import type { CheckAllReport, Shard } from "../../results/check-all-report.ts";
@@ -32,7 +32,7 @@ export const mergeReports = (parts: readonly ReportFile[]) => {
   const results = ordered.map(({ document }) => document.results);
   return {
     /** Results grouped by model, in the order that an unsharded run would have. */
-    models: groupedBy(
+    models: Map.groupBy(
       first === undefined ? results.flat() : interleaved(results),
       ({ model }) => model,
     ),

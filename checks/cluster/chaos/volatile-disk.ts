@@ -7,7 +7,6 @@ import { existsSync, readFileSync, renameSync, rmSync, unlinkSync, writeFileSync
 import { dirname, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Disk, type DiskFile, nodeDisk } from "../../../impl/runtime.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
 
 /**
@@ -141,7 +140,7 @@ export class VolatileDisk implements Disk {
 
   #changeFolder(change: FolderChange): void {
     for (const [path, file] of change) this.#current.set(path, file);
-    getOrCreate(this.#unsynced, dirname(change.at(-1)![0]), () => []).push(change);
+    this.#unsynced.getOrInsertComputed(dirname(change.at(-1)![0]), () => []).push(change);
   }
 
   #persist(changes: readonly FolderChange[]): void {

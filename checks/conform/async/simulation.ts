@@ -8,7 +8,6 @@
  * deterministic.
  */
 import type { Adapter, StartNode } from "../../../impl/adapter.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
@@ -162,7 +161,7 @@ class Simulation implements Implementation {
 
   #playbackOf(start: StartAsyncNode, common: Omit<NodeSetup, "id" | "start">): StartNode {
     return (context, initial) => {
-      const { root } = getOrCreate(this.#tries, `${context.self} ${print(initial)}`, () => ({
+      const { root } = this.#tries.getOrInsertComputed(`${context.self} ${print(initial)}`, () => ({
         setup: { ...common, id: context.self, start: (host) => start(context, initial, host) },
         root: new MoveHistory({ kind: "start" }),
       }));

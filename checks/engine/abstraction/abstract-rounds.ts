@@ -10,7 +10,6 @@
  * round, with the same local states and at least its choices of messages and signatures. So joining
  * only adds runs, and an invariant of the abstraction is an invariant of the model.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Node } from "../../model/instance.ts";
 import type { TurnContext } from "../rounds/inbox-reader.ts";
 import { RoundLookahead, type Prospect } from "../rounds/lookahead.ts";
@@ -141,7 +140,7 @@ export class AbstractRounds {
 
   #getOrCreateState(level: AbstractLevel, columns: readonly number[]): JoinedState {
     const { nodes } = this.#tables.instance;
-    return getOrCreate(level, columns.join(), () => ({
+    return level.getOrInsertComputed(columns.join(), () => ({
       columns,
       links: nodes.map(() => nodes.map(() => new Set<number>())),
       known: new Set<number>(),

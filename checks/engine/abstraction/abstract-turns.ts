@@ -3,7 +3,6 @@
  * several lists of messages. The combinations are exponential in the number of senders, but many
  * lead to the same partial results. So the turn is computed and memoised sender by sender.
  */
-import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { type Draft, Drafts, firstDraft } from "../rounds/drafts.ts";
 import { InboxReader, type TurnContext } from "../rounds/inbox-reader.ts";
 import { MenuEffects } from "../rounds/menu-effects.ts";
@@ -66,7 +65,7 @@ export class AbstractTurns {
   /** Interns the messages of one link in one round, in the order of their delivery. */
   internList(messages: readonly number[]): number {
     const list = messages.toSorted(this.#tables.envelopes.compare);
-    return getOrCreate(this.#listIds, list.join(), () => this.#lists.push(list) - 1);
+    return this.#listIds.getOrInsertComputed(list.join(), () => this.#lists.push(list) - 1);
   }
 
   /**
@@ -84,12 +83,12 @@ export class AbstractTurns {
     if (scope !== this.#stagesScope) this.#stages.clear();
     this.#stagesScope = scope;
 
-    const stages = getOrCreate(this.#stages, node.index, () => new Map());
+    const stages = this.#stages.getOrInsertComputed(node.index, () => new Map());
     let stage = internStage(stages, [firstDraft(cells.local(cell), false)]);
     for (const [sender, ids] of links.entries()) {
       const { drafts, next } = stage;
       const isTraitor = traitors.has(sender);
-      stage = getOrCreate(next, `${sender} ${(isTraitor ? known : [...ids]).join()}`, () => {
+      stage = next.getOrInsertComputed(`${sender} ${(isTraitor ? known : [...ids]).join()}`, () => {
         const lists = isTraitor ? [[]] : Array.from(ids, (id) => this.#lists[id]!);
         const read = lists.flatMap((sent) => this.#reader.readFrom(context, sender, sent, drafts));
         return internStage(stages, read);
@@ -100,7 +99,7 @@ export class AbstractTurns {
 
   #endTurn(context: TurnContext, cell: number, drafts: readonly Draft[]): readonly JoinedTurn[] {
     const ended = this.#reader.endTurn(context, drafts);
-    const byResult = groupedBy(ended, ({ local, anyRuleFired }) => `${local} ${anyRuleFired}`);
+    const byResult = Map.groupBy(ended, ({ local, anyRuleFired }) => `${local} ${anyRuleFired}`);
     return Array.from(byResult.values(), (group) =>
       this.#joinDrafts(context.node.index, cell, group),
     );
@@ -126,5 +125,8 @@ export class AbstractTurns {
 const internStage = (stages: Map<string, Stage>, drafts: readonly Draft[]): Stage => {
   const distinct = new Drafts();
   for (const draft of drafts) distinct.add(draft);
-  return getOrCreate(stages, distinct.key, () => ({ drafts: distinct.all, next: new Map() }));
+  return stages.getOrInsertComputed(distinct.key, () => ({
+    drafts: distinct.all,
+    next: new Map(),
+  }));
 };

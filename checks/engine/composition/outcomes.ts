@@ -6,7 +6,7 @@
  * time, and only the fewest lies are kept for each combination of vote counts. Loyal nodes are
  * symmetric, so tuples are kept sorted.
  */
-import { getOrCreate, range } from "../../base/collections.ts";
+import { range } from "../../base/collections.ts";
 import { VoteAutomaton, multisets, type Voting } from "./vote-automaton.ts";
 
 /**
@@ -147,7 +147,7 @@ export class Outcomes {
    */
   receiverStatesAmong(receivers: number): ReceiverStates {
     const make = (): ReceiverStates => new ReceiverStates(this.#voting, receivers - 1);
-    return getOrCreate(this.#receiverStates, receivers, make);
+    return this.#receiverStates.getOrInsertComputed(receivers, make);
   }
 
   /** Returns the memoised decisions reachable in a call of OM(m); undefined if not computed. */

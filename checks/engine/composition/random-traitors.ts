@@ -3,7 +3,7 @@
  * all that the recursion does not describe: silence, repetition, messages in the wrong round, and
  * reports for the paths of other generals.
  */
-import { cached, getOrCreate, range } from "../../base/collections.ts";
+import { cached, range } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
 import { orNull } from "../../base/values.ts";
 import type { Instance, Node } from "../../model/instance.ts";
@@ -105,7 +105,7 @@ export class RandomTraitors {
     return ({ index }, { path, messages }) => {
       const uses = attributes[path.length]!;
       const key = `${isByLength && path.length} ${uses.receiver && index} ${uses.path && path.join()}`;
-      return getOrCreate(drawn, key, () => random.below(messages.length));
+      return drawn.getOrInsertComputed(key, () => random.below(messages.length));
     };
   }
 

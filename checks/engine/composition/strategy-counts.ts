@@ -2,7 +2,6 @@
  * Counts the traitors' strategies and the messages in the oral-messages algorithm OM(m), without
  * enumerating them. The counts decide whether an instance is searched or checked compositionally.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { choose } from "../../base/combinatorics.ts";
 
 interface Size {
@@ -42,7 +41,7 @@ export const slotsOf = (
   relays: number,
   known = new Map<string, number>(),
 ): number =>
-  getOrCreate(known, [commander, loyal, traitors, relays].join(), () => {
+  known.getOrInsertComputed([commander, loyal, traitors, relays].join(), () => {
     const fromCommander = commander === "traitor" ? loyal : 0;
     if (relays === 0) return fromCommander;
 

@@ -4,7 +4,7 @@
  * same decision for all remaining inputs are merged: after two of three votes for an order, the
  * third makes no difference.
  */
-import { getOrCreate, range } from "../../base/collections.ts";
+import { range } from "../../base/collections.ts";
 
 /** A voting function, such as majority, over orders ("attack", "retreat") given as indices. */
 export interface Voting {
@@ -48,7 +48,7 @@ export class VoteAutomaton {
   }
 
   #stateOf(received: number, tally: readonly number[], remaining: number): number {
-    return getOrCreate(this.#byVotes, `${received}:${tally.join()}`, () => {
+    return this.#byVotes.getOrInsertComputed(`${received}:${tally.join()}`, () => {
       if (remaining === 0) return this.#intern([], this.#voting.vote(received, tally));
       const next = tally.map((times, order) =>
         this.#stateOf(received, tally.with(order, times + 1), remaining - 1),
@@ -58,7 +58,7 @@ export class VoteAutomaton {
   }
 
   #intern(next: readonly number[], outcome: number): number {
-    return getOrCreate(this.#byContent, `${next.join()}:${outcome}`, () => {
+    return this.#byContent.getOrInsertComputed(`${next.join()}:${outcome}`, () => {
       this.outcome.push(outcome);
       return this.next.push(next) - 1;
     });

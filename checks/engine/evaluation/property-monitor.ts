@@ -1,5 +1,5 @@
 /** Evaluates properties during the search, and records the first violation or witness of each. */
-import { chunks, groupedBy } from "../../base/collections.ts";
+import { chunks } from "../../base/collections.ts";
 import type { Sharing } from "../../base/memory/sharing.ts";
 import { KINDS, type PropertyScope } from "../../model/kinds.ts";
 import {
@@ -251,7 +251,7 @@ const groupsOf = <V>(
   checked: readonly CheckedProperty[],
   ViewClass: new (...parts: ConstructorParameters<typeof View>) => V,
 ): readonly MonitoredGroup<V>[] =>
-  [...groupedBy(checked, ({ definition }) => definition.observation)].flatMap(
+  [...Map.groupBy(checked, ({ definition }) => definition.observation)].flatMap(
     ([observation, observers]) =>
       chunks(observers, MAX_PREDICATES).map((properties) => ({
         view: new ViewClass(tables, observation, properties.map(predicateOf)),

@@ -3,7 +3,6 @@
  * need the states to be stored in the visited set.
  */
 import type { Within } from "../../../models/language/protocol.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import type { Tables } from "../states/tables.ts";
 import { preparePredicates } from "./orbits.ts";
 import type { ProjectedObservation } from "./projections.ts";
@@ -27,6 +26,9 @@ export class StatePredicate {
     const ids = states.map((columns) =>
       projections.map((projection) => projection.idOf(columns[projection.column]!)),
     );
-    return getOrCreate(this.#results, ids.join(";"), () => this.#observed.evaluate(...ids) === 1);
+    return this.#results.getOrInsertComputed(
+      ids.join(";"),
+      () => this.#observed.evaluate(...ids) === 1,
+    );
   }
 }

@@ -10,7 +10,7 @@
  * does each of its cycles. If it starves only strong classes, a fair cycle must avoid the states
  * that enable them, so the rest is decomposed again (Emerson and Lei, 1987).
  */
-import { groupedBy, lowerBound } from "../../base/collections.ts";
+import { lowerBound } from "../../base/collections.ts";
 import { Interrupted } from "../../base/errors.ts";
 import { componentsOf } from "../../base/scc.ts";
 import { isStrong, Starvation } from "../../semantics/fairness.ts";
@@ -122,7 +122,7 @@ export class FairCycleFinder {
     }
 
     const components = componentsOf({ begins, to: Int32Array.from(edges) });
-    const members = groupedBy(rows, (row) => components[vertices[row]!]);
+    const members = Map.groupBy(rows, (row) => components[vertices[row]!]);
     for (const row of rows) vertices[row] = -1;
     return [...members.values()].filter(
       (component) => component.length > 1 || selfLoops.has(component[0]!),

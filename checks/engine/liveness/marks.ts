@@ -7,7 +7,6 @@
  *
  * For <>[]P (`eventuallyAlways`), the states with P get flags too, since P may become false again.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { FoundGraph } from "../search/search.ts";
 import type { IsOver } from "../search/budget.ts";
 import { FAULT, UNFAIR } from "../store/entries.ts";
@@ -58,9 +57,8 @@ const views = new WeakMap<Tables, Map<CheckedProperty, View>>();
  */
 export const predicateView = (tables: Tables, property: CheckedProperty): View => {
   const { observation } = property.definition;
-  const known = getOrCreate(views, tables, () => new Map());
-  return getOrCreate(
-    known,
+  const known = views.getOrInsertComputed(tables, () => new Map());
+  return known.getOrInsertComputed(
     property,
     () => new View(tables, observation, propertyPredicatesOf(property)),
   );

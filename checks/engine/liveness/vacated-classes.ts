@@ -4,7 +4,7 @@
  * delivered. A real version keeps its rank from some step on, or disappears. So a step after which
  * a rank stands for another version counts as a step of all classes that name this rank.
  */
-import { cached, getOrCreate } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import { isStrong } from "../../semantics/fairness.ts";
 import { versionsOfMessage } from "../../semantics/network/renamed-versions.ts";
 import type { Tables } from "../states/tables.ts";
@@ -19,7 +19,7 @@ const strongClasses = new WeakMap<Tables, StrongClasses>();
 
 const strongClassesOf = (tables: Tables): StrongClasses["byRank"] => {
   const { envelopes, fairness } = tables;
-  const known = getOrCreate(strongClasses, tables, () => ({
+  const known = strongClasses.getOrInsertComputed(tables, () => ({
     scanned: 0,
     byRank: cached((_rank: number) => new Set<string>()),
   }));

@@ -4,7 +4,6 @@
  * rule can depend on them), and the signatures that traitors know. Actions test and update it only
  * through gates (guarded updates), so a node's transition list does not depend on it.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { InvalidModel } from "../../base/errors.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { FORBIDDEN, GateMemo, OPEN, UNKNOWN } from "./gate-memo.ts";
@@ -97,7 +96,9 @@ export class Environment {
 
   /** Interns a guarded update of the shared state (budgets, links, crashes), and returns its id. */
   gate(gate: Gate): number {
-    return getOrCreate(this.#gateIds, JSON.stringify(gate), () => this.#addGate(gate, undefined));
+    return this.#gateIds.getOrInsertComputed(JSON.stringify(gate), () =>
+      this.#addGate(gate, undefined),
+    );
   }
 
   /**
@@ -197,7 +198,7 @@ export class Environment {
   intern(state: EnvironmentState): number {
     const { left, down, paused, cut, known: signed } = state;
     const key = `${left.join()} ${down} ${paused} ${cut} ${signed.join()}`;
-    return getOrCreate(this.#stateIds, key, () => this.#states.push(state) - 1);
+    return this.#stateIds.getOrInsertComputed(key, () => this.#states.push(state) - 1);
   }
 }
 

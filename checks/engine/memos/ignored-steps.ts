@@ -7,7 +7,7 @@
  * untouched, it would return any value untouched. For example, a recorder that begins with
  * `if (before.decision === after.decision) return history` ignores most steps.
  */
-import { cached, groupedBy } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import { FieldMemo } from "../../model/functions/field-memo.ts";
 import type { Records } from "../../model/functions/field-reads.ts";
 import { orNull } from "../../base/values.ts";
@@ -54,7 +54,7 @@ export class IgnoredSteps {
     const earlier = recordsFrom(stateBefore);
     const later = recordsFrom(steps.state.bind(steps));
 
-    const groups = groupedBy(nodes, ({ role, id }) => (scenario.symmetric === true ? role : id));
+    const groups = Map.groupBy(nodes, ({ role, id }) => (scenario.symmetric === true ? role : id));
     for (const group of groups.values()) {
       const ignores = this.#createIgnoreTest(group);
       const memo = ignores && new FieldMemo(earlier, later, ignores);

@@ -1,5 +1,4 @@
 /** Adversary knowledge: the signed values that traitors learn from the messages they receive. */
-import { getOrCreate } from "../../base/collections.ts";
 import { learntFrom } from "../../semantics/adversary/knowledge.ts";
 import type { StepSources } from "./steps.ts";
 
@@ -29,8 +28,8 @@ export class Learning {
   }
 
   #learntFromMessage(traitors: ReadonlySet<number>, sent: number): readonly number[] {
-    const byMessage = getOrCreate(this.#memo, traitors, () => new Map());
-    return getOrCreate(byMessage, sent, () => this.#derive(traitors, sent));
+    const byMessage = this.#memo.getOrInsertComputed(traitors, () => new Map());
+    return byMessage.getOrInsertComputed(sent, () => this.#derive(traitors, sent));
   }
 
   #derive(traitors: ReadonlySet<number>, sent: number): readonly number[] {

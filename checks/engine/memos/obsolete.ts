@@ -7,7 +7,7 @@
  * which is cheap. It fails for `call !== node.call`, since a reply to the next call would become
  * relevant, although no such reply can exist yet. Then only the real drops are followed.
  */
-import { cached, distinctBy, getOrCreate, range } from "../../base/collections.ts";
+import { cached, distinctBy, range } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { FieldMemo } from "../../model/functions/field-memo.ts";
@@ -202,7 +202,7 @@ export class ObsoleteMessages implements Journalled {
         const messages = distinctBy(received, results.rightClass);
         const byClass = new Map<number, readonly string[]>();
         const statusesIn = (local: number) =>
-          getOrCreate(byClass, results.leftClass(local), () =>
+          byClass.getOrInsertComputed(results.leftClass(local), () =>
             messages.map((one) => results.result(local, one)),
           );
         const rows = locals.map((local) => (local < 0 ? [] : statusesIn(local)));

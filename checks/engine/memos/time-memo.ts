@@ -3,7 +3,6 @@
  * as countdowns in local states and as ages of messages. When it passes, countdowns fall and ages
  * rise, as far as the next deadline allows. `semantics/time` defines these rules.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { mapCountdowns, runningCountdownsIn } from "../../model/schema/countdowns.ts";
 import { driftingNode, isSlowDrift } from "../../semantics/actions.ts";
@@ -157,7 +156,7 @@ export class TimeMemo {
 
     // The next value of a clock depends only on its own value, and on the remainders of all clocks.
     const key = `${messagesAge} ${remainders.join()}`;
-    const move = getOrCreate(this.#regionMoves, key, () => ({
+    const move = this.#regionMoves.getOrInsertComputed(key, () => ({
       id: this.#regionMoves.size,
       later: nextRegion(remainders, unit),
     }));

@@ -8,7 +8,7 @@
  * has a rank even if its key is deleted. So the next version differs from all that anyone still
  * holds.
  */
-import { cached, getOrCreate } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import type { Shape } from "../../model/schema/shape.ts";
@@ -124,7 +124,7 @@ export class VersionNormaliser {
         if (!versions.includes(version)) versions.push(version);
     versions.sort((a, b) => a - b);
 
-    return getOrCreate(this.#rankings, versions.join(), () => {
+    return this.#rankings.getOrInsertComputed(versions.join(), () => {
       const stores = this.#stores.length;
       const ranks = ranksOf(versions, stores);
       const isNormal = versions.every((version) => ranks.get(version) === version);

@@ -3,7 +3,6 @@
  * the report can name them. A model's clock tick is such a step, and blocking it can hide bugs: a
  * lease that never expires is safe.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { mayBeTraitor } from "../../model/byzantine/traitors.ts";
 import { type Instance, mayBeDown } from "../../model/instance.ts";
 import type { JointStep } from "../../model/instance/joint-steps.ts";
@@ -53,6 +52,6 @@ const jointTagsWhere = (
   { joint, scenario }: Instance,
   holds: (steps: readonly JointStep[]) => boolean,
 ): readonly string[] =>
-  [...groupedBy(joint, ({ tag }) => tag)].flatMap(([tag, steps]) =>
+  [...Map.groupBy(joint, ({ tag }) => tag)].flatMap(([tag, steps]) =>
     holds(steps) && scenario.unused?.includes(tag) !== true ? [tag] : [],
   );

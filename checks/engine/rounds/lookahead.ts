@@ -1,5 +1,4 @@
 /** Memoises whether a node keeps a run going after a quiet round (`semantics/rounds/waiting.ts`). */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Forgery } from "../../semantics/adversary/forgeries.ts";
 import { forgeriesBy } from "../../semantics/adversary/signing.ts";
 import { minRounds } from "../../semantics/rounds/run.ts";
@@ -37,13 +36,13 @@ export class RoundLookahead {
     const { node, round, traitors } = turn;
     const state = steps.state(node.index, local);
     const key = `${node.index} ${local} ${round}`;
-    if (getOrCreate(this.#acts, key, () => actsLater(node, state, round))) return "acts";
+    if (this.#acts.getOrInsertComputed(key, () => actsLater(node, state, round))) return "acts";
     if (traitors.size === 0) return "rests";
 
     const forgeries = this.#forgeriesIn(turn);
-    const memo = getOrCreate(this.#listens, forgeries, () => new Map());
+    const memo = this.#listens.getOrInsertComputed(forgeries, () => new Map());
     const listensTo = (traitor: number): boolean =>
-      getOrCreate(memo, `${key} ${traitor}`, () => {
+      memo.getOrInsertComputed(`${key} ${traitor}`, () => {
         charge(forgeries.length);
         return (
           nextListeningRound(node, state, round, instance.nodes[traitor]!, forgeries) < Infinity
@@ -54,9 +53,12 @@ export class RoundLookahead {
 
   #forgeriesIn({ node, traitors, known }: TurnContext): readonly Forgery[] {
     const { instance, envelopes } = this.#sources;
-    return getOrCreate(this.#forgeries, [node.index, ...traitors, "", ...known].join(), () => {
-      const collected = known.map((signature) => envelopes.known(signature));
-      return forgeriesBy(traitors, collected, instance, node);
-    });
+    return this.#forgeries.getOrInsertComputed(
+      [node.index, ...traitors, "", ...known].join(),
+      () => {
+        const collected = known.map((signature) => envelopes.known(signature));
+        return forgeriesBy(traitors, collected, instance, node);
+      },
+    );
   }
 }

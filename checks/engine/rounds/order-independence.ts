@@ -6,7 +6,7 @@
  * lead it, in any order and number. If any two messages that may be swapped commute in all these
  * states, then a bubble sort turns every order of an inbox into the fixed one, with the same result.
  */
-import { getOrCreate, range } from "../../base/collections.ts";
+import { range } from "../../base/collections.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
@@ -52,7 +52,7 @@ const inputsOf = (sources: Sources, node: Node): readonly RoundInputs[] => {
     const turn = turns.inputOf(node, cell);
     if (turn === null) continue;
 
-    const { locals, messages, siblings } = getOrCreate(byRound, turn.round, () => ({
+    const { locals, messages, siblings } = byRound.getOrInsertComputed(turn.round, () => ({
       node,
       locals: new Set<number>(),
       messages: new Set<number>(),

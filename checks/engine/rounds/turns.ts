@@ -8,7 +8,6 @@
  * The token also says whether another round follows: a rule has fired, a node will act later, or the
  * traitors wait for a node that will listen later (`lookahead.ts`).
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Node } from "../../model/instance.ts";
 import { type Draft, draftKey } from "./drafts.ts";
 import { InboxReader, type ReadingSources, type TurnInput } from "./inbox-reader.ts";
@@ -90,7 +89,7 @@ export class Turns {
    * node is the next to act.
    */
   of(node: Node, cell: number): readonly TurnOutcome[] {
-    return getOrCreate(this.#outcomes[node.index]!, cell, () => this.ofUncached(node, cell));
+    return this.#outcomes[node.index]!.getOrInsertComputed(cell, () => this.ofUncached(node, cell));
   }
 
   /**

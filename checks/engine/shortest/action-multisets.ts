@@ -2,7 +2,7 @@
  * Represents the actions of a path as an interned multiset. Minimising a counterexample uses it to
  * recognise reorderings of the same actions, and to count the faults, nodes and values in a path.
  */
-import { cached, getOrCreate } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Json } from "../../results/trace.ts";
 import { isFault, type Action } from "../../semantics/actions.ts";
@@ -58,8 +58,7 @@ export const multisetInserter = (tables: Tables): InsertAction => {
    */
   const memberOf = cached((action: Action): InternedAction => {
     const { kind, node, subject, leaving, fileCrash, outcome, choice } = action;
-    return getOrCreate(
-      members,
+    return members.getOrInsertComputed(
       [kind, node, subject, leaving, fileCrash, outcome, choice].join(),
       () => {
         const scalars = valuesIn(toJson(eventOf(tables, action)?.payload ?? null));
@@ -74,10 +73,10 @@ export const multisetInserter = (tables: Tables): InsertAction => {
   return (multiset, action) => {
     const member = memberOf(action);
     multiset.grown ??= new Map<InternedAction, ActionMultiset>();
-    return getOrCreate(multiset.grown, member, () => {
+    return multiset.grown.getOrInsertComputed(member, () => {
       const sorted = [...multiset.members, member].toSorted((a, b) => a.number - b.number);
       const key = sorted.map(({ number }) => number).join();
-      return getOrCreate(multisets, key, () => createMultiset(multisets.size + 1, sorted));
+      return multisets.getOrInsertComputed(key, () => createMultiset(multisets.size + 1, sorted));
     });
   };
 };

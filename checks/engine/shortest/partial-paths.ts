@@ -4,7 +4,6 @@
  * same state, and the same node acts last, then only the path with the fewest context switches
  * between nodes is kept. Ties follow the order of actions.
  */
-import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { Interrupted } from "../../base/errors.ts";
 import type { IsOver } from "../search/budget.ts";
 import type { Tables } from "../states/tables.ts";
@@ -102,8 +101,8 @@ const extendPaths = async (
       // the property, there is no such index, so group by that transition's source state and
       // action.
       const target = row === SETTLED_BY_STEP ? `${from.row}/${edge.number}` : row;
-      const atTarget = getOrCreate(byTarget, target, () => new Map());
-      const best = getOrCreate(atTarget, actions.number, () => new Map());
+      const atTarget = byTarget.getOrInsertComputed(target, () => new Map());
+      const best = atTarget.getOrInsertComputed(actions.number, () => new Map());
       const known = best.get(node);
       if (known === undefined || compareOrders(partial, known) < 0) best.set(node, partial);
     }
@@ -146,7 +145,7 @@ const assignRanks = (paths: readonly PartialPath[]): readonly PartialPath[] => {
  * paths with the fewest faults, then the fewest nodes, then the fewest distinct values.
  */
 const prunePaths = (paths: readonly PartialPath[]): readonly PartialPath[] => {
-  const rows = groupedBy(paths, ({ row }) => row);
+  const rows = Map.groupBy(paths, ({ row }) => row);
   const quota = Math.max(1, Math.floor(MAX_KEPT / rows.size));
   return [...rows.values()].flatMap((arriving) => {
     const multisets = [...new Set(arriving.map(({ actions }) => actions))];

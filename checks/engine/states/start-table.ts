@@ -4,7 +4,7 @@
  * is sorted in an order that does not depend on how the states were found.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
-import { cached, compareLists, getOrCreate } from "../../base/collections.ts";
+import { cached, compareLists } from "../../base/collections.ts";
 import { growArray } from "../../base/memory/capacity.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import { compareBytes } from "../../model/schema/bytes.ts";
@@ -97,7 +97,7 @@ export class StartTable implements Starts {
   }
 
   #numberOf(value: object): number {
-    return getOrCreate(this.#numbers, value, () => this.#values.push(value) - 1);
+    return this.#numbers.getOrInsertComputed(value, () => this.#values.push(value) - 1);
   }
 }
 

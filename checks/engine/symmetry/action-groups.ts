@@ -4,7 +4,6 @@
  * group if they differ in nothing but their rules and payloads. Anything that a scenario attaches
  * to an action's name, such as a budget or unfairness, separates groups.
  */
-import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { recorderOf } from "../../model/recorders.ts";
 
@@ -12,7 +11,7 @@ import { recorderOf } from "../../model/recorders.ts";
 export type ActionGroups = readonly (readonly number[])[];
 
 const groupsOf = (keys: readonly string[]): ActionGroups => {
-  const byKey = groupedBy([...keys.keys()], (at) => keys[at]!);
+  const byKey = Map.groupBy([...keys.keys()], (at) => keys[at]!);
   return keys.map((key) => byKey.get(key)!);
 };
 
@@ -44,9 +43,9 @@ export const inputGroupsOf = (
 export const jointGroupsOf = ({ joint, scenario: { unfair = [] } }: Instance): ActionGroups => {
   const numbers = new Map<string, number>();
   const partnerSets = new Map<string, number>();
-  for (const [tag, steps] of groupedBy(joint, (step) => step.tag)) {
+  for (const [tag, steps] of Map.groupBy(joint, (step) => step.tag)) {
     const sets = [...new Set(steps.map(({ nodes }) => nodes.join()))].join(" ");
-    const number = getOrCreate(numbers, sets, () => numbers.size);
+    const number = numbers.getOrInsertComputed(sets, () => numbers.size);
     partnerSets.set(tag, number);
   }
   return groupsOf(

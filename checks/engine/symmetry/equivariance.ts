@@ -13,7 +13,6 @@
  * steps are then equal.
  */
 import { equal, type Observed } from "../../../models/language/protocol.ts";
-import { groupedBy } from "../../base/collections.ts";
 import { attempt, InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
 import type { JointStep } from "../../model/instance/joint-steps.ts";
@@ -192,7 +191,7 @@ class CommutationCheck {
 
     this.#inputImages = nodes.map(({ index, inputs }) => {
       const targetInputs = nodes[permutation[index]!]!.inputs;
-      const byKey = groupedBy([...targetInputs.keys()], (at) =>
+      const byKey = Map.groupBy([...targetInputs.keys()], (at) =>
         keyOf(targetInputs[at]!.tag, targetInputs[at]!.payload),
       );
       return inputs.map(

@@ -6,7 +6,6 @@
  * waits for three of five votes takes one step, instead of passing through a state for each subset.
  * `reductions/votes` verifies that this preserves the verdict.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Node } from "../../model/instance.ts";
 import { withoutVotes, withVotes } from "../../model/instance/votes.ts";
@@ -200,8 +199,7 @@ export class CountedVotes {
 
     const { envelopes, voteGroups, steps } = this.#sources;
     const { votes } = node.receives[envelopes.tag(castVotes[0]!)]!;
-    return getOrCreate(
-      this.#localsWithVotes[node.index]!,
+    return this.#localsWithVotes[node.index]!.getOrInsertComputed(
       this.#internInput(local, castVotes.slice(0, at)),
       () => {
         const state = steps.state(node.index, local);
@@ -214,7 +212,7 @@ export class CountedVotes {
   /** Returns a local state without other nodes' votes. */
   withoutOthersVotes(node: Node, local: number): number {
     const { steps } = this.#sources;
-    return getOrCreate(this.#localsWithoutVotes[node.index]!, local, () =>
+    return this.#localsWithoutVotes[node.index]!.getOrInsertComputed(local, () =>
       steps.internState(node.index, withoutVotes(node, steps.state(node.index, local))),
     );
   }

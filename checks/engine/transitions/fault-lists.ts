@@ -1,5 +1,4 @@
 /** Adds the faults that can occur at a running node to its memoised list of transitions. */
-import { getOrCreate } from "../../base/collections.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
 import type { FaultKey } from "../../results/faults.ts";
@@ -160,7 +159,7 @@ export class NodeFaults {
     if (crash !== NO_GATE) this.#writeCrash("crash", local, crash);
 
     if (powerLoss === NO_GATE) return;
-    const afterLoss = getOrCreate(this.#afterLoss, local, () =>
+    const afterLoss = this.#afterLoss.getOrInsertComputed(local, () =>
       attempt(() => this.#sources.steps.afterPowerLoss(this.#writer.node, local)),
     );
     if (afterLoss instanceof InvalidModel)

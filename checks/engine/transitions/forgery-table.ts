@@ -4,7 +4,6 @@
  * receiver, so the transitions are cached by the set of forged messages that affect the receiver.
  * Each (state, inbox) pair of a node has only a few such sets.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Node } from "../../model/instance.ts";
@@ -222,6 +221,9 @@ export class ForgeryTable {
     const { lies, voteSteps } = forgeries;
     if (lies.length + voteSteps.length === 0) return 0;
     const steps = [...lies, ...voteSteps.flatMap(({ counted }) => counted)].map(({ step }) => step);
-    return getOrCreate(this.#idsBySteps, steps.join(), () => this.#forgeries.push(forgeries) - 1);
+    return this.#idsBySteps.getOrInsertComputed(
+      steps.join(),
+      () => this.#forgeries.push(forgeries) - 1,
+    );
   }
 }

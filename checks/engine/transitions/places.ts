@@ -8,7 +8,7 @@
  * the environment.
  */
 import type { PairMap } from "../../base/memory/pair-map.ts";
-import { getOrCreate, range } from "../../base/collections.ts";
+import { range } from "../../base/collections.ts";
 import { type CellPart, HEAD } from "../memos/channels.ts";
 import type { MemoSources } from "../memos/sources.ts";
 import { isSplit, type Layout } from "../store/layout.ts";
@@ -105,7 +105,7 @@ export class Places {
     const { node, index, sender, values } = part;
     const heads = channels.fieldOf(node, HEAD).values;
     const isHead = sender === HEAD;
-    return getOrCreate(this.#sections, `${section} ${index}`, () =>
+    return this.#sections.getOrInsertComputed(`${section} ${index}`, () =>
       this.#pairIndexedPlace(node, isHead ? cells.length : index, (head, id, row) => {
         const cell = cells[node]!.internAsIs(heads[head]!, isHead ? 0 : values[id]!);
         return this.#lists.deriveSection(

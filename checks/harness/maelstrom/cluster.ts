@@ -4,7 +4,6 @@
  * built-in services and clients, matches replies to calls, and ends the run if a node breaks the
  * protocol.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { FaultOf } from "../../results/faults.ts";
 import { type Disturbance, injectFault, type NemesisTarget } from "../nemesis/faults.ts";
 import type { FaultRandom, Injected } from "../nemesis/schedule.ts";
@@ -240,7 +239,10 @@ export class PipeCluster implements NemesisTarget {
   }
 
   #request(src: string, node: ProgramNode, body: MessageBody, interpret: Interpret) {
-    const client = getOrCreate(this.#clients, src, () => ({ lastId: 0, pending: new Map() }));
+    const client = this.#clients.getOrInsertComputed(src, () => ({
+      lastId: 0,
+      pending: new Map(),
+    }));
     this.#addresses.add(src);
     this.#calls++;
     const message = { src, dest: node.name, body: { ...body, msg_id: ++client.lastId } };

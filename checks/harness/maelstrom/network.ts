@@ -1,5 +1,4 @@
 /** The network between nodes, services and clients: latency, faults, queues and counts. */
-import { groupedBy } from "../../base/collections.ts";
 import type { LinkFault } from "../nemesis/faults.ts";
 import type { Random } from "../../base/random.ts";
 import { MAX_BACKLOG, queuedBytes } from "../processes/limits.ts";
@@ -84,7 +83,7 @@ export class PipeNetwork {
    * Returns the undelivered messages of the sender and receiver with the largest backlog in bytes.
    */
   busiestLink(): readonly PipeEnvelope[] {
-    const links = [...groupedBy(this.#undelivered(), ({ from, to }) => `${from} ${to}`).values()];
+    const links = [...Map.groupBy(this.#undelivered(), ({ from, to }) => `${from} ${to}`).values()];
     const sizes = links.map((link) =>
       link.reduce((sum, envelope) => sum + queuedBytes(envelope.line), 0),
     );

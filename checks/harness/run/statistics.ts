@@ -1,5 +1,4 @@
 /** Counts and latencies of recorded calls. */
-import { groupedBy } from "../../base/collections.ts";
 import type { CallCounts, Latencies } from "../../results/test-report.ts";
 import type { RecordedCall } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
@@ -10,7 +9,7 @@ export const statisticsOf = (
   all: readonly RecordedCall[],
 ): Pick<RunReport, "calls" | "finalReads" | "errors" | "latency"> => {
   const calls = all.filter(({ isFinal }) => !isFinal);
-  const kinds = [...groupedBy(calls, ({ request }) => request.do)];
+  const kinds = [...Map.groupBy(calls, ({ request }) => request.do)];
   const errors = all.flatMap(({ completion }) =>
     completion === null || completion.outcome === "ok" ? [] : [completion.error],
   );
@@ -20,7 +19,7 @@ export const statisticsOf = (
       byKind: Object.fromEntries(kinds.map(([kind, callsOfKind]) => [kind, countsOf(callsOfKind)])),
     },
     finalReads: countsOf(all.filter(({ isFinal }) => isFinal)),
-    errors: [...groupedBy(errors, (error) => error)]
+    errors: [...Map.groupBy(errors, (error) => error)]
       .map(([error, { length }]) => ({ error, count: length }))
       .toSorted((left, right) => right.count - left.count)
       .slice(0, MAX_ERRORS),

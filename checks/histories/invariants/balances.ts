@@ -6,7 +6,6 @@
  * stale, so it must only show some of the transfers that have begun. If these are not the transfers of
  * one moment, or a client's reads go back in time, the result is open (`snapshots.ts`).
  */
-import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { gcd } from "../../base/values.ts";
 import { historyCaveat } from "../../results/history-caveats.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
@@ -124,7 +123,7 @@ class Ledger {
         { account: keyText(operation.call["to"]!), amount, operation },
       ];
     });
-    this.#byAccount = groupedBy(this.#changes, ({ account }) => account);
+    this.#byAccount = Map.groupBy(this.#changes, ({ account }) => account);
   }
 
   /** Reports each read with a balance that no choice of the transfers before its end explains. */
@@ -132,7 +131,7 @@ class Ledger {
     const changes = this.#changes;
     const unit = changes.map(({ amount }) => Math.abs(amount)).reduce(gcd, 0) || 1;
     const sums = new Map<string, GrowingSums>();
-    const sumsOf = (account: string) => getOrCreate(sums, account, () => new GrowingSums());
+    const sumsOf = (account: string) => sums.getOrInsertComputed(account, () => new GrowingSums());
     let begun = 0;
 
     for (const read of reads.toSorted((a, b) => a.end! - b.end!)) {

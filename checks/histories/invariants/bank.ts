@@ -2,7 +2,6 @@
  * Checks Jepsen's bank: transfers only move money, so every read shows the same total.
  * `balances.ts` compares each account with its transfers.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import { historyCaveat } from "../../results/history-caveats.ts";
@@ -117,7 +116,7 @@ const mostCommon = <T>(
   reads: readonly Operation[],
   measure: (balances: Balances) => T,
 ): Expected<T> => {
-  const groups = groupedBy(reads, (read) => JSON.stringify(measure(balancesOf(read))));
+  const groups = Map.groupBy(reads, (read) => JSON.stringify(measure(balancesOf(read))));
   const [read] = [...groups.values()].reduce((a, b) => (b.length > a.length ? b : a));
   return { value: measure(balancesOf(read!)), reads: [read!] };
 };

@@ -1,5 +1,5 @@
 /** Checks an eventually consistent counter: each read is a possible sum of the adds. */
-import { firstIndex, groupedBy } from "../../base/collections.ts";
+import { firstIndex } from "../../base/collections.ts";
 import { counted } from "../../base/text.ts";
 import { historyCaveat } from "../../results/history-caveats.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
@@ -24,7 +24,7 @@ export const counterChecker: InvariantChecker<Name> = {
   check(operations, findings, options) {
     const isMarked = checkFinalMarks(operations, findings, options);
     const budget = { steps: SUMS_STEPS + 8 * operations.length };
-    const failed = groupedBy(options.failed ?? [], ({ key }) => key);
+    const failed = Map.groupBy(options.failed ?? [], ({ key }) => key);
     for (const part of byKey(operations)) {
       const adds = part.filter(({ call }) => call.do !== "read");
       const reads = successfulReads(part);

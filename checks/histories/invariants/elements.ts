@@ -1,5 +1,4 @@
 /** Traces each element of a set through the adds and reads of a history. */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
 import { byKey, mapKey } from "../linearizability/values.ts";
@@ -35,7 +34,7 @@ export const successfulReads = (operations: readonly Operation[]): readonly Oper
 export const elementsOf = (part: readonly Operation[], reads: readonly Operation[]): Elements => {
   const elements = new Map<unknown, Element>();
   const elementOf = (value: Json): Element =>
-    getOrCreate(elements, mapKey(value), () => createElement(value));
+    elements.getOrInsertComputed(mapKey(value), () => createElement(value));
 
   for (const add of part) {
     if (add.call.do !== "add") continue;

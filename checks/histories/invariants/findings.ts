@@ -2,7 +2,6 @@
  * The shared parts of the checkers for sets, counters, banks and logs: collecting anomalies into a
  * verdict, looking up failed writes, and identifying final reads.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { counted, truncated } from "../../base/text.ts";
 import { type HistoryCaveat, historyCaveat } from "../../results/history-caveats.ts";
 import type { HistoryAnomaly } from "../../results/linearize-report.ts";
@@ -44,7 +43,7 @@ export class CheckerFindings<Name extends string> {
 
   /** Counts a violation. Only the first of its kind is described. */
   report(name: Name, describe: () => Example): void {
-    getOrCreate(this.#anomalies, name, () => ({ count: 0, example: describe() })).count++;
+    this.#anomalies.getOrInsertComputed(name, () => ({ count: 0, example: describe() })).count++;
   }
 
   note(text: string): void {
@@ -61,7 +60,7 @@ export class CheckerFindings<Name extends string> {
    * Three calls of `count("element", "stale for a time")` give `3 elements stale for a time`.
    */
   count(noun: string, rest: string): void {
-    getOrCreate(this.#counts, rest, () => ({ count: 0, noun })).count++;
+    this.#counts.getOrInsertComputed(rest, () => ({ count: 0, noun })).count++;
   }
 
   result(checker: InvariantChecker<Name>): QualifiedResult {

@@ -1,5 +1,4 @@
 /** Checks a grow-only set, as Jepsen's `set-full` does: no element is lost or invented. */
-import { groupedBy } from "../../base/collections.ts";
 import { historyCaveat } from "../../results/history-caveats.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
@@ -35,7 +34,7 @@ export const setChecker: InvariantChecker<Name> = {
     const isLinearizable = options.guarantee === "linearizable";
     const isMarked = !isLinearizable && checkFinalMarks(operations, findings, options);
     const failedAdd = failedWriteOf(options);
-    const failed = groupedBy(options.failed ?? [], ({ key }) => key);
+    const failed = Map.groupBy(options.failed ?? [], ({ key }) => key);
     for (const part of byKey(operations)) {
       const reads = successfulReads(part);
       const finals = isMarked ? reads.filter(({ isFinal }) => isFinal) : reads.slice(-1);

@@ -12,7 +12,6 @@
  *
  * A violation found by steps 2 to 4 is reduced to a smallest set of operations (`conflicts`).
  */
-import { groupedBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
@@ -160,7 +159,7 @@ const caveatsOfSkipping = async (
   if (doubt === null) return caveats;
 
   // Name only the kind of response that causes the doubt, if one does so alone.
-  const kinds = [...groupedBy(ambiguous, ambiguityOf)];
+  const kinds = [...Map.groupBy(ambiguous, ambiguityOf)];
   const culprits: HistoryCaveat[] = [];
   for (const [kind, calls] of kinds.length > 1 ? kinds : []) {
     const alone = await doubtWith(calls, operations, options);

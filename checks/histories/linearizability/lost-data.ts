@@ -4,7 +4,6 @@
  * a read of 1, each starting after the previous one ended. The general search would try every
  * subset of the pending writes before reporting this.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import { byInvocation, type Operation } from "./history.ts";
 import { isReadOnly } from "./validate.ts";
@@ -148,7 +147,7 @@ class Sweep {
   }
 
   #valueOf(json: Json): ValueFacts {
-    return getOrCreate(this.#values, mapKey(json), () => unwritten(typeof json));
+    return this.#values.getOrInsertComputed(mapKey(json), () => unwritten(typeof json));
   }
 }
 

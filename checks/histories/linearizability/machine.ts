@@ -2,7 +2,6 @@
  * The sequential specification as a state machine with interned states: applies an operation of the
  * history, and checks that the result matches the recorded response.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { isCompound } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import { HAVOC, withHavoc } from "./havoc.ts";
@@ -28,7 +27,7 @@ export class SpecMachine {
     const known = new Map<string, Json>();
     /** Interns arrays and records, so that `===` compares them by value. */
     const intern = (value: Json): Json =>
-      isCompound(value) ? getOrCreate(known, sortedJson(value), () => value) : value;
+      isCompound(value) ? known.getOrInsertComputed(sortedJson(value), () => value) : value;
     this.#operations = operations.map((operation) => internOperation(operation, intern));
 
     const object = objectOf(this.#operations, { ...spec, initial: intern(spec.initial) });

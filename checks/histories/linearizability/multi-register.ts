@@ -1,5 +1,4 @@
 /** Knossos's multi-register: registers that a transaction reads and writes atomically. */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import type { AnyObject, Call, Operation } from "./history.ts";
 import { keyText, sortedJson } from "./values.ts";
@@ -141,7 +140,7 @@ export const projectionsOf = (
         ...operation,
         ...registerCall(reads.get(register), writes.get(register)),
       };
-      getOrCreate(projections, register, () => new Map()).set(projected, operation);
+      projections.getOrInsertComputed(register, () => new Map()).set(projected, operation);
     }
   }
   return [...projections.values()];

@@ -1,5 +1,5 @@
 /** The precedence order of a history, which determines the operations that may linearize next. */
-import { chunks, firstIndex, groupedBy } from "../../base/collections.ts";
+import { chunks, firstIndex } from "../../base/collections.ts";
 import type { Operation } from "./history.ts";
 import { isReadOnly } from "./validate.ts";
 import { sortedJson } from "./values.ts";
@@ -139,4 +139,4 @@ const splitByCompletion = (operations: readonly Operation[]) => {
 };
 
 const groupIdentical = (indexes: readonly number[], textOfCall: (index: number) => string) =>
-  [...groupedBy(indexes, textOfCall).values()].flatMap((group) => chunks(group, MAX_GROUP_SIZE));
+  [...Map.groupBy(indexes, textOfCall).values()].flatMap((group) => chunks(group, MAX_GROUP_SIZE));

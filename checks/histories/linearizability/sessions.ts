@@ -7,7 +7,7 @@
  * Without monotonic reads, a client cannot observe the order of other clients' writes. Monotonic
  * writes and writes-follow-reads are therefore checked together with monotonic reads.
  */
-import { groupedBy, cached, increase } from "../../base/collections.ts";
+import { cached, increase } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import type { ResumableSearch } from "./decide.ts";
 import type { Guarantee, Operation } from "./history.ts";
@@ -40,7 +40,7 @@ export const unsupportedReason = (
   if (unsupported !== undefined)
     return `line ${unsupported.line}: this guarantee allows only reads and writes, not ${unsupported.call.do}`;
 
-  for (const equalWrites of groupedBy(writes, writeIdOf).values()) {
+  for (const equalWrites of Map.groupBy(writes, writeIdOf).values()) {
     const [first, again = first!] = equalWrites;
     if (again !== first || sortedJson(again.call["value"]!) === sortedJson(initial))
       return `line ${again.line}: duplicate value: reads cannot be matched to writes`;

@@ -1,5 +1,4 @@
 /** Extracts and compares the values that operations write and read. */
-import { groupedBy } from "../../base/collections.ts";
 import { isCompound, isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "./history.ts";
@@ -52,7 +51,7 @@ export const isRelative = ({ call }: Operation): boolean =>
 
 /** Partitions operations by key. Validation ensures that either all have a key or none has. */
 export const byKey = (all: readonly Operation[]): readonly (readonly Operation[])[] => [
-  ...groupedBy(all, ({ key }) => key ?? "").values(),
+  ...Map.groupBy(all, ({ key }) => key ?? "").values(),
 ];
 
 /**

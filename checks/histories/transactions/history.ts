@@ -1,5 +1,4 @@
 /** A history of transactions, stored in columns so that millions of them fit in memory. */
-import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { truncated } from "../../base/text.ts";
 import type { Json } from "../../results/trace.ts";
@@ -208,7 +207,10 @@ export class TxnHistory {
     const steps = outcome === "committed" ? answer : attemptedSteps(requested, answer);
     if (!Array.isArray(steps)) throw syntaxError(index, "a list of writes and reads", steps);
 
-    const process = getOrCreate(this.#processNumbers, client, () => this.#processNumbers.size);
+    const process = this.#processNumbers.getOrInsertComputed(
+      client,
+      () => this.#processNumbers.size,
+    );
     this.poll();
     this.counts[outcome]++;
     this.operations.push(index);

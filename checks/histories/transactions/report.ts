@@ -1,5 +1,4 @@
 /** Reports what the anomalies of a history mean for one isolation level. */
-import { groupedBy } from "../../base/collections.ts";
 import { counted, listed } from "../../base/text.ts";
 import {
   type HistoryCaveat,
@@ -104,7 +103,7 @@ const unstatedLevelCaveats = (findings: TxnFindings): readonly HistoryCaveat[] =
 const caveatsOf = (analysis: Analysis, level: Level): readonly HistoryCaveat[] => {
   const { history, findings, ignored, warnings } = analysis;
   const skipped = Object.keys(ignored).filter((noun) => noun.endsWith(" call"));
-  const skippedCaveats = [...groupedBy(skipped, kindOfSkipped)].map(([kind, nouns]) =>
+  const skippedCaveats = [...Map.groupBy(skipped, kindOfSkipped)].map(([kind, nouns]) =>
     historyCaveat(kind, listed(nouns.map((noun) => counted(ignored[noun]!, noun)))),
   );
   const [, order] = strengthOf(level);

@@ -5,7 +5,7 @@
  *
  * A version is the last write of a transaction, and has that transaction's number.
  */
-import { firstIndex, getOrCreate } from "../../base/collections.ts";
+import { firstIndex } from "../../base/collections.ts";
 import type { Order } from "../../results/levels.ts";
 import type { Dependencies } from "./dependencies.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
@@ -82,7 +82,7 @@ export const versionOrderOf = (register: Register, evidence: OrderEvidence): Ver
   const addSuccessor: AddSuccessor = (older, newer, order, earlier, later) => {
     history.poll();
     if (older === newer || older === INITIAL || newer === INITIAL) return;
-    const known = getOrCreate(successors, older, () => new Map());
+    const known = successors.getOrInsertComputed(older, () => new Map());
     if (!known.has(newer)) known.set(newer, { order, earlier, later });
   };
 
@@ -100,7 +100,7 @@ export const versionOrderOf = (register: Register, evidence: OrderEvidence): Ver
     if (accesses.at(-1)?.txn === txn) accesses.at(-1)!.last = version;
     else accesses.push({ txn, at, first: version, last: version });
     if (isWrite || version === txn) continue;
-    getOrCreate(readers, version, () => new Set()).add(txn);
+    readers.getOrInsertComputed(version, () => new Set()).add(txn);
     if (at < (lastWriteOf.get(txn)?.at ?? MISSING)) addSuccessor(version, txn, "none", txn, txn);
   }
 

@@ -7,7 +7,6 @@ import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Jiti, JitiOptions, ModuleCache } from "jiti";
-import { getOrCreate } from "../../base/collections.ts";
 import { recordCompiledScripts } from "../../base/host/compiled-scripts.ts";
 import { createJiti } from "../../base/host/jiti.ts";
 import { cacheFolder, providedFiles } from "../../base/host/paths.ts";
@@ -32,7 +31,7 @@ export const evaluatorOf = (sources: ReadonlyMap<string, string>) => {
     const source = sources.get(filename);
     if (source === undefined) return { code: cached!.transform(given) };
     const compile = () => uncached!.transform({ ...given, source });
-    return { code: getOrCreate(compiled, `${async} ${filename}`, compile) };
+    return { code: compiled.getOrInsertComputed(`${async} ${filename}`, compile) };
   };
 
   /** The modules that those of `sources` import, which all evaluations share. */

@@ -14,7 +14,6 @@
  */
 import { createHash } from "node:crypto";
 import { types } from "node:util";
-import { getOrCreate } from "../../base/collections.ts";
 import { unlessThrows } from "../../base/errors.ts";
 import { scopesOf } from "../../base/host/closures.ts";
 import { scriptFileOf } from "../../base/host/locate.ts";
@@ -53,7 +52,7 @@ class Walk {
       return `${typeof value} ${Object.is(value, -0) ? "-0" : String(value)}`;
 
     const object = value as object | symbol;
-    const number = () => getOrCreate(this.#numbers, object, () => this.#numbers.size);
+    const number = () => this.#numbers.getOrInsertComputed(object, () => this.#numbers.size);
     return BUILT_INS.get(object) ?? `#${number()}`;
   }
 }

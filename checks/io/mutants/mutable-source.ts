@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
-import { cached, groupedBy, increase } from "../../base/collections.ts";
+import { cached, increase } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { packageRoot, shownPath, withSlashes } from "../../base/host/paths.ts";
 import { isOurs } from "../../base/host/stack.ts";
@@ -91,7 +91,7 @@ const sitesOf = (
   const acceptancesOf = acceptancesIn(module);
   const letters = lettersBySlip(slips);
   const ruleOf = cached((slip: Slip) => ancestry.nameAround(slip.node));
-  const slipsByRule = groupedBy(slips, ruleOf);
+  const slipsByRule = Map.groupBy(slips, ruleOf);
   return slips.map((slip) => ({
     id: `${prefix}${slip.node.loc.start.line}${letters.get(slip)!}`,
     source: `${shownPath(path)}:${slip.node.loc.start.line}`,

@@ -9,7 +9,6 @@
  * *unrecorded*. The verdict of a resumed run states the assumption that those have not changed.
  */
 import { dirname, extname, sep } from "node:path";
-import { getOrCreate } from "../../base/collections.ts";
 import { builtFile, moduleFile, shownPath } from "../../base/host/paths.ts";
 import { isModule } from "../../io/loaders/load-model.ts";
 import type { SourceFile, ModuleSources } from "../../io/modules/source-digest.ts";
@@ -84,7 +83,7 @@ const analysed = new Map<string, ReturnType<typeof externalUsesIn>>();
 const usesOf = (file: string, { text }: SourceFile): ReturnType<typeof externalUsesIn> => {
   if (extname(file) === ".json") return [];
   if (!isModule(file)) return null;
-  return getOrCreate(analysed, `${extname(file)} ${text}`, () => externalUsesIn(file, text));
+  return analysed.getOrInsertComputed(`${extname(file)} ${text}`, () => externalUsesIn(file, text));
 };
 
 /**

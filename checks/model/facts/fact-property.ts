@@ -8,7 +8,6 @@ import {
   type Observed,
   type Property,
 } from "../../../models/language/protocol.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { initialOutcomes } from "../initial.ts";
@@ -93,14 +92,17 @@ export const withFactPredicate = (
   if (claim === undefined) return definition;
 
   const field = claim.field!;
-  const known = getOrCreate(views, instance, () => new Map<string, FactView>());
-  const { observation, countingIn } = getOrCreate(known, `${startsAnywhere} ${field}`, () => {
-    const needed = holdersNeeded(instance, name, claim);
-    const readers = factReadersOf(instance, name);
-    return startsAnywhere || startsWithFacts(instance, readers)
-      ? viewWithNodes(field, needed, readers)
-      : viewOfHistory(field, needed);
-  });
+  const known = views.getOrInsertComputed(instance, () => new Map<string, FactView>());
+  const { observation, countingIn } = known.getOrInsertComputed(
+    `${startsAnywhere} ${field}`,
+    () => {
+      const needed = holdersNeeded(instance, name, claim);
+      const readers = factReadersOf(instance, name);
+      return startsAnywhere || startsWithFacts(instance, readers)
+        ? viewWithNodes(field, needed, readers)
+        : viewOfHistory(field, needed);
+    },
+  );
   const holds = (seen: object): boolean =>
     (firstBreach(name, claim, countingIn(seen)) === null) === (kind === "always");
   return { ...definition, observation, holds };

@@ -16,7 +16,6 @@ import {
   type Property,
   type Recorder,
 } from "../../../models/language/protocol.ts";
-import { groupedBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { hasFiles } from "../faults/restarts.ts";
 import type { ObserveFunction } from "../observed.ts";
@@ -46,7 +45,7 @@ export const withFactRecords = (model: Model): Model => {
   );
   if (unrecorded.length === 0) return model;
 
-  const groups = [...groupedBy(unrecorded, ([, { claim }]) => claim!.facts).values()];
+  const groups = [...Map.groupBy(unrecorded, ([, { claim }]) => claim!.facts).values()];
   const marked = { ...model, [WrittenRecordersId]: writtenRecordersOf(model) };
   const recording = recordingModels.get(model) ?? groups.reduce<Model>(withRecord, marked);
   recordingModels.set(model, recording);

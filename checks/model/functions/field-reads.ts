@@ -7,7 +7,6 @@
  * So a proxy may serve several calls only if its reader keeps the reads of them all.
  */
 import { isMergedCount } from "../../../models/language/merged-votes.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import { growArray } from "../../base/memory/capacity.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 
@@ -44,7 +43,7 @@ export const recordsOf = (
       return known[id]!;
     };
   };
-  return { value, field: (name) => getOrCreate(fields, name, () => numbersOf(name)) };
+  return { value, field: (name) => fields.getOrInsertComputed(name, () => numbersOf(name)) };
 };
 
 /**

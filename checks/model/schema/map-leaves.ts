@@ -2,7 +2,6 @@
  * Compiles a schema to a function that transforms all leaves of one kind within a value, such as
  * all node ids or all countdowns. Parts without such leaves are shared with the input, not copied.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { accepts } from "./explain.ts";
 import { chooserOf } from "./members.ts";
 import { isPlainObject, partsOf, type Shape } from "./shape.ts";
@@ -28,7 +27,7 @@ export const leavesOf = <Leaf>(
   const leaves: Leaves<Leaf> = {
     occurIn: (shape) => isLeaf(shape) || partsOf(shape).some(leaves.occurIn),
     mapperOf: (shape) =>
-      getOrCreate(cache, shape, () =>
+      cache.getOrInsertComputed(shape, () =>
         isLeaf(shape)
           ? (value, map) => (isValue(value) ? map(value) : value)
           : compileMapper(shape, leaves),

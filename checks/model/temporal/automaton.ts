@@ -7,7 +7,7 @@
  * forever. For example, `<>q` is `true U q`: its state loops while postponing the obligation, and
  * moves to the empty set, which accepts everything, when q holds.
  */
-import { distinctBy, getOrCreate } from "../../base/collections.ts";
+import { distinctBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { grouped } from "../../base/text.ts";
 import { type Ltl, ltlText, expandLeadsTo } from "./formula.ts";
@@ -108,7 +108,7 @@ export class Buchi {
    * @param letter the bit mask of the predicates that are true in the model's current state.
    */
   moves(state: number, letter: number): readonly BuchiMove[] {
-    return getOrCreate(this.#moves, letter * this.size + state, () => {
+    return this.#moves.getOrInsertComputed(letter * this.size + state, () => {
       let kept: (Term & BuchiMove)[] = [];
       for (const term of this.#terms[state]!) {
         if ((letter & term.needs) !== term.needs || (letter & term.forbids) !== 0) continue;
@@ -192,7 +192,7 @@ class Obligations {
    * @param implied the key of a subformula that this formula implies, as `[]p` implies `p`.
    */
   #until(key: string, p: readonly Term[], q: readonly Term[], isStrong: boolean, implied = "") {
-    return getOrCreate(this.#known, key, () => {
+    return this.#known.getOrInsertComputed(key, () => {
       if (this.#known.size === MAX_OBLIGATIONS) throw tooLarge();
       const bit = 1 << this.#known.size;
       if (isStrong) this.untils |= bit;

@@ -5,7 +5,6 @@
  * Invariant: unless the judge refuses an operation or loses track, the call takes the same path for
  * all versions that have the same order and agree with the judge's guesses, and returns the same terms.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { globalScope } from "../../base/host/host.ts";
 import {
   type AnyFunction,
@@ -40,7 +39,7 @@ export const followVersions = <T>(
   run: (follow: Follow) => T,
 ): T => {
   judge = judgeOfCall;
-  copyOf = getOrCreate(copiers, instance, createCopier);
+  copyOf = copiers.getOrInsertComputed(instance, createCopier);
   try {
     return run((written) => (copyOf(written) ?? judge.giveUp()) as typeof written);
   } finally {

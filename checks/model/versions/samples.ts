@@ -1,5 +1,5 @@
 /** Chooses the renamings under which a call is repeated if its versions could not be followed. */
-import { getOrCreate, increase, range } from "../../base/collections.ts";
+import { increase, range } from "../../base/collections.ts";
 import type { Instance } from "../instance.ts";
 import { issuerOf, type Renaming, versionedStoresOf } from "./renaming.ts";
 import { MAX_VERSION } from "./terms.ts";
@@ -25,7 +25,7 @@ export const sampleRenamingsOf = (
   name: string,
   versions: number,
 ): readonly Renaming[] => {
-  const counts = getOrCreate(callCounts, instance, () => new Map<string, number>());
+  const counts = callCounts.getOrInsertComputed(instance, () => new Map<string, number>());
   const key = `${name} ${versions}`;
   increase(counts, key);
   const amounts = Math.max(MIN_AMOUNTS, Math.floor(FIRST_AMOUNTS / counts.get(key)!));

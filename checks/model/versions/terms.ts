@@ -8,7 +8,6 @@
  * In the model's code, a term is represented by a *mark*: a huge, irregular integer. So it is an
  * ordinary number to schemas and to `typeof`, and this table recognises it.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { issuerOf, type Renaming } from "./renaming.ts";
 
 /** A constant, followed by the coefficient of each gap. Missing coefficients are 0. */
@@ -99,7 +98,7 @@ export class VersionTerms {
 
     // A store issues `version + 1`, which `misuse.ts` expects to be the version's mark plus 1.
     const previous = this.#marks.get(term.with(0, term[0]! - 1).join());
-    const mark = getOrCreate(this.#marks, term.join(), () =>
+    const mark = this.#marks.getOrInsertComputed(term.join(), () =>
       this.isVersion(previous) ? previous! + 1 : UNKNOWN_MARK + this.#marks.size,
     );
     this.#terms.set(mark, term);

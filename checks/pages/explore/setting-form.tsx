@@ -2,7 +2,6 @@
  * The form in which a player of the playground picks the model, scenario, bug, goal and parameters.
  */
 import { fragmentOf, type PlayLink } from "../../analyses/play/link.ts";
-import { groupedBy } from "../../base/collections.ts";
 import { sanitize } from "../../base/text.ts";
 import type { ExplorePage, ModelView, PositionView } from "../../reports/explore/document.ts";
 import { openingLink } from "./place.ts";
@@ -49,7 +48,7 @@ export const SettingForm = ({ page, link, model, position }: Props) => {
             onChange={({ currentTarget: { value } }) => open(openingLink(page, value))}
           >
             {Array.from(
-              groupedBy(page.models, ({ group }) => group),
+              Map.groupBy(page.models, ({ group }) => group),
               ([group, models]) => (
                 <optgroup key={group} label={group}>
                   {models.map((entry) => (

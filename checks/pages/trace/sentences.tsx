@@ -1,7 +1,6 @@
 /** The sentence beside each row of the sequence diagram. */
 import { memo } from "preact/compat";
 import { useMemo } from "preact/hooks";
-import { groupedBy } from "../../base/collections.ts";
 import type { TraceView } from "../../reports/trace/page-data.ts";
 import { isWorldStep } from "../../results/narrowing.ts";
 import type { Diagram } from "./diagram/geometry.ts";
@@ -50,7 +49,7 @@ const delayTextsOf = ({ arrows, rows }: Diagram): ReadonlyMap<Block, string> => 
   const delayed = arrows.filter(({ isDelayed }) => isDelayed).map(({ flight }) => flight);
   return new Map(
     Array.from(
-      groupedBy(delayed, ({ ended }) => rows[ended!]!.block),
+      Map.groupBy(delayed, ({ ended }) => rows[ended!]!.block),
       ([block, flights]) => {
         const sent = Math.min(...flights.map((flight) => flight.sent ?? 0));
         return [block, `delayed since ${sent === 0 ? "the start" : `step ${sent}`}`];

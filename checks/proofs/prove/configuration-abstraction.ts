@@ -2,7 +2,7 @@
  * Decides properties with the automaton of `automaton.ts`, whose locations record what a node has
  * sent. `Configurations` over-approximate its runs, and `Cohorts` under-approximate them.
  */
-import { cached, getOrCreate } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import { catchError } from "../../base/errors.ts";
 import { and, type Formula, implicantOf, type Solution } from "../solver/formula.ts";
 import { Undecided } from "../solver/solver.ts";
@@ -55,7 +55,7 @@ export const openConfigurationAbstraction = async (
     for (const shape of shapesOf(automaton, precision === maxPrecision)) {
       const text = `${shape.cohorts} × ${shape.stages} cohorts and stages`;
       const create = () => new Cohorts(automaton, goal, shape);
-      const cohorts = getOrCreate(knownCohorts, `${text} ${goal.name}`, create);
+      const cohorts = knownCohorts.getOrInsertComputed(`${text} ${goal.name}`, create);
       const found = await solver
         .solve(and(condition, cohorts.formula), `${title}, in ${text}`, MAX_EFFORT)
         .catch((error: unknown) => {

@@ -3,7 +3,6 @@
  * values". What the model's `proof` does not declare is recognised by its usual name. Nothing here
  * influences whether a property is proved.
  */
-import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { isCompound } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
 import { shapesIn, structFields } from "../../model/schema/shape.ts";
@@ -92,7 +91,7 @@ const roundsIn = (automaton: AnyAutomaton): Extent["rounds"] => {
 const unrolledCountOf = (automaton: AnyAutomaton, mentionsRounds: boolean): number => {
   const tags = new Set(sentIn(automaton).map(({ type }) => type.tag));
   const numbered = [...tags].filter((tag) => /\d$/.test(tag));
-  const series = [...groupedBy(numbered, (tag) => tag.replace(/\d+$/, "")).values()];
+  const series = [...Map.groupBy(numbered, (tag) => tag.replace(/\d+$/, "")).values()];
   return series.length > 1 || mentionsRounds
     ? Math.max(0, ...series.map(({ length }) => length))
     : 0;
@@ -120,7 +119,7 @@ const valueCountsIn = (sent: readonly StepMessage[], field: string): readonly nu
   const textsByTag = new Map<string, Set<string>>();
   for (const { type, payload } of sent)
     for (const text of valuesAt(field, payload).map((value) => print(value)))
-      if (!NO_VALUE.test(text)) getOrCreate(textsByTag, type.tag, () => new Set()).add(text);
+      if (!NO_VALUE.test(text)) textsByTag.getOrInsertComputed(type.tag, () => new Set()).add(text);
   return Array.from(textsByTag.values(), ({ size }) => size);
 };
 

@@ -9,7 +9,7 @@
  *
  * `refine` makes the approximations tighter and slower. `decide.ts` combines these operations.
  */
-import { distinctBy, getOrCreate } from "../../base/collections.ts";
+import { distinctBy } from "../../base/collections.ts";
 import type { Deadline } from "../../base/deadline.ts";
 import { host } from "../../base/host/host.ts";
 import { cancellationAt, Pacer } from "../../base/pacer.ts";
@@ -279,7 +279,7 @@ export class Prover {
     this.#options.onStage?.(`${goal.name}: a run at ${conditionText}`);
     const title = `a run that ${goal.kind === "sometimes" ? "meets" : "violates"} ${goal.name}: ${conditionText}`;
 
-    const knownRuns = getOrCreate(this.#knownRuns, goal, () => []);
+    const knownRuns = this.#knownRuns.getOrInsertComputed(goal, () => []);
     for (const { variants } of knownRuns) {
       const formula = and(condition, generalise?.(variants.formula) ?? variants.formula);
       const values = await this.solver.solve(formula, `${title}, like an earlier one`);
@@ -295,7 +295,7 @@ export class Prover {
   /** Like `findRun` for a violation at one small size, but only with the votes that flows suggest. */
   findRunInSlices(goal: PropertyGoal, size: FaultSize): Promise<SolverRun | null> {
     const title = `a run that violates ${goal.name}: ${faultSizeText(size)}`;
-    return getOrCreate(this.#slicedRuns, title, async () => {
+    return this.#slicedRuns.getOrInsertComputed(title, async () => {
       this.#options.onStage?.(
         `${goal.name}: a run at ${faultSizeText(size)}, with the suspected votes`,
       );

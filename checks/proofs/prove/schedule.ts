@@ -4,7 +4,7 @@
  * remaining nodes traitors, and chooses a sender for each message.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
-import { getOrCreate, increase, range } from "../../base/collections.ts";
+import { increase, range } from "../../base/collections.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import {
@@ -178,7 +178,7 @@ const takeSender = (
 ): number | undefined => {
   increase(receiver.receivedCounts, channel);
 
-  const usedLoyal = getOrCreate(receiver.loyalSenders, channel, () => new Set());
+  const usedLoyal = receiver.loyalSenders.getOrInsertComputed(channel, () => new Set());
   const canSend = (sender: Member, location: Location): boolean =>
     sender !== receiver && !usedLoyal.has(sender.index) && hasSentOn(location, channel);
   const loyal =
@@ -189,7 +189,10 @@ const takeSender = (
     return loyal.index;
   }
 
-  const usedTraitors = getOrCreate(receiver.traitorSenders, lieGroupOf(channel), () => new Set());
+  const usedTraitors = receiver.traitorSenders.getOrInsertComputed(
+    lieGroupOf(channel),
+    () => new Set(),
+  );
   const traitor = traitors.find(
     ({ index, role }) =>
       !usedTraitors.has(index) && channel.senders.some(({ name }) => name === role),

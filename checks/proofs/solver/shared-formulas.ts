@@ -1,5 +1,4 @@
 /** Keeps queries small by reusing formulas that differ only in the names of their own variables. */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Formula } from "./formula.ts";
 
 /**
@@ -9,5 +8,5 @@ import type { Formula } from "./formula.ts";
 export const createFormulaSharer = () => {
   const shared = new Map<string, Formula>();
   return (build: (prefix: string) => Formula): Formula =>
-    getOrCreate(shared, JSON.stringify(build("")), () => build(`g${shared.size}_`));
+    shared.getOrInsertComputed(JSON.stringify(build("")), () => build(`g${shared.size}_`));
 };

@@ -5,7 +5,6 @@
  * has received) to a bit to send or to decide. Each table entry is a Boolean variable, and the
  * formula requires agreement and validity in every run that the adversary can cause.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { BitTable } from "../../results/synthesize-report.ts";
 import { type AdversaryRun, decisionsIn, type TableHead } from "./runs.ts";
 
@@ -48,8 +47,7 @@ export const algorithmQuery = (
       return entry;
     }
     const cases = ["1", "0"].map((bit) => termOf(lookUp(head, view.with(index, bit))));
-    return getOrCreate(
-      choices,
+    return choices.getOrInsertComputed(
       `(ite ${view[index]} ${cases.join(" ")})`,
       () => `b${choices.size}`,
     );

@@ -6,7 +6,6 @@
 import { match } from "ts-pattern";
 import type { Model } from "../../../models/language/protocol.ts";
 import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/method.ts";
-import { groupedBy } from "../../base/collections.ts";
 import { counted, nonEmptyTexts, grouped, listed, sanitize } from "../../base/text.ts";
 import { type BoundsOptions, defaultTimeout } from "../../bounds/bounds.ts";
 import { print } from "../../model/schema/print.ts";
@@ -141,7 +140,7 @@ const cellTexts = (grid: Grid, cell: Cell) => ({
  */
 const failuresIn = (row: readonly CellTexts[], columnAxis: string): readonly CellTexts[] => {
   const failing = row.filter(({ verdict }) => verdict === "violated");
-  return [...groupedBy(failing, ({ failure }) => String(failure)).values()].map((group) => {
+  return [...Map.groupBy(failing, ({ failure }) => String(failure)).values()].map((group) => {
     const [first, ...others] = group;
     const values = others.map((cell) => String(valueOn(columnAxis, cell)));
     return { ...first!, place: listed([first!.place, ...values]) };

@@ -1,5 +1,4 @@
 /** Arranges the results of a parameter sweep (`bounds`) in rows and columns. */
-import { groupedBy } from "../../base/collections.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 
 /** One value of a swept parameter: a number, or the name of an enumerated value. */
@@ -29,7 +28,7 @@ export const groupByAxes = <C extends Cell>(
   axes: readonly string[],
   cells: readonly C[],
 ): readonly (readonly C[])[] => [
-  ...groupedBy(cells, (cell) => axes.map((name) => valueOn(name, cell)).join()).values(),
+  ...Map.groupBy(cells, (cell) => axes.map((name) => valueOn(name, cell)).join()).values(),
 ];
 
 /**

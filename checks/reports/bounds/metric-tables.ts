@@ -2,7 +2,6 @@
  * Builds the tables of a model's metrics for a parameter sweep. A metric is a number that the model
  * computes from its parameters alone, such as the probability that an attack succeeds.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import { metricText } from "../render/numbers.ts";
@@ -25,7 +24,7 @@ export const metricTables = (
   const names = new Set(cells.flatMap(({ figures = {} }) => Object.keys(figures)));
   const metrics = [...names].map((name) => ({ name, ...layoutOfMetric(name, cells, axes) }));
   const isSingleRow = ({ rowAxes }: GridLayout<string>): boolean => rowAxes.length === 0;
-  const groups = groupedBy(metrics, (metric) =>
+  const groups = Map.groupBy(metrics, (metric) =>
     isSingleRow(metric) ? `by ${metric.columnAxis}` : `of ${metric.name}`,
   );
 

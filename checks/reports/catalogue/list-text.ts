@@ -1,6 +1,5 @@
 /** Renders the catalogue of models as a table, or the details of one model. */
 import type { Scenario } from "../../../models/language/protocol.ts";
-import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped } from "../../base/text.ts";
 import { boundsText, parametersText, type ScenarioNetwork } from "../check/bounds-text.ts";
 import type { ListDocument } from "../documents/catalogue-documents.ts";
@@ -57,7 +56,7 @@ export const catalogueText = (entries: readonly ModelEntry[]): string => {
     ...summaryLines(entry),
   ];
 
-  const groups = [...groupedBy(listed.entries(), ([, { group = "" }]) => `${group}:`)];
+  const groups = [...Map.groupBy(listed.entries(), ([, { group = "" }]) => `${group}:`)];
   const blocks = groups.map(([title, rows]) => [paint("faint", title), ...rows.flatMap(linesOf)]);
   return `${paragraphs(blocks)}\n`;
 };

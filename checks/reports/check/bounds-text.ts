@@ -4,7 +4,6 @@
  * as `messages in any order` and `at most 1 crash`.
  */
 import type { Model, NetworkKind, Scenario } from "../../../models/language/protocol.ts";
-import { groupedBy } from "../../base/collections.ts";
 import { counted, listed, nonEmptyTexts } from "../../base/text.ts";
 import { orNull } from "../../base/values.ts";
 import { traitorParametersOf, traitorRolesOf } from "../../model/byzantine/traitors.ts";
@@ -270,7 +269,7 @@ export const networkText = (network: ScenarioNetwork): string => {
   if (typeof network === "string") return `messages ${DELIVERIES[network]}`;
 
   const { "*": others = "bag", ...named } = network;
-  const tagsByKind = groupedBy(Object.keys(named), (tag) => named[tag] ?? others);
+  const tagsByKind = Map.groupBy(Object.keys(named), (tag) => named[tag] ?? others);
   const phrases = [...tagsByKind].map(([kind, tags]) => `${listed(tags)} ${DELIVERIES[kind]}`);
   return [...phrases, `other messages ${DELIVERIES[others]}`].join("; ");
 };

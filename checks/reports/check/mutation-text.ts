@@ -1,5 +1,4 @@
 /** Words the results of `--mutate`: what needs each line of the rules, and the lines that nothing needs. */
-import { groupedBy } from "../../base/collections.ts";
 import { counted, listed, nonEmptyTexts } from "../../base/text.ts";
 import {
   acceptingComment,
@@ -44,7 +43,7 @@ export const mutationText = (raw: MutationReport, context: MutationContext): str
   };
 
   const violated = withOutcome("violated");
-  const byNeed = groupedBy(withOutcome("violated-beyond"), ({ beyond, reason }) =>
+  const byNeed = Map.groupBy(withOutcome("violated-beyond"), ({ beyond, reason }) =>
     reason === undefined ? `only with ${beyond}` : `with ${beyond}, and undecided without that`,
   );
   const undecided = unacceptedMutants(mutation, "undecided");

@@ -3,7 +3,6 @@
  * Results are grouped by the sizes of the sides, such as `3 | 1`. A cut is one assignment of nodes
  * to sides of those sizes.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { counted, sanitize } from "../../base/text.ts";
 import type { PartitionedElection, PartitionResult } from "../../results/compare-report.ts";
 import { limitsText, parametersText } from "../check/bounds-text.ts";
@@ -140,7 +139,7 @@ export const partitionRunText = (
  * nodes.
  */
 export const cutsText = ({ cuts }: PartitionResult): readonly [string, ...string[]] => {
-  const groups = [...groupedBy(cuts, leadersText)];
+  const groups = [...Map.groupBy(cuts, leadersText)];
   const counts = groups.map(([result, { length }]) =>
     length === cuts.length ? `${result} in all ${length}` : `${result} in ${length}`,
   );

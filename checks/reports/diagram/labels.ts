@@ -1,5 +1,4 @@
 /** The texts in a state diagram, which the page and the Mermaid document share. */
-import { groupedBy } from "../../base/collections.ts";
 import { counted, listed, sanitize } from "../../base/text.ts";
 import type { DiagramTransition, StateDiagram } from "../../results/state-diagram.ts";
 
@@ -32,10 +31,12 @@ export const labelDiagram = (diagram: StateDiagram): LabelledDiagram => {
   }));
 
   const moves = transitions.filter(({ from, to }) => from !== to);
-  const arrows = [...groupedBy(moves, ({ from, to }) => `${from} ${to}`).values()].map((group) => {
-    const { from, to } = group[0]!;
-    return { from, to, lines: group.map(labelOf) };
-  });
+  const arrows = [...Map.groupBy(moves, ({ from, to }) => `${from} ${to}`).values()].map(
+    (group) => {
+      const { from, to } = group[0]!;
+      return { from, to, lines: group.map(labelOf) };
+    },
+  );
   return { title: sanitize(`${role}: ${listed(fields)}${rest}`), states, arrows };
 };
 

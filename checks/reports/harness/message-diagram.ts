@@ -4,7 +4,6 @@
  * space is short, the most relevant messages and participants are kept. The terminal and the HTML
  * page both draw from this layout.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped } from "../../base/text.ts";
 import type { RankedMessage } from "../../harness/maelstrom/report.ts";
 import { print } from "../../model/schema/print.ts";
@@ -155,7 +154,7 @@ const mostRelevant = (bursts: readonly Burst[], limit: number): readonly Burst[]
  * consistency violation, then those calls' clients, then whoever has the most messages.
  */
 const lanesOf = (run: AnyRun, calls: readonly NamedCall[], messages: Burst, limit: number) => {
-  const uses = groupedBy(
+  const uses = Map.groupBy(
     messages.flatMap(({ from, to }) => [from, to]),
     (name) => name,
   );
@@ -182,7 +181,7 @@ const lanesOf = (run: AnyRun, calls: readonly NamedCall[], messages: Burst, limi
  * that several participants share. `n5 → n21, n22 × n23` means that the message to n23 was lost.
  */
 const routeText = (burst: Burst): string => {
-  const ends = groupedBy(burst, ({ receivedAt }) => (receivedAt === null ? "×" : "→"));
+  const ends = Map.groupBy(burst, ({ receivedAt }) => (receivedAt === null ? "×" : "→"));
   const parts = [...ends].map(
     ([mark, group]) => `${mark} ${nodeRanges(group.map(({ to }) => to))}`,
   );

@@ -2,7 +2,6 @@
  * Describes the verdict, bounds and metrics of a test run against a real system. The terminal, the
  * HTML page and JUnit's XML share this summary.
  */
-import { groupedBy } from "../../base/collections.ts";
 import {
   capitalised,
   counted,
@@ -197,7 +196,7 @@ const metricRows = (report: AnyRunReport): Parameters<typeof filledRows>[0] => {
   const commonest = errors
     .slice(0, MAX_ERRORS)
     .map(({ error, count }) => `${grouped(count)} × ${truncated(error, 76)}`);
-  const periods = [...groupedBy(faults, ({ name }) => name)].map(
+  const periods = [...Map.groupBy(faults, ({ name }) => name)].map(
     ([name, { length }]) => `${name} ${counted(length, "time")}`,
   );
 

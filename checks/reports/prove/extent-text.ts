@@ -1,5 +1,4 @@
 /** Words the rounds and values that a proof for all sizes covers. */
-import { groupedBy } from "../../base/collections.ts";
 import { listed, nonEmptyTexts, pluralOf } from "../../base/text.ts";
 import type { FamilyReport, ProveReport, ResilienceReport } from "../../results/prove-report.ts";
 import { nonBreaking } from "../render/terminal.ts";
@@ -79,7 +78,7 @@ export const allRoundsSentences = (report: ProveReport): readonly string[] => {
       `The proof of ${namesOf(proved)} covers ${unboundedText(report)}${fixedText}.`,
     ...new Set(proved.flatMap(({ lemmas }) => lemmas.map((lemma) => `Lemma: ${lemma}.`))),
     ...Array.from(
-      groupedBy(open, ({ reason }) => reason),
+      Map.groupBy(open, ({ reason }) => reason),
       ([reason, some]) => `The proof of ${namesOf(some)} covers no further rounds: ${reason}.`,
     ),
   ]);

@@ -3,7 +3,6 @@
  * which the traitors can behave, the votes that each loyal node counts and what it decides. A case
  * is a class of runs that are equal up to symmetry.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { counted } from "../../base/text.ts";
 import { print } from "../../model/schema/print.ts";
 import type { Json } from "../../results/report.ts";
@@ -17,7 +16,7 @@ import type { CasesView, CaseView } from "./page-data.ts";
  */
 export const casesViews = (report: ScenesReport, cases: readonly Case[]): readonly CasesView[] => {
   const numbers = new Map(cases.map((runCase, index) => [runCase, index + 1]));
-  const groups = groupedBy(cases, ({ traitors, order }) => JSON.stringify([traitors, order]));
+  const groups = Map.groupBy(cases, ({ traitors, order }) => JSON.stringify([traitors, order]));
   return [...groups.values()].map((group) => {
     const { order, traitors } = group[0]!;
     const senders = sendersIn(report, group);

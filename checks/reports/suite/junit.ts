@@ -1,6 +1,5 @@
 /** The reporter of `check --all` that prints JUnit's XML: a suite per model, a case per check. */
 import { labelOf } from "../../analyses/suite/model-checks.ts";
-import { groupedBy } from "../../base/collections.ts";
 import { nonEmptyTexts, sanitize } from "../../base/text.ts";
 import type { CheckResult, NightlyCheck, NotRun } from "../../results/check-all-report.ts";
 import { qualifiersOf } from "../check/caveats.ts";
@@ -42,7 +41,7 @@ export const junitReporter = (
       ...notRun.map((entry) => notRunCase(sanitizeReport(entry), folder)),
       ...nightly.map((check) => skippedCase(sanitizeReport(check), sanitize(again(check)))),
     ];
-    const models = groupedBy(cases, ({ model }) => model);
+    const models = Map.groupBy(cases, ({ model }) => model);
     const suites = [...models].map(([name, cases]) => ({ name, cases }));
     return junitText(RUN_NAME, interrupted ? [...suites, INTERRUPTION] : suites);
   });

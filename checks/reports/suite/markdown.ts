@@ -1,6 +1,5 @@
 /** Reporter that prints a job summary for GitHub Actions, in Markdown. */
 import { labelOf } from "../../analyses/suite/model-checks.ts";
-import { groupedBy } from "../../base/collections.ts";
 import { grouped, sanitize } from "../../base/text.ts";
 import { longestWithin } from "../../model/schema/truncate.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
@@ -33,7 +32,7 @@ type Block = readonly string[];
 
 export const markdownReporter = (again: RerunCommand, verbose = false): Reporter =>
   documentReporter((run) => {
-    const models = groupedBy(run.results.map(sanitizeReport), ({ model }) => model);
+    const models = Map.groupBy(run.results.map(sanitizeReport), ({ model }) => model);
     const head = [`## ${tallyText(run)}`];
     const nightly = (run.nightly ?? []).map((check) => sanitize(again(check)));
     const skipped =

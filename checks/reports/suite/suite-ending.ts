@@ -1,7 +1,6 @@
 /** Words the ending of a run of many checks: `check` of a project, `check --all` and `merge`. */
 import { findUnfiredRules } from "../../analyses/suite/dead-rules.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
-import { groupedBy } from "../../base/collections.ts";
 import { commandLine, counted, listed, nonEmptyTexts } from "../../base/text.ts";
 import { isSampledComposition } from "../../results/assumptions.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
@@ -171,14 +170,14 @@ const gapsOf = (run: CheckAllReport): readonly string[] => {
 /** Names the properties that each passing scenario has left out, as for a nightly one to decide. */
 const undecidedByAll = (results: readonly CheckResult[]): readonly string[] => {
   const scenarios = results.filter(({ bug }) => bug === null);
-  const models = groupedBy(scenarios, ({ model }) => model);
+  const models = Map.groupBy(scenarios, ({ model }) => model);
   return [...models].flatMap(([model, checks]) => {
     const properties = checks.flatMap((check) =>
       check.properties.filter(
         ({ name }) => isPassVerdict(check.verdict) || name === check.property,
       ),
     );
-    return [...groupedBy(properties, ({ name }) => withoutNode(name))]
+    return [...Map.groupBy(properties, ({ name }) => withoutNode(name))]
       .filter(([, reports]) => reports.every(isLeftOut))
       .map(([name]) => (models.size === 1 ? name : `${name} of ${model}`));
   });

@@ -5,7 +5,7 @@
 import { posix } from "node:path";
 import { equal } from "../../../models/language/protocol.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
-import { distinctBy, groupedBy } from "../../base/collections.ts";
+import { distinctBy } from "../../base/collections.ts";
 import { splitReference } from "../../base/export-reference.ts";
 import type { Frame } from "../../base/host/stack.ts";
 import { counted, nonEmptyTexts, grouped, sanitize } from "../../base/text.ts";
@@ -77,7 +77,7 @@ export const warningTexts = ({ results }: CheckAllReport): readonly string[] => 
     for (const text of unexercisedParts(splitAccepted(result).rest).warnings)
       entries.push({ result, text });
 
-  const groups = groupedBy(entries, ({ result, text }) => `${result.model} ${text}`);
+  const groups = Map.groupBy(entries, ({ result, text }) => `${result.model} ${text}`);
   const warnings = [...groups.values()].map(
     ([first]) => `${checkNameOf(first!.result)}  ${first!.text}`,
   );
@@ -120,7 +120,7 @@ export const passesOf = (results: readonly CheckResult[]): readonly CheckResult[
 /** Returns escaped notes on what each model never exercised, except those that are warnings. */
 export const noteTexts = ({ results, shard }: CheckAllReport): readonly string[] => {
   const passes = passesOf(results);
-  const notes = [...groupedBy(passes, ({ model }) => model).values()].flatMap((modelPasses) => {
+  const notes = [...Map.groupBy(passes, ({ model }) => model).values()].flatMap((modelPasses) => {
     const entries = modelPasses.flatMap((result) => {
       const { notes } = unexercisedParts(result);
       return notes.map((text) => ({ result, text }));
@@ -155,7 +155,7 @@ const notCachedTexts = (results: readonly CheckResult[]): readonly string[] => {
   const missed = results.filter(
     (result) => result.notCached !== undefined && !isInterrupted(result),
   );
-  return [...groupedBy(missed, ({ notCached = "" }) => notCached)].map(
+  return [...Map.groupBy(missed, ({ notCached = "" }) => notCached)].map(
     ([reason, [first, ...rest]]) => {
       const others = rest.length === 0 ? "" : ` and ${counted(rest.length, "other check")}`;
       return `${checkNameOf(first!)}${others}  not cached: ${reason}`;

@@ -2,7 +2,6 @@
  * Renders the report of `synthesize` for a terminal: the agreement algorithm that the solver found,
  * as if-then rules for each node, or the finding that no algorithm exists.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { counted, listed } from "../../base/text.ts";
 import type { BitTable, SynthesizeReport } from "../../results/synthesize-report.ts";
 import { headLines, rowLines } from "../render/summary-text.ts";
@@ -48,9 +47,9 @@ export const synthesizeText = (report: SynthesizeReport, verbose = false): strin
 
 const algorithmSections = (tables: readonly BitTable[]): readonly (readonly string[])[] => [
   ["A[k] is the bit from A in round k. A node otherwise sends 0, and retreats."],
-  ...[...groupedBy(tables, ({ node }) => node)].map(([node, nodeTables]) => {
+  ...[...Map.groupBy(tables, ({ node }) => node)].map(([node, nodeTables]) => {
     const used = nodeTables.filter(({ ones }) => ones.length > 0);
-    const rules = groupedBy(used, ({ message, ones }) => `${message?.round} ${ones.join()}`);
+    const rules = Map.groupBy(used, ({ message, ones }) => `${message?.round} ${ones.join()}`);
     return used.length === 0 ? [] : [node, ...[...rules.values()].flatMap(ruleLines)];
   }),
 ];

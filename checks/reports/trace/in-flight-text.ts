@@ -1,5 +1,4 @@
 /** Renders messages in flight, grouping receivers and senders that have the same messages. */
-import { groupedBy } from "../../base/collections.ts";
 import type { Message, Vanished } from "../../results/trace.ts";
 import { MAX_CONSECUTIVE_NAMES, nodeRanges } from "../render/node-ranges.ts";
 import { firstFew, unbrokenIfShort } from "../render/terminal.ts";
@@ -18,8 +17,8 @@ export const inFlightTexts = (
   nodes: number,
   textOf: (message: Message) => string = messageText,
 ): readonly string[] => {
-  const inboxes = groupedBy(messages, ({ to }) => to);
-  const groups = groupedBy([...inboxes], ([, inbox]) => inboxText(inbox, nodes, textOf));
+  const inboxes = Map.groupBy(messages, ({ to }) => to);
+  const groups = Map.groupBy([...inboxes], ([, inbox]) => inboxText(inbox, nodes, textOf));
   return [...groups].map(([text, group]) => `to ${nodeRanges(group.map(([to]) => to))}: ${text}`);
 };
 
@@ -28,12 +27,14 @@ export const inFlightTexts = (
  * connection gets a sentence: it has yet to learn of the break, or else it has yet to reconnect.
  */
 export const noticeTexts = (notices: readonly Message[]): readonly string[] =>
-  [...groupedBy(notices, ({ from, to }) => JSON.stringify([from, to])).values()].map((pending) => {
-    const { from, to } = pending[0]!;
-    return pending.some(({ tag }) => tag === "Disconnected")
-      ? `${to} has yet to learn that its connection to ${from} broke`
-      : `${to} has yet to reconnect to ${from}`;
-  });
+  [...Map.groupBy(notices, ({ from, to }) => JSON.stringify([from, to])).values()].map(
+    (pending) => {
+      const { from, to } = pending[0]!;
+      return pending.some(({ tag }) => tag === "Disconnected")
+        ? `${to} has yet to learn that its connection to ${from} broke`
+        : `${to} has yet to reconnect to ${from}`;
+    },
+  );
 
 const REASONS = {
   replaced: "replaced in flight",
@@ -51,7 +52,7 @@ export const vanishedTexts = (
   nodes: number,
   textOf?: (message: Message) => string,
 ): readonly string[] =>
-  [...groupedBy(vanished, ({ reason }) => REASONS[reason])].flatMap(([reason, messages]) =>
+  [...Map.groupBy(vanished, ({ reason }) => REASONS[reason])].flatMap(([reason, messages]) =>
     inFlightTexts(messages, nodes, textOf).map((text) => `${reason}, ${text}`),
   );
 
@@ -61,9 +62,9 @@ const inboxText = (
   nodes: number,
   textOf: (message: Message) => string,
 ): string => {
-  const texts = [...groupedBy(inbox, textOf)].flatMap(([text, copies]) => {
-    const senders = [...groupedBy(copies, ({ from }) => from)];
-    const byCount = groupedBy(senders, ([, sent]) => String(sent.length));
+  const texts = [...Map.groupBy(inbox, textOf)].flatMap(([text, copies]) => {
+    const senders = [...Map.groupBy(copies, ({ from }) => from)];
+    const byCount = Map.groupBy(senders, ([, sent]) => String(sent.length));
     return [...byCount].map(([count, group]) => {
       const isAll = group.length > MAX_CONSECUTIVE_NAMES && group.length === nodes - 1;
       const sendersText = isAll ? "all others" : nodeRanges(group.map(([from]) => from));

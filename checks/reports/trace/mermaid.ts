@@ -2,7 +2,6 @@
  * Renders a trace as a Mermaid sequence diagram. A message is drawn at the step where it arrives.
  */
 import { match } from "ts-pattern";
-import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped, sanitize } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
 import { longestWithin } from "../../model/schema/truncate.ts";
@@ -189,7 +188,7 @@ const loopedFrom = (loop: number, steps: readonly StepLines[], all: string): rea
 
 /** Joins the lines of all steps, with a box around each round. */
 const boxedByRound = (steps: readonly StepLines[], all: string): readonly string[] =>
-  [...groupedBy(steps, ({ round }) => String(round))].flatMap(([round, group]) => {
+  [...Map.groupBy(steps, ({ round }) => String(round))].flatMap(([round, group]) => {
     const lines = group.flatMap((step) => step.lines);
     if (round === "null") return lines;
     const inside = [noteOver(all, `round ${round}`), ...lines].map((line) => `  ${line}`);

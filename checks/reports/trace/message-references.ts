@@ -1,5 +1,4 @@
 /** Prints the fields of a long message once in a trace. Later it reads `Append {see step 3}`. */
-import { groupedBy } from "../../base/collections.ts";
 import { nonBreaking, withPlainSpaces } from "../render/terminal.ts";
 import { messageText } from "./message-text.ts";
 
@@ -34,7 +33,7 @@ export class MessageReferences {
   record(place: string, texts: readonly string[]): void {
     const shown = withPlainSpaces(texts.join("\n"));
     const printed = [...this.#tags.keys()].filter((text) => shown.includes(text));
-    for (const [tag, [text, ...others]] of groupedBy(printed, (text) => this.#tags.get(text)!))
+    for (const [tag, [text, ...others]] of Map.groupBy(printed, (text) => this.#tags.get(text)!))
       if (others.length === 0 && text!.length > `${tag} `.length + MAX_REPEATED)
         this.#references.set(text!, nonBreaking(`${tag} {see ${place}}`));
     this.#tags.clear();

@@ -2,7 +2,6 @@
  * Phrases that describe a trace step, shared by several renderers: sends, state changes and source
  * locations.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { nonEmptyTexts, sanitize } from "../../base/text.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { Json, Step } from "../../results/report.ts";
@@ -20,7 +19,7 @@ export const broadcastsOf = (
   sends: Step["sends"],
   textOf = messageText,
 ): readonly (readonly [message: string, receivers: string])[] =>
-  [...groupedBy(sends, textOf)].map(([text, group]) => {
+  [...Map.groupBy(sends, textOf)].map(([text, group]) => {
     const receivers = group.map(({ to }) => to);
     return [text, receivers.length > MAX_LISTED ? nodeRanges(receivers) : receivers.join(", ")];
   });

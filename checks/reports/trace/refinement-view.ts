@@ -2,7 +2,6 @@
  * Explains a violated refinement, for the terminal and for HTML. Each step of the model's trace is
  * paired with the step of the specification that it maps to, up to the step that has no match.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { sanitize } from "../../base/text.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { AbstractRun, AbstractStep, Step } from "../../results/trace.ts";
@@ -93,7 +92,7 @@ const changesOf = (
         : changesText(before[id] ?? null, state, arrays[node]);
     return text === null ? [] : [{ node, text: withPlainSpaces(text) }];
   });
-  return [...groupedBy(texts, ({ text }) => text)].map(
+  return [...Map.groupBy(texts, ({ text }) => text)].map(
     ([text, group]) => `${nodeRanges(group.map(({ node }) => node))} ${text}`,
   );
 };

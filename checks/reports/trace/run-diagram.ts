@@ -2,7 +2,6 @@
  * Renders the steps of a model's run for a terminal. The diagram is read from the top, so it gives
  * the rules' file, each rule's reference and the fields of a long message only once.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { nonEmptyTexts } from "../../base/text.ts";
 import type { Counterexample, Step } from "../../results/trace.ts";
 import { paint, REPORT_WIDTH, wrapIndented, wrapText } from "../render/terminal.ts";
@@ -61,7 +60,7 @@ const fileOf = (source: string): string => source.replace(/:[^:]*$/, "");
 
 /** Returns the file that has most of the rules that the steps run; undefined if none is known. */
 const mainFileOf = (steps: readonly Step[]): string | undefined => {
-  const files = [...groupedBy(placesOfRules(steps.flatMap(rulesOf)), fileOf)];
+  const files = [...Map.groupBy(placesOfRules(steps.flatMap(rulesOf)), fileOf)];
   return files.toSorted(([, a], [, b]) => b.length - a.length)[0]?.[0];
 };
 

@@ -1,6 +1,5 @@
 /** Describes a trace step in a sentence: the acting node, its action, and its state changes. */
 import { match } from "ts-pattern";
-import { groupedBy } from "../../base/collections.ts";
 import { counted } from "../../base/text.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import { faultStep, isFaultAction, type StepWords } from "../../results/faults.ts";
@@ -56,7 +55,7 @@ const MAX_CHOSEN = 240;
  * starts with {tolerates: 1}`.
  */
 export const chosenTexts = (chosen: Counterexample["chosen"] = {}): readonly string[] =>
-  [...groupedBy(Object.keys(chosen), (node) => printShort(chosen[node]!, MAX_CHOSEN))].map(
+  [...Map.groupBy(Object.keys(chosen), (node) => printShort(chosen[node]!, MAX_CHOSEN))].map(
     ([fields, nodes]) =>
       `${nodeRanges(nodes)} ${nodes.length > 1 ? "start" : "starts"} with ${fields}`,
   );

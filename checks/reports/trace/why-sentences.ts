@@ -1,5 +1,4 @@
 /** Sentences that explain the outcome of a trace, shared by terminal and HTML reports. */
-import { groupedBy } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
 import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import type { Counterexample, Step, Why } from "../../results/report.ts";
@@ -57,7 +56,7 @@ export const faultTexts = (steps: readonly Step[], textOf = messageText): readon
 export const lieTexts = (steps: readonly Step[]): readonly string[] =>
   steps.flatMap((step, index) => {
     const lies = step.reads.filter(({ lie }) => lie);
-    const copies = groupedBy(lies, ({ from, message, truth }) =>
+    const copies = Map.groupBy(lies, ({ from, message, truth }) =>
       JSON.stringify([from, message, truth]),
     );
     return Array.from(copies.values(), (same) => {

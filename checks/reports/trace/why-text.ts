@@ -2,7 +2,6 @@
  * Renders the summary below a trace: the violated property, lies and final states. A verbose
  * summary adds the faults, since which step each property holds or fails, and the causal pasts.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
 import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import { print } from "../../model/schema/print.ts";
@@ -141,7 +140,7 @@ const statesText = (
     return [node, text + status] as const;
   });
 
-  const groups = [...groupedBy(states, ([, text]) => text).values()].filter(
+  const groups = [...Map.groupBy(states, ([, text]) => text).values()].filter(
     (rows) => rows.length > MAX_LISTED,
   );
   const inGroups = new Set(groups.flat());

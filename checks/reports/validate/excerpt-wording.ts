@@ -2,7 +2,6 @@
  * Describes the steps of a log excerpt: the few steps that lead to a rejected line or a violation
  * in `validate`. Real messages and states can be large, so all texts are truncated.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { counted, truncated } from "../../base/text.ts";
 import type { ExcerptStep, LogExcerpt, ValidateReport } from "../../results/validate-report.ts";
 import { nodeRanges } from "../render/node-ranges.ts";
@@ -37,7 +36,7 @@ const excerptSentence = (step: ExcerptStep): string => {
     action !== "turn"
       ? sentenceOf({ ...step, from: from ?? "any node" })
       : `${node} ${message === null && at !== null ? "logs its state" : "starts"}`;
-  const sent = [...groupedBy(sends, messageText)]
+  const sent = [...Map.groupBy(sends, messageText)]
     .map(([text, group]) => `sends ${text} to ${nodeRanges(group.map(({ to }) => to))}`)
     .join(", ");
   return truncated(actionText, MAX_TEXT) + (sent === "" ? "" : `, ${truncated(sent, MAX_TEXT)}`);

@@ -6,7 +6,6 @@
  * recoveries, recent changes of the observed state, and the last few steps. The remaining lines go
  * to the most relevant other steps. Noise, such as handshakes, does not compete for them.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import { FRAMING_LABELS } from "../../results/world-labels.ts";
 import type { StepDiskCall, WorldStep, WorldTrace } from "../../results/world-report.ts";
@@ -90,7 +89,7 @@ export const shownSteps = ({
   // Fill the remaining lines with further steps. Prefer the most relevant (lowest `rank`), then
   // those closest to a fault or another of the `keySteps`, then the latest.
   const past = new Set(why?.past).difference(new Set(untested));
-  const similarSteps = groupedBy(steps, similarityKey);
+  const similarSteps = Map.groupBy(steps, similarityKey);
   const causes = new Set([...shown].map((at) => (steps[at]!.cause ?? 0) - 1));
   const linesOf = (indices: Iterable<number>): number =>
     [...indices].reduce((sum, at) => sum + Math.ceil(steps[at]!.text.length / STEP_TEXT_WIDTH), 0);

@@ -1,5 +1,4 @@
 /** Lays out a simulator trace as a table: assigns rows to columns, and hides uneventful rows. */
-import { groupedBy } from "../../base/collections.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldTrace } from "../../results/world-report.ts";
 import { shownSteps } from "./elision.ts";
@@ -19,7 +18,7 @@ export const interleavingOf = (trace: WorldTrace): Interleaving => {
   const folds = foldsOf(trace, drafts, startUp);
   // A delayed login is shown, but a connection that does nothing else gets no column.
   const active = drafts.filter(({ actor, at }, index) => actor && !folds[index] && !startUp[at]);
-  const groups = [...groupedBy(active, ({ actor }) => actor!.title)].toSorted(([a], [b]) =>
+  const groups = [...Map.groupBy(active, ({ actor }) => actor!.title)].toSorted(([a], [b]) =>
     a.localeCompare(b, "en", { numeric: true }),
   );
   const indices = new Map(groups.map(([title], index) => [title, index]));

@@ -3,7 +3,6 @@
  * shown. The marks between them are folded into *phases*: an election with its terms and votes,
  * or the work that follows it. Of all other steps, only the last causes of the violation remain.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped, listed, nonEmptyTexts, truncated } from "../../base/text.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { StepMark, WorldStep, WorldTrace } from "../../results/world-report.ts";
@@ -197,7 +196,7 @@ const rowText = (row: Draft): string => {
     return phaseText(row.marks) + (row.until ? ` (until ${row.until})` : "");
   if (row.kind !== "deviation") return row.texts.join("; ");
 
-  const texts = [...groupedBy(row.texts, (text) => text)].map(
+  const texts = [...Map.groupBy(row.texts, (text) => text)].map(
     ([text, { length }]) =>
       truncated(text, MAX_STEP_TEXT) + (length > 1 ? ` (${length} times)` : ""),
   );
@@ -206,7 +205,7 @@ const rowText = (row: Draft): string => {
 
 /** Of many marks of one kind, names only the last. */
 const phaseText = (marks: readonly StepMark[]): string => {
-  const byKind = groupedBy(marks, ({ kind }) => kind);
+  const byKind = Map.groupBy(marks, ({ kind }) => kind);
   const texts = marks.map((mark) => {
     const similar = byKind.get(mark.kind)!;
     if (similar.length <= MAX_ITEMS) return markText(mark);

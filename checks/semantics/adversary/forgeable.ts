@@ -4,7 +4,6 @@
  * have millions of possible values, so whatever follows a known run must use this test.
  */
 import { multisetOf } from "../../../models/language/counted-votes.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import { contentsIn, type SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
@@ -63,9 +62,9 @@ const lackingAmong = (
 };
 
 const signedPartsOf = ({ instance, envelopes }: Interned, envelope: number): SignedParts => {
-  const cache = getOrCreate(PARTS, envelopes, () => new Map());
+  const cache = PARTS.getOrInsertComputed(envelopes, () => new Map());
   if (cache.size === MAX_CACHED) cache.clear();
-  return getOrCreate(cache, envelope, () => {
+  return cache.getOrInsertComputed(envelope, () => {
     const all = instance.signatures.within(
       envelopes.type(envelope).shape,
       envelopes.event(envelope),

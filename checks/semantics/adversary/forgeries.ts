@@ -1,5 +1,4 @@
 /** Enumerates the messages that traitors can forge for a node, from the message schemas. */
-import { getOrCreate } from "../../base/collections.ts";
 import { catchError, InvalidModel } from "../../base/errors.ts";
 import type { Instance, MessageType, Node } from "../../model/instance.ts";
 import { domainOf, HOW_TO_BOUND, NotFinite } from "../../model/schema/domain.ts";
@@ -24,8 +23,8 @@ const FORGERIES = new WeakMap<Instance, Map<string, readonly Forgery[]>>();
  * @throws InvalidModel for a field whose domain is infinite or too large.
  */
 export const forgeriesFor = (instance: Instance, node: Node, tag?: number): readonly Forgery[] => {
-  const cache = getOrCreate(FORGERIES, instance, () => new Map());
-  return getOrCreate(cache, `${node.role} ${tag}`, () =>
+  const cache = FORGERIES.getOrInsertComputed(instance, () => new Map());
+  return cache.getOrInsertComputed(`${node.role} ${tag}`, () =>
     forgeriesIn(node, ({ shape }) => domainOf(shape, instance.setting.everyone), tag),
   );
 };

@@ -4,7 +4,6 @@
  * loyal node that counts such votes, and counts like any other vote. No copy is needed if the same
  * step sends the vote to that node directly.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Interned } from "../network/envelopes.ts";
 import { accepts } from "../../model/schema/explain.ts";
 import { isSignedShape, partsOf } from "../../model/schema/shape.ts";
@@ -46,7 +45,9 @@ export class Forwarding {
     const copies = sends
       .filter((sent) => traitors.has(this.#sources.envelopes.receiver(sent)))
       .flatMap((sent) =>
-        getOrCreate(this.#copies, [...traitors, sent].join(), () => this.#copiesOf(traitors, sent)),
+        this.#copies.getOrInsertComputed([...traitors, sent].join(), () =>
+          this.#copiesOf(traitors, sent),
+        ),
       )
       .filter(({ direct }) => !sends.includes(direct));
     return [...sends, ...copies.map(({ forwarded }) => forwarded)];

@@ -1,5 +1,4 @@
 /** Adversary knowledge: every signature of a loyal node that was ever sent to a traitor. */
-import { getOrCreate } from "../../base/collections.ts";
 import { CannotHappen } from "../../base/errors.ts";
 import type { Signatures, SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -42,10 +41,10 @@ export const revealedBy = (
 ): readonly SignedValue[] => {
   const { signatures } = instance;
   const within = signatures.within(envelopes.type(sent).shape, envelopes.event(sent));
-  const cache = getOrCreate(REVEALED, envelopes, () => new Map());
+  const cache = REVEALED.getOrInsertComputed(envelopes, () => new Map());
   if (cache.size === MAX_CACHED) cache.clear();
   const key = within.map(signatures.keyOf).join(";");
-  return getOrCreate(cache, key, () => derivableFrom(signatures, within));
+  return cache.getOrInsertComputed(key, () => derivableFrom(signatures, within));
 };
 
 /** Returns the given signed values, and those that can be built by reusing their signatures. */

@@ -2,7 +2,7 @@
  * The Byzantine adversary: computes the sets of messages ("menus") that a traitor can send to a
  * node. They are derived from the message schemas, so models need not define them.
  */
-import { getOrCreate, cached } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance, MessageType, Node } from "../../model/instance.ts";
@@ -133,7 +133,7 @@ export class Menus implements Journalled {
   #internMenu(receiver: Node, speaker: Speaker, linkKey: string, tag?: number): Menu {
     const { sender, round } = speaker;
     const forgeries = this.#forgeriesFor(receiver, speaker, tag);
-    const byLink = getOrCreate(this.#menusByForgeries, forgeries, () => new Map());
+    const byLink = this.#menusByForgeries.getOrInsertComputed(forgeries, () => new Map());
     const found = byLink.get(linkKey);
     if (found !== undefined) return found;
 
@@ -164,6 +164,6 @@ export class Menus implements Journalled {
     // in `known`, which are part of the key, differ between receivers, and caching would not help.
     if (tag === undefined) return derive();
     const name = [receiver.role, tag, ...traitors, "", ...known].join(" ");
-    return getOrCreate(this.#forgeries, name, derive);
+    return this.#forgeries.getOrInsertComputed(name, derive);
   }
 }

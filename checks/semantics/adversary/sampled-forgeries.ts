@@ -1,5 +1,5 @@
 /** Offers a few random forgeries in place of all, for runs that need only some of a model's steps. */
-import { distinctBy, getOrCreate, range } from "../../base/collections.ts";
+import { distinctBy, range } from "../../base/collections.ts";
 import { OutsideSchema, unlessThrows } from "../../base/errors.ts";
 import { Random } from "../../base/random.ts";
 import type { MessageType } from "../../model/instance.ts";
@@ -39,11 +39,12 @@ export const sampledForgeries = (interned: Interned): ForgeryLister => {
     const offered = node.receives.flatMap((type, tag) =>
       onlyTag !== undefined && onlyTag !== tag
         ? []
-        : getOrCreate(drawn, type, () => draw(node.index, tag, type))
+        : drawn
+            .getOrInsertComputed(type, () => draw(node.index, tag, type))
             .filter((envelope) => canForge(interned, traitors, envelope, (key) => keys.has(key)))
             .slice(0, MAX_OFFERED)
             .toSorted(envelopes.compare),
     );
-    return getOrCreate(lists, offered.join(), () => offered.map(forgeryOf));
+    return lists.getOrInsertComputed(offered.join(), () => offered.map(forgeryOf));
   };
 };

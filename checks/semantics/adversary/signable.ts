@@ -4,7 +4,7 @@
  * whose signatures on that content the traitors have collected.
  */
 import { multisetOf } from "../../../models/language/counted-votes.ts";
-import { areEqual, getOrCreate, range } from "../../base/collections.ts";
+import { areEqual, range } from "../../base/collections.ts";
 import { allowedMultisets, isSubMultiset, subsetsOf } from "../../base/combinatorics.ts";
 import {
   contentsIn,
@@ -198,7 +198,7 @@ export class Signable {
   }
 
   readonly #setOf = (indices: Indices): ReadonlySet<object> =>
-    getOrCreate(this.#sets, indices.join(), () =>
+    this.#sets.getOrInsertComputed(indices.join(), () =>
       multisetOf(indices.map((at) => this.#contents[at]!)),
     );
 

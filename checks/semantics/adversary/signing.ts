@@ -5,7 +5,6 @@
  * Most collected signatures are irrelevant to a given message. Lists are therefore memoised by the
  * relevant signatures only, and equal lists are shared.
  */
-import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { subsetsOf } from "../../base/combinatorics.ts";
 import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance, Node } from "../../model/instance.ts";
@@ -36,8 +35,11 @@ export const forgeriesBy = (
   tag?: number,
 ): readonly Forgery[] => {
   if (instance.signatures.isEmpty) return forgeriesFor(instance, node, tag);
-  const forgers = getOrCreate(FORGERS, instance, () => new Map());
-  const forger = getOrCreate(forgers, [...traitors].join(), () => new Forger(instance, traitors));
+  const forgers = FORGERS.getOrInsertComputed(instance, () => new Map());
+  const forger = forgers.getOrInsertComputed(
+    [...traitors].join(),
+    () => new Forger(instance, traitors),
+  );
   return forger.forgeriesFor(node, new CollectedSignatures(instance, collected), tag);
 };
 
@@ -51,7 +53,7 @@ class CollectedSignatures {
 
   constructor({ signatures }: Instance, values: readonly SignedValue[]) {
     const known = values.map((signed) => ({ key: signatures.keyOf(signed), signed }));
-    this.#bySchema = groupedBy(known, ({ signed }) => signed.schema);
+    this.#bySchema = Map.groupBy(known, ({ signed }) => signed.schema);
   }
 
   of = (schema: number): readonly KnownValue[] => this.#bySchema.get(schema) ?? [];
@@ -100,7 +102,7 @@ class Forger {
     const listIds = messages.map((message) =>
       enumeratePayloads(message, ({ shape }) => this.#forgeableValuesOf(shape, known).number),
     );
-    return getOrCreate(this.#forgeries, [node.role, tag, ...listIds].join(" "), () =>
+    return this.#forgeries.getOrInsertComputed([node.role, tag, ...listIds].join(" "), () =>
       forgeriesIn(node, ({ shape }) => this.#forgeableValuesOf(shape, known).values, tag),
     );
   }
@@ -110,10 +112,10 @@ class Forger {
     if (found !== undefined) return found;
 
     const { signatures } = this.#instance;
-    const cache = getOrCreate(this.#forgeableByShape, shape, () => new Map());
+    const cache = this.#forgeableByShape.getOrInsertComputed(shape, () => new Map());
     const signaturesKey = isSignedShape(shape) ? known.under(signatures.schemasOf(shape)) : "";
     const parts = signedWithin(shape).map((inner) => this.#forgeableValuesOf(inner, known).number);
-    const forgeable = getOrCreate(cache, `${signaturesKey} ${parts.join()}`, () =>
+    const forgeable = cache.getOrInsertComputed(`${signaturesKey} ${parts.join()}`, () =>
       this.#enumerate(shape, known, parts.join()),
     );
     known.forgeable.set(shape, forgeable);
@@ -129,8 +131,10 @@ class Forger {
     const { everyone } = this.#instance.setting;
     const values = domainOf(shape, everyone, everyone, (inner, contentsOf) => {
       if (inner !== shape) return this.#forgeableValuesOf(inner, known).values;
-      const cache = getOrCreate(this.#signable, shape, () => new Map());
-      const signable = getOrCreate(cache, parts, () => this.#signableOf(inner, contentsOf()));
+      const cache = this.#signable.getOrInsertComputed(shape, () => new Map());
+      const signable = cache.getOrInsertComputed(parts, () =>
+        this.#signableOf(inner, contentsOf()),
+      );
       return this.#sign(inner, signable, known);
     });
 
@@ -141,9 +145,9 @@ class Forger {
     if (!isSignedShape(shape)) return { number: this.#listCount++, values };
     const codec = codecOf(shape, everyone);
     const keyOf = (value: object): string =>
-      getOrCreate(this.#keys, value, () => codec.encode(value).join());
+      this.#keys.getOrInsertComputed(value, () => codec.encode(value).join());
     const name = [shape.kind, ...(values as readonly object[]).map(keyOf)].join("|");
-    return { number: getOrCreate(this.#listIds, name, () => this.#listCount++), values };
+    return { number: this.#listIds.getOrInsertComputed(name, () => this.#listCount++), values };
   }
 
   #signableOf(shape: SignedShape, contents: readonly object[]): Signable {
@@ -185,6 +189,6 @@ const SIGNED_WITHIN = new WeakMap<Shape, readonly Shape[]>();
 
 /** Returns the outermost signed schemas nested in a schema. */
 const signedWithin = (shape: Shape): readonly Shape[] =>
-  getOrCreate(SIGNED_WITHIN, shape, () =>
+  SIGNED_WITHIN.getOrInsertComputed(shape, () =>
     partsOf(shape).flatMap((inner) => (isSignedShape(inner) ? [inner] : signedWithin(inner))),
   );

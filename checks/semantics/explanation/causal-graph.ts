@@ -2,7 +2,6 @@
  * The causal graph of a trace, used to decide whether two counterexamples differ in more than node
  * names and the order of independent steps.
  */
-import { groupedBy } from "../../base/collections.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Counterexample, Step } from "../../results/trace.ts";
 import { predecessorsOf } from "./causality.ts";
@@ -62,8 +61,8 @@ export const causalShapeOf = (
   const lines: string[] = [];
   // Process the steps by the length of their longest chain of causes. A step's output line refers
   // to its causes by line number, so the causes must come first.
-  for (const layer of groupedBy(heights.keys(), (at) => heights[at]).values()) {
-    const groups = groupedBy(layer, (at) => {
+  for (const layer of Map.groupBy(heights.keys(), (at) => heights[at]).values()) {
+    const groups = Map.groupBy(layer, (at) => {
       const directCauses = predecessors[at]!.map((step) => numbers[step - 1]!);
       return JSON.stringify([...kindOf(steps[at]!), directCauses.toSorted((a, b) => a - b)]);
     });

@@ -26,7 +26,6 @@
  * cause, both are included.
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import type { Detection } from "../../model/instance/inputs.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { isFaultOn } from "../../results/faults.ts";
@@ -311,7 +310,7 @@ export class Causes {
   }
 
   #noteFault(from: string, to: string): void {
-    getOrCreate(this.#faults, to, () => []).push({ step: this.#stepNumber, from });
+    this.#faults.getOrInsertComputed(to, () => []).push({ step: this.#stepNumber, from });
   }
 
   #faultsOn(from: string, to: string): readonly number[] {

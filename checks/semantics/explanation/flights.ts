@@ -1,5 +1,4 @@
 /** Tracks each message of a trace from sending to delivery or loss. */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Counterexample, Step } from "../../results/trace.ts";
 import { Causes, type Circumstances, type TraceEvents } from "./causality.ts";
 import { uncountedPending } from "./counted-votes.ts";
@@ -58,7 +57,7 @@ const reusedByTraitors = (
     if (flight.fate !== "delivered" || !traitors.includes(flight.from)) continue;
     const received = inOrder.filter(({ sent }) => sent < flight.ended!);
     for (const source of traceSignatures?.(flight, received, traitors) ?? [])
-      getOrCreate(uses, source, () => new Set()).add(flight.ended!);
+      uses.getOrInsertComputed(source, () => new Set()).add(flight.ended!);
   }
 
   return Array.from(uses, ([message, steps]) => ({

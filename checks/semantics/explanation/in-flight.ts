@@ -3,7 +3,6 @@
  * by content, since a trace has no ids for them.
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 
 export interface InFlightMessage {
@@ -174,9 +173,9 @@ export class InFlightMessages {
   }
 
   #channelFor(step: number, from: string, message: InFlightMessage): Channel {
-    const channels = getOrCreate(this.#channels, message.to, () => new Map());
+    const channels = this.#channels.getOrInsertComputed(message.to, () => new Map());
     const make = (): Channel => ({ from, message, copies: [], first: step, shared: [] });
-    return getOrCreate(channels, keyOf(from, message), make);
+    return channels.getOrInsertComputed(keyOf(from, message), make);
   }
 
   /**

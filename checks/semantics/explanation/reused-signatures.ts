@@ -2,7 +2,6 @@
  * Finds out where traitors got the signatures of loyal nodes that they present. In PBFT, a traitor's
  * `NewView` is built from the `ViewChange` messages that loyal replicas have sent to it.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance } from "../../model/instance.ts";
 import { revive } from "../../model/schema/json.ts";
@@ -27,7 +26,7 @@ export const signatureTracer = ({ nodes, indexOf, signatures }: Instance): Signa
   };
   const keys = new WeakMap<InFlightMessage, readonly string[]>();
   const keysIn = (message: InFlightMessage): readonly string[] =>
-    getOrCreate(keys, message, () =>
+    keys.getOrInsertComputed(message, () =>
       derivableFrom(signatures, signedIn(message)).map(signatures.keyOf),
     );
 

@@ -3,7 +3,6 @@
  * that they return, interns their messages, and updates the history variable.
  */
 import { ClientEventsId, equal, type Outcome } from "../../../models/language/protocol.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import type { DefectLocation } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import { callModel, type Handler, outcomesOfRule, withSchemaErrors } from "../../model/apply.ts";
@@ -133,7 +132,7 @@ export class RuleRunner {
   }
 
   #effectsOf(node: Node, state: object, handler: Handler, event: object): readonly LocalEffect[] {
-    const calls = this.#calls && getOrCreate(this.#calls, state, () => []);
+    const calls = this.#calls && this.#calls.getOrInsertComputed(state, () => []);
     const known = calls?.find((call) => call.event === event && call.handler === handler);
     if (known !== undefined) return known.effects;
 
@@ -187,8 +186,8 @@ export class RuleRunner {
 
     const state = world.states[index]!;
     const key = `${index} ${kind} ${subject} ${choice ?? ""}`;
-    const known = getOrCreate(this.#fileCrashes, state, () => new Map());
-    return getOrCreate(known, key, () => {
+    const known = this.#fileCrashes.getOrInsertComputed(state, () => new Map());
+    return known.getOrInsertComputed(key, () => {
       const handler = message ?? node.inputs[subject]!;
       const event = "kind" in handler ? handler.payload : this.#envelopes.event(subject);
       return fileUseOf(node, handler, state, event, choice).crashes;

@@ -7,7 +7,6 @@
  * threshold signature. Once traitors have a quorum of such votes, the certificate replaces them in
  * the list. That merges the states which differ only in who has voted.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Instance, MessageType } from "../../model/instance.ts";
 import { partsOf, signedShapesIn } from "../../model/schema/shape.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
@@ -86,7 +85,7 @@ export class SignatureLearner {
   };
 
   #targetOf(value: number): TargetCertificate | null {
-    return getOrCreate(this.#targets, value, () => {
+    return this.#targets.getOrInsertComputed(value, () => {
       const signed = this.#envelopes.known(value);
       const found = this.#schemas.get(signed.schema);
       if (found === undefined) return null;

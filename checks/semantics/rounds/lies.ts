@@ -2,7 +2,7 @@
  * Finds the lies among the messages that one traitor sends to one node in one round. A lie is a slot
  * whose messages differ from a loyal node's, or arrive out of order.
  */
-import { areEqual, groupedBy } from "../../base/collections.ts";
+import { areEqual } from "../../base/collections.ts";
 
 /** A message that a node reads from a traitor. */
 export interface JudgedMessage {
@@ -24,8 +24,8 @@ interface Link {
 
 /** Returns the number of lies, an entry for each message of `said`, and one for each silence. */
 export const findLies = ({ said, truths, slotOf, isAnyOrder }: Link) => {
-  const saidIn = groupedBy(said, slotOf);
-  const truthsIn = groupedBy(truths, slotOf);
+  const saidIn = Map.groupBy(said, slotOf);
+  const truthsIn = Map.groupBy(truths, slotOf);
   const contentOf = (messages: readonly number[] = []) =>
     isAnyOrder ? messages.toSorted((a, b) => a - b) : messages;
   const lying = new Set(

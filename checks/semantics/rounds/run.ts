@@ -3,7 +3,6 @@
  * without memo tables. Each traitor has a shadow, an honest copy that receives the same messages; a
  * lie is any difference from what the shadow sends. Among themselves, traitors follow the protocol.
  */
-import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { combinations } from "../../base/combinatorics.ts";
 import { applyRule, type NamedRule } from "../../model/apply.ts";
 import type { SignedValue } from "../../model/byzantine/signatures.ts";
@@ -68,7 +67,7 @@ export class RoundRun {
     this.strategy = strategy;
     this.#traitors = new Set(strategy.traitors);
     this.#signatures = new RoundKnowledge(instance, envelopes, this.#traitors);
-    this.#said = groupedBy(strategy.said, ({ round, to }) => `${round} ${to}`);
+    this.#said = Map.groupBy(strategy.said, ({ round, to }) => `${round} ${to}`);
     this.#inboxes = instance.nodes.map(() => []);
     this.#nextInboxes = instance.nodes.map(() => []);
 
@@ -318,7 +317,7 @@ const MIN_ROUNDS = new WeakMap<Instance, number>();
  * traitor may still send in a later round.
  */
 export const minRounds = (instance: Instance): number =>
-  getOrCreate(MIN_ROUNDS, instance, () => {
+  MIN_ROUNDS.getOrInsertComputed(instance, () => {
     let longest = 0;
     for (const outcomes of combinations(initialOutcomes(instance)))
       longest = Math.max(longest, loyalRun(instance, outcomes).round);

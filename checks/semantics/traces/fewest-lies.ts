@@ -10,7 +10,7 @@
  * shown as a lie.
  */
 import { equal, type Outcome } from "../../../models/language/protocol.ts";
-import { distinctBy, getOrCreate } from "../../base/collections.ts";
+import { distinctBy } from "../../base/collections.ts";
 import { InvalidModel, unlessThrows } from "../../base/errors.ts";
 import { isPastDeadline } from "../../base/replay-deadline.ts";
 import { allowedStarts, initialOutcomes } from "../../model/initial.ts";
@@ -144,7 +144,7 @@ class Labeller {
     const truthsAfter = (candidate: Candidate): readonly Candidate[] => {
       const sent = new Set([action.subject, ...candidate.shadows.inboxes[action.node]!]);
       return [...sent].flatMap((subject) => {
-        const [same] = getOrCreate(equivalents, subject, () =>
+        const [same] = equivalents.getOrInsertComputed(subject, () =>
           after === null ? [] : this.#deliveriesLike({ ...action, subject }, before, after),
         );
         const shadows = same && this.#steps.read(candidate.shadows, before, subject);

@@ -4,7 +4,6 @@
  * send to them. They use no budgets, suffer no faults, and have no effect on the run.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import { InvalidModel, unlessThrows } from "../../base/errors.ts";
 import { checkedInitialState, type Node } from "../../model/instance.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
@@ -216,7 +215,7 @@ export class ShadowSteps {
     const local = shadows.locals[node.index]!;
     const { inboxes } = shadows;
     const key = this.#keyOf(event, inboxes[node.index]!);
-    return getOrCreate(this.#effects[local]!, key, () => {
+    return this.#effects[local]!.getOrInsertComputed(key, () => {
       this.calls++;
       const states = world.states.with(node.index, this.#states[local]!);
       const own = { ...world, states, inboxes, traitors: [], history: undefined };
@@ -240,9 +239,12 @@ export class ShadowSteps {
   }
 
   #intern(node: Node, state: object): number {
-    return getOrCreate(this.#stateIds, `${node.index} ${node.state.encode(state).join()}`, () => {
-      this.#effects.push(new Map());
-      return this.#states.push(state) - 1;
-    });
+    return this.#stateIds.getOrInsertComputed(
+      `${node.index} ${node.state.encode(state).join()}`,
+      () => {
+        this.#effects.push(new Map());
+        return this.#states.push(state) - 1;
+      },
+    );
   }
 }

@@ -1,7 +1,6 @@
 /** Implements the option `migrate` of `w.app`, whose steps are SQL files or commands. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { getOrCreate } from "../../base/collections.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
 import type { Run } from "../kernel/interfaces.ts";
@@ -21,7 +20,7 @@ const bySearch = new WeakMap<object, MigratorRecordings>();
 
 /** A worker process gets these recordings with its job, so a search runs each migrator only once. */
 export const migratorRecordingsOf = (search: object): MigratorRecordings =>
-  getOrCreate(bySearch, search, () => ({}));
+  bySearch.getOrInsertComputed(search, () => ({}));
 
 /** The output of each search's failed migrator. A later run, which repeats the failure, shows it. */
 const failedOutputs = new WeakMap<object, { readonly key: string; readonly text: string }>();

@@ -1,6 +1,5 @@
 /** Finds an application's files on the real disk. */
 import { dirname, resolve } from "node:path";
-import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { readEnvFile } from "../../base/host/env-file.ts";
 import { orNull } from "../../base/values.ts";
@@ -23,9 +22,9 @@ export const locateApp = (
   from: string,
   options: AppOptions<unknown>,
 ) => {
-  const projects = getOrCreate(bySearch, search, () => new Map());
+  const projects = bySearch.getOrInsertComputed(search, () => new Map());
   const key = JSON.stringify([entry, options.cwd, options.envFile, options.migrate]);
-  const project: ReturnType<typeof readProject> = getOrCreate(projects, key, () =>
+  const project: ReturnType<typeof readProject> = projects.getOrInsertComputed(key, () =>
     readProject(entry, from, options),
   );
   return { ...project, env: { ...project.env, ...options.env } };

@@ -11,7 +11,6 @@
  * few is compared with it. If none equals it, the latest becomes the anchor.
  */
 import { isDeepStrictEqual } from "node:util";
-import { getOrCreate } from "../../base/collections.ts";
 import { grouped, listed } from "../../base/text.ts";
 import type { Run } from "../kernel/interfaces.ts";
 import { LATENCY } from "../kernel/time.ts";
@@ -138,7 +137,10 @@ export class Exchanges {
 
   #hasPiledUp({ from, to, exchange }: Hop): boolean {
     const { now } = this.#run;
-    const usedAt = getOrCreate(this.#links, `${from}>${to}`, () => new Map<Exchange, number>());
+    const usedAt = this.#links.getOrInsertComputed(
+      `${from}>${to}`,
+      () => new Map<Exchange, number>(),
+    );
     if (usedAt.set(exchange, now).size < MAX_PER_LINK) return false;
 
     for (const [other, at] of usedAt) if (now - at > this.#timeout) usedAt.delete(other);

@@ -3,7 +3,6 @@
  * message to have passed, and neither a lock nor another file orders them. The search does not try both
  * orders of such steps, so each rule is checked from both sides.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { LATENCY } from "../kernel/time.ts";
 import { listingOf, type PathLock, type PathUse, shareLock, withState } from "./path-uses.ts";
@@ -77,7 +76,9 @@ export class OverlapWatch {
 
   add(role: Role, path: string, access: Access): void {
     const history = this.#history;
-    getOrCreate(history.latest, withState(path, role), () => new Map()).set(access.host, access);
+    history.latest
+      .getOrInsertComputed(withState(path, role), () => new Map())
+      .set(access.host, access);
     for (const [left, right, kind] of CONFLICTS) {
       if (role !== left && role !== right) continue;
       if (this.#rivalsOf(role === left ? right : left, path, access).length > 0)

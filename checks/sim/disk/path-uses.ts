@@ -6,7 +6,6 @@
  * file, only the first writes it. As in the lockset algorithm, uses under a common lock do not race.
  */
 import { posix } from "node:path";
-import { getOrCreate } from "../../base/collections.ts";
 import type { Run } from "../kernel/interfaces.ts";
 
 /** A path that a host has created exclusively, as with the flag `wx`. */
@@ -75,7 +74,7 @@ class UseTable {
   #add(use: PathUse): void {
     const { host, path, wasPresent, readPath, locks } = use;
     const key = JSON.stringify([host, wasPresent, readPath, locks.map((lock) => lock.path)]);
-    const known = getOrCreate(this.#uses, path, () => new Map());
+    const known = this.#uses.getOrInsertComputed(path, () => new Map());
     if (known.has(key)) return;
     known.set(key, use);
 
@@ -93,8 +92,8 @@ const tables = new WeakMap<object, Map<string, UseTable>>();
  * @param disk identifies the disk in all runs.
  */
 export const reportPathRaces = (run: Run, disk: string, uses: readonly PathUse[]): void => {
-  const ofSearch = getOrCreate(tables, run.search, () => new Map());
-  const table: UseTable = getOrCreate(ofSearch, disk, () => new UseTable());
+  const ofSearch = tables.getOrInsertComputed(run.search, () => new Map());
+  const table: UseTable = ofSearch.getOrInsertComputed(disk, () => new UseTable());
   table.addRun(uses);
   if (table.racyPath !== null) run.assume({ kind: "disk-race", path: table.racyPath }, "pass");
 };

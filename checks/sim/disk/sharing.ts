@@ -3,7 +3,6 @@
  * that the simulator runs the synchronous calls of a step atomically.
  */
 import { posix } from "node:path";
-import { getOrCreate } from "../../base/collections.ts";
 import { orNull } from "../../base/values.ts";
 import type { Run } from "../kernel/interfaces.ts";
 import type { SystemCall } from "./call.ts";
@@ -86,11 +85,13 @@ export class SharedDiskWatch {
   /** @param disk identifies the disk in all runs. */
   constructor(system: System, disk: string) {
     this.#system = system;
-    this.#activity = getOrCreate(system.incarnation.run.extension(createActivities), disk, () => ({
-      uses: [],
-      calls: new CallHistory(),
-      earlyWrites: new Map(),
-    }));
+    this.#activity = system.incarnation.run
+      .extension(createActivities)
+      .getOrInsertComputed(disk, () => ({
+        uses: [],
+        calls: new CallHistory(),
+        earlyWrites: new Map(),
+      }));
     const { calls, uses } = this.#activity;
     this.#overlaps = new OverlapWatch(system.incarnation, calls, uses);
   }
@@ -191,7 +192,7 @@ export class SharedDiskWatch {
   ): void {
     const { path, inode } = place;
     const host = this.#system.incarnation.machine.name;
-    const state = getOrCreate(this.#written, path, () => place.state);
+    const state = this.#written.getOrInsertComputed(path, () => place.state);
     const wasPresent = state !== "";
     const { uses } = this.#activity;
     uses.push({ host, path, wasPresent, readPath: null, locks });

@@ -3,7 +3,6 @@
  * details, and only the tables in `caveats` word and classify them. Users' scripts read the texts, and their
  * worlds name the kinds in `accepts`, so keep both as they are.
  */
-import { groupedBy } from "../../base/collections.ts";
 import type { Caveat, CaveatKind } from "../../results/caveats.ts";
 import type { SpentBudget } from "../../results/world-report.ts";
 import { CONSENSUS_ASSUMPTIONS } from "./caveats/consensus.ts";
@@ -73,7 +72,7 @@ export const joinAtomicStatements = (
   const atomic = all.filter((assumption) => assumption.kind === "atomic-statements");
   return [
     ...all.filter(({ kind }) => kind !== "atomic-statements"),
-    ...[...groupedBy(atomic, ({ server }) => server).values()].map((group) => ({
+    ...[...Map.groupBy(atomic, ({ server }) => server).values()].map((group) => ({
       ...group[0]!,
       statements: group.flatMap(({ statements }) => statements).toSorted(),
     })),

@@ -8,7 +8,6 @@
  * position in the whole run, that name usually survives the removal of other deviations, so replay,
  * shrinking and all searches share one format. `token.ts` writes it as text.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
 import type { TokenVersion } from "./compatibility.ts";
 import type { RaceTrial } from "./trial.ts";
@@ -176,7 +175,7 @@ export class RunChoices {
    */
   point(name: string, { kind, menu, allows, draw, rivals }: ChoiceOptions): ChoicePoint {
     const create = (): ChoicePoint => ({ name, kind, menu, allows, draw, rivals, count: 0 });
-    return getOrCreate(this.#points, name, create);
+    return this.#points.getOrInsertComputed(name, create);
   }
 
   /** The number of choices that were made at a choice point. */

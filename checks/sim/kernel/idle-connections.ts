@@ -8,7 +8,7 @@
  * The choice `idle db #3=disconnect app 2` breaks, at the third offer for the server `db`, the second
  * connection that `app` has opened to it.
  */
-import { getOrCreate, increase } from "../../base/collections.ts";
+import { increase } from "../../base/collections.ts";
 import type { ChoiceOptions } from "./choices.ts";
 import { isReady } from "./event-loop.ts";
 import { faultsOf } from "./faults.ts";
@@ -55,7 +55,7 @@ export class IdleConnections {
     if (faultsOf(this.#run).hostChargedFor(connection.link) === null) return;
 
     const create = (): Accepted => ({ open: new Map(), counts: new Map() });
-    const { open, counts } = getOrCreate(this.#byServer, to, create);
+    const { open, counts } = this.#byServer.getOrInsertComputed(to, create);
     increase(counts, from);
     open.set(`disconnect ${from.name} ${counts.get(from)}`, connection);
   }

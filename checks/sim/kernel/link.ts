@@ -3,7 +3,6 @@
  * TCP, a partition loses nothing: it holds messages back until it heals. Only on a `lossy` link
  * may it lose them.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { Random } from "../../base/random.ts";
 import type { ChoiceMenu, ChoicePoint } from "./choices.ts";
 import { KernelEvent } from "./event.ts";
@@ -208,7 +207,7 @@ export class Link implements DeliveryGate {
     );
 
     const key = 2 * (from.id * 2 ** 20 + to.id) + (medium === "ipc" ? 1 : 0);
-    this.#route = getOrCreate(network.routes, key, () => {
+    this.#route = network.routes.getOrInsertComputed(key, () => {
       const name = `${medium === "ipc" ? medium : "net"} ${from.name}>${to.name}`;
       const allows = (value: string): boolean => value === RACE || isDelay(value);
       return {
@@ -316,7 +315,7 @@ export class Link implements DeliveryGate {
     const cut = this.#findCut();
     if (cut !== null) {
       const chooseFate = () => this.from.run.chooseOutcome(BLOCKED_MESSAGES, ["lost", "held"]);
-      if (this.#medium === "lossy" && getOrCreate(fates, cut, chooseFate) === "lost") {
+      if (this.#medium === "lossy" && fates.getOrInsertComputed(cut, chooseFate) === "lost") {
         const { origin } = this.#queue.shift()!;
         this.from.run.log?.lose(origin);
         this.#scheduleNext();

@@ -1,5 +1,4 @@
 /** Finds in a stack trace the source line to show for a simulated event or an error. */
-import { getOrCreate } from "../../base/collections.ts";
 import { locateFrame } from "../../base/host/locate.ts";
 import { shownFiles, shownPath } from "../../base/host/paths.ts";
 import { type Frame, framesIn, isOurs, isUserCode, sourceFrameOf } from "../../base/host/stack.ts";
@@ -22,7 +21,7 @@ export const functionsIn = (stack: Error): readonly string[] =>
  * `shop.ts:14`, or else of a package, as `steno/lib/index.js:84`. Null if the stack has neither.
  */
 export const placeOf = (stack: Error | null): string | null =>
-  stack && getOrCreate(places, stack, () => placeAmong(framesOf(stack)));
+  stack && places.getOrInsertComputed(stack, () => placeAmong(framesOf(stack)));
 
 /** The innermost line of the user's code in a stack trace, as `shop.ts:14`; null if it has none. */
 export const userPlaceOf = (stack: Error): string | null =>
@@ -71,7 +70,7 @@ const placeAmong = (frames: readonly FrameWithSite[]): string | null => {
 };
 
 const framesOf = (error: Error): readonly FrameWithSite[] =>
-  getOrCreate(framesByError, error, () => readFrames(error));
+  framesByError.getOrInsertComputed(error, () => readFrames(error));
 
 /**
  * Reads the frames of an error's stack trace. V8 formats the trace when it is first read, which is

@@ -5,7 +5,6 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { deserialize, serialize } from "node:v8";
-import { getOrCreate } from "../../base/collections.ts";
 import { isCompound, orNull } from "../../base/values.ts";
 import { createBlockingCall } from "../builtins/blocking-thread.ts";
 import { seededBytes } from "../builtins/random.ts";
@@ -119,7 +118,7 @@ const callMemoised = (incarnation: Incarnation, request: Request, repeats = fals
 
   if (outcomes.size >= MAX_MEMOISED) outcomes.clear();
   return outsideSimulation(() =>
-    getOrCreate(outcomes, key, () => {
+    outcomes.getOrInsertComputed(key, () => {
       const outcome = call();
       const isImpure = repeats && !isDeepStrictEqual(valueOf(outcome), valueOf(call()));
       return { ...outcome, isImpure };

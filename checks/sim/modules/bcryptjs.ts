@@ -3,7 +3,6 @@
  * the same logins. The package's loop still counts its rounds and yields as before, but all the
  * arithmetic moves to the last round, so neither a result nor the timing of a run changes.
  */
-import { getOrCreate } from "../../base/collections.ts";
 
 const ROUND = /\b_key\(b, P, S\);(\s*)_key\(salt, P, S\);/;
 const LAST_ROUND = "if (i === rounds)$1globalThis.expandKey(_key, rounds, [b, salt], P, S);";
@@ -26,7 +25,7 @@ export const expandKey = (
   boxes: Int32Array,
 ): void => {
   if (states.size >= MAX_MEMOISED) states.clear();
-  const state = getOrCreate(states, [rounds, ...inputs].join(" "), () => {
+  const state = states.getOrInsertComputed([rounds, ...inputs].join(" "), () => {
     for (let round = 0; round < rounds; round++)
       for (const input of inputs) mix(input, subkeys, boxes);
     return [subkeys.slice(), boxes.slice()] as const;

@@ -12,7 +12,7 @@ import { createRequire } from "node:module";
 import timers from "node:timers";
 import promises from "node:timers/promises";
 import v8 from "node:v8";
-import { cached, getOrCreate } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import { fsModule, fsPromises } from "../disk/fs-module.ts";
 import { within } from "../kernel/context.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
@@ -186,5 +186,5 @@ const exportsOf = (name: string, incarnation: Incarnation, loader: Loader): obje
 
   const createAdder = () =>
     within(null, () => createStandInAdder(`node:${name}`, realModule(name), facade));
-  return getOrCreate(standInAdders, name, createAdder)(facade);
+  return standInAdders.getOrInsertComputed(name, createAdder)(facade);
 };

@@ -6,7 +6,6 @@
  */
 import { join, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { getOrCreate } from "../../base/collections.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
 import { withReplacementAdvice } from "../builtins/refusing.ts";
@@ -111,7 +110,9 @@ class Registry implements Loader {
   }
 
   builtin(name: string): unknown {
-    return getOrCreate(this.#builtins, name, () => createBuiltin(name, this.#incarnation, this));
+    return this.#builtins.getOrInsertComputed(name, () =>
+      createBuiltin(name, this.#incarnation, this),
+    );
   }
 
   getBuiltinModule(specifier: string): unknown {
@@ -241,7 +242,7 @@ class Registry implements Loader {
   }
 
   #requireVirtual(module: VirtualModule): unknown {
-    return getOrCreate(this.#virtualExports, module, () =>
+    return this.#virtualExports.getOrInsertComputed(module, () =>
       module.createExports(this.#incarnation, (name) => this.builtin(name)),
     );
   }
@@ -259,7 +260,7 @@ class Registry implements Loader {
   #link(target: ImportTarget, isHybrid: boolean): Importable {
     if (typeof target === "string") return this.#linkBuiltin(target);
     if (!(target instanceof Source))
-      return getOrCreate(this.#imported, target, () =>
+      return this.#imported.getOrInsertComputed(target, () =>
         syntheticModule(() => this.#requireVirtual(target), true),
       );
 
@@ -279,7 +280,7 @@ class Registry implements Loader {
   }
 
   #linkBuiltin(name: string): Importable {
-    return getOrCreate(this.#imported, name, () => ({
+    return this.#imported.getOrInsertComputed(name, () => ({
       namespace: namespaceOf(name, this.builtin(name), this.#incarnation),
       evaluate: () => null,
     }));

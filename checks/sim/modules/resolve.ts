@@ -8,7 +8,7 @@ import { dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Jiti } from "jiti";
 import { createJiti } from "../../base/host/jiti.ts";
-import { cached, getOrCreate } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import { folderWith, shownPath } from "../../base/host/paths.ts";
 import { isTypeScript } from "../../base/host/syntax.ts";
 import { orNull } from "../../base/values.ts";
@@ -77,7 +77,7 @@ const find = (specifier: string, from: string, condition: Condition): string => 
 };
 
 const resolverOf = (from: string): Jiti =>
-  getOrCreate(resolvers, dirname(from), () => {
+  resolvers.getOrInsertComputed(dirname(from), () => {
     const create = (tsconfigPaths: string | false) =>
       createJiti(from, { fsCache: false, tsconfigPaths });
     // A broken tsconfig.json is ignored. An import that needs its aliases then fails as not found.

@@ -6,7 +6,7 @@
 import { dirname, extname } from "node:path";
 import { pathToFileURL } from "node:url";
 import { compileFunction } from "node:vm";
-import { cached, getOrCreate } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import { announceScript } from "../../base/host/locate.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { type Frame, lineMappers } from "../../base/host/stack.ts";
@@ -112,7 +112,7 @@ export class Source {
   });
 
   resolve(specifier: string, condition: Condition): Source | Unloadable {
-    return getOrCreate(this.#resolved[condition], specifier, () => {
+    return this.#resolved[condition].getOrInsertComputed(specifier, () => {
       const key = [this.folder, extname(this.file), condition, specifier].join("\0");
       const found =
         resolvedInFolder.get(key) ??

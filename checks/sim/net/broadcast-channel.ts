@@ -1,7 +1,6 @@
 /** Simulates `BroadcastChannel` between hosts, as if they were threads or tabs on one machine. */
 import { AsyncResource } from "node:async_hooks";
 import { inspect } from "node:util";
-import { getOrCreate } from "../../base/collections.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { Link } from "../kernel/link.ts";
 import type { Incarnation, Machine } from "../kernel/interfaces.ts";
@@ -98,7 +97,10 @@ export class BroadcastChannel extends EventTarget {
 
   #linkTo({ machine }: Incarnation): Link {
     const links = this.#incarnation.extension(createLinkTable);
-    return getOrCreate(links, machine, () => new Link(this.#incarnation.machine, machine, "ipc"));
+    return links.getOrInsertComputed(
+      machine,
+      () => new Link(this.#incarnation.machine, machine, "ipc"),
+    );
   }
 
   #receive(data: unknown): void {

@@ -3,7 +3,6 @@
  * datagrams. All hosts share the network 10.0.0.0/8. Each copy of a broadcast travels on its own, so
  * it may be lost or delayed for one receiver only.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Incarnation, Machine } from "../kernel/interfaces.ts";
 import { sendMessage } from "../kernel/messages.ts";
 import {
@@ -97,7 +96,7 @@ export class DatagramPort {
     if (!isMulticast(group)) return "EINVAL";
     if (source === undefined && this.#groups.has(group)) return "EADDRINUSE";
 
-    const sources = getOrCreate(this.#groups, group, () => new Set<string>());
+    const sources = this.#groups.getOrInsertComputed(group, () => new Set<string>());
     if (source === undefined) return null;
     if (sources.has(source)) return "EADDRNOTAVAIL";
     sources.add(source);

@@ -3,7 +3,6 @@
  * restored before each run. All of the user's SQL passes through this class to be analysed, so it
  * knows what to refuse, what the verdict must assume, and what a run may have changed.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { WorldAssumption } from "../kernel/caveats.ts";
 import type { BuiltInServerHost } from "../servers/driver.ts";
 import { type Backend, SqlError, type SqlRows } from "./backend.ts";
@@ -236,7 +235,7 @@ export class ScratchDatabase {
   /** Returns the non-empty statements in the text of a client's simple query. */
   split(script: string): readonly string[] {
     if (this.#splits.size >= MAX_CACHED_TEXTS) this.#splits.clear();
-    return getOrCreate(this.#splits, script, () =>
+    return this.#splits.getOrInsertComputed(script, () =>
       Array.from(splitStatements(script), ({ sql }) => sql),
     );
   }
@@ -336,7 +335,7 @@ export class ScratchDatabase {
    * @throws if it has several statements.
    */
   preparePropertyQuery(text: string): Statement {
-    return getOrCreate(this.#propertyQueries, text, () => {
+    return this.#propertyQueries.getOrInsertComputed(text, () => {
       const [first, second] = splitStatements(text);
       if (second !== undefined) throw new Error("a query is one statement");
       return this.#analyse(first?.sql ?? "");
@@ -441,7 +440,7 @@ export class ScratchDatabase {
 
   #analyse(text: string): Statement {
     if (this.#statements.size >= MAX_CACHED_TEXTS) this.#statements.clear();
-    const statement = getOrCreate(this.#statements, text, () =>
+    const statement = this.#statements.getOrInsertComputed(text, () =>
       analyseWithIds(text, this.#simulatedIds, (sql) =>
         analyseStatement(sql, this.#systemRelations),
       ),

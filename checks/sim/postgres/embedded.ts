@@ -6,7 +6,6 @@
 import { Blob } from "node:buffer";
 import { createRequire } from "node:module";
 import { Duplex } from "node:stream";
-import { getOrCreate } from "../../base/collections.ts";
 import type { WorldAssumption } from "../kernel/caveats.ts";
 import { Backend } from "./backend.ts";
 import { catalogNamesSql, fingerprintSql } from "./catalogs.ts";
@@ -146,7 +145,7 @@ export class EmbeddedServer implements DatabaseServer {
     const catalogs = (await pglite.query(catalogNamesSql(true))).rows;
     const sql = fingerprintSql(catalogs.map(({ relname }) => String(relname)));
     const { fingerprint } = (await pglite.query(sql)).rows[0]!;
-    return getOrCreate(initialFingerprints, pglite, () => fingerprint) === fingerprint;
+    return initialFingerprints.getOrInsertComputed(pglite, () => fingerprint) === fingerprint;
   }
 
   async #resetSettings(): Promise<void> {

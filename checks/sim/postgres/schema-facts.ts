@@ -1,5 +1,4 @@
 /** Reads from the catalogs what `atomicity.ts` must know about tables and functions. */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Backend } from "./backend.ts";
 import { FIRST_USER_OID } from "./catalogs.ts";
 
@@ -86,7 +85,7 @@ export const readSchemaFacts = async (control: Backend): Promise<SchemaFacts> =>
   )[0]!;
   const tables = new Map<string, TableFacts[]>();
   for (const table of JSON.parse(list!) as TableFacts[])
-    getOrCreate(tables, table.name, () => []).push(table);
+    tables.getOrInsertComputed(table.name, () => []).push(table);
 
   return {
     tables,

@@ -2,7 +2,7 @@
  * The statistics of a set of simulated runs, and the first violation, problem or limit that they
  * met. Both are plain data, so that worker processes can send them.
  */
-import { getOrCreate, increase } from "../../base/collections.ts";
+import { increase } from "../../base/collections.ts";
 import type { RefusedCaveat } from "../../results/caveats.ts";
 import type { WorldProblem, WorldReport } from "../../results/world-report.ts";
 import { type WorldAssumption, worldCaveatText, type WorldWarning } from "../kernel/caveats.ts";
@@ -249,13 +249,16 @@ export const addErrors = ({ errors, thrown }: RunCounts, result: RunResult): voi
     if (!isOnlyNoted(failure, stage)) continue;
     const uncaught = failure.uncaught!;
     thrown.add(uncaught.host);
-    getOrCreate(errors, `${uncaught.host} ${placeOfUncaught(failure)}`, (): PlacedWarning => {
-      const reason = uncaughtReason(uncaught);
-      return {
-        warning: { kind: "unrelated-error", reason, token: tokenOf(schedule) },
-        place: null,
-      };
-    });
+    errors.getOrInsertComputed(
+      `${uncaught.host} ${placeOfUncaught(failure)}`,
+      (): PlacedWarning => {
+        const reason = uncaughtReason(uncaught);
+        return {
+          warning: { kind: "unrelated-error", reason, token: tokenOf(schedule) },
+          place: null,
+        };
+      },
+    );
   }
 };
 
@@ -317,7 +320,7 @@ const addRace = (totals: RunCounts, { schedule, race, run }: RunResult): void =>
   for (const { kind, difference } of race.open ?? []) {
     const warning = { kind, difference, requests: trialText(trial), token: tokenOf(schedule) };
     const key = `${kind} ${kind === "repeated-call" ? difference : trial.key}`;
-    getOrCreate(totals.differences, key, () => ({ warning, place: null }));
+    totals.differences.getOrInsertComputed(key, () => ({ warning, place: null }));
   }
   if (race.orders.hasEffect) totals.writing++;
   if (!race.orders.isTurnedAway) totals.admitted++;
@@ -356,7 +359,7 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
   for (const { warning, place } of counts.warnings.values()) addWarning(totals, warning, place);
   for (const [host, token] of counts.hung) if (!totals.hung.has(host)) totals.hung.set(host, token);
   for (const field of ["errors", "differences"] as const)
-    for (const [key, first] of counts[field]) getOrCreate(totals[field], key, () => first);
+    for (const [key, first] of counts[field]) totals[field].getOrInsertComputed(key, () => first);
   for (const [key, runs] of counts.cut) addCutRuns(totals.cut, key, runs);
   for (const [trial, doubt] of counts.doubts) totals.doubts.set(trial, doubt);
   for (const [trial, statuses] of counts.serialStatuses) totals.serialStatuses.set(trial, statuses);

@@ -3,7 +3,6 @@
  * in the fault-free run. A timeout fires only if something takes longer, so a timer of 1,000 ms
  * adds a delay of 1,100 ms.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { DelayBounds, Run } from "../kernel/interfaces.ts";
 import { marksOf } from "../kernel/marks.ts";
 import { MAX_DURATION } from "../kernel/scheduler.ts";
@@ -63,7 +62,7 @@ export const menusOf = (
   const arrivals = new Map<string, number[]>();
   for (const { host, time } of log!.entries.filter(({ kind }) => kind === "message")) {
     if (time > until) break;
-    const times = getOrCreate(arrivals, host!, () => []);
+    const times = arrivals.getOrInsertComputed(host!, () => []);
     if (times.at(-1) !== time) times.push(time);
   }
 

@@ -1,5 +1,4 @@
 /** What a report says about `w.races`: the pairs that were tried, and what was not compared. */
-import { groupedBy } from "../../base/collections.ts";
 import { grouped, nonEmptyTexts } from "../../base/text.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { serviceLogOf } from "../app/service.ts";
@@ -74,7 +73,7 @@ export const raceDoubts = (
   { doubts }: RunCounts,
   trials: readonly RaceTrial[],
 ): readonly string[] =>
-  [...groupedBy(trials, ({ key }) => doubts.get(key))].flatMap(([doubt, group]) =>
+  [...Map.groupBy(trials, ({ key }) => doubts.get(key))].flatMap(([doubt, group]) =>
     doubt === undefined ? [] : `not checked: ${group.map(trialText).join(", ")}; ${doubt}`,
   );
 

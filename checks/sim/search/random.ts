@@ -11,7 +11,7 @@
  * Every style also injects a few faults at planned places. If the budgets allow more, every second
  * run has a burst of faults instead (`fault-burst.ts`).
  */
-import { cached, getOrCreate } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import { fmix32, type Random } from "../../base/random.ts";
 import { isSides } from "../kernel/budgets.ts";
 import {
@@ -210,7 +210,7 @@ const ORDER_STRATEGIES = {
     const changes = drawPlaces(random, random.below(MAX_PRIORITY_CHANGES + 1), count);
     const priorities = new Map<string, number>();
     const priorityOf = (source: string): number =>
-      getOrCreate(priorities, chainOf(source), () => random.next());
+      priorities.getOrInsertComputed(chainOf(source), () => random.next());
     let seen = 0;
     let left = MAX_CHANGES;
 

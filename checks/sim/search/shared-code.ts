@@ -3,7 +3,6 @@
  * share such a module, so a lock or a cache in it would hide a race, or survive a crash.
  */
 import { types } from "node:util";
-import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { closedOver } from "../../base/host/closures.ts";
 import { locateRules } from "../../base/host/host.ts";
 import { fileShownAs, shownPath } from "../../base/host/paths.ts";
@@ -45,7 +44,8 @@ export const sharedCodeIn = (world: World, { run, stage }: RunResult): SharedCod
   const users = new Map<string, Set<string>>();
   const instances = new Map<object, SharedInstance>();
   const unpatched = new Set<string>();
-  const use = (file: string, host: string) => getOrCreate(users, file, () => new Set()).add(host);
+  const use = (file: string, host: string) =>
+    users.getOrInsertComputed(file, () => new Set()).add(host);
 
   const servers = new Set(stage.servers.map(({ machine }) => machine));
   for (const [file, host] of filesOnStacks(run, servers)) use(file, host);
@@ -67,9 +67,9 @@ export const sharedCodeIn = (world: World, { run, stage }: RunResult): SharedCod
       else if (file !== null) {
         use(file, host);
         if (instance)
-          getOrCreate(instances, instance, () => ({ file, hosts: new Set<string>() })).hosts.add(
-            host,
-          );
+          instances
+            .getOrInsertComputed(instance, () => ({ file, hosts: new Set<string>() }))
+            .hosts.add(host);
       }
     }
   }
@@ -97,7 +97,7 @@ export const sharedCodeAssumptions = (
         statefulModulesOf(entry, isExempt).map((file) => ({ file, hosts: [...hosts] })),
       )
     : [];
-  const stateful = [...groupedBy(uses, ({ file }) => file)]
+  const stateful = [...Map.groupBy(uses, ({ file }) => file)]
     .filter(([, group]) => isShared(group.flatMap(({ hosts }) => hosts)))
     .map(([file]) => file);
   for (const { file, hosts } of instances)

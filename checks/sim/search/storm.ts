@@ -2,7 +2,6 @@
  * Runs the plan of a storm (`storm-plan.ts`). Its faults are ordinary choices within the budgets, so
  * the run's token replays without the plan.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { Random } from "../../base/random.ts";
 import { QUICK_RESTART } from "../../results/constants.ts";
 import { LIES_PER_MESSAGE } from "../consensus/lies/liars.ts";
@@ -80,7 +79,7 @@ class Storm {
 
   constructor(run: Run, plan: StormPlan, usualMarks: readonly string[]) {
     this.#run = run;
-    this.#tracks = [...groupedBy(plan, ({ track }) => track).values()]
+    this.#tracks = [...Map.groupBy(plan, ({ track }) => track).values()]
       .map((episodes) => ({
         episodes: [...episodes],
         since: run.now,

@@ -4,7 +4,6 @@
  * tested by an experiment: the run is repeated with its host stopped just before it, and must end in
  * the same failure.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { firstLateFailureTime } from "../kernel/late-failures.ts";
 import { outlineOf } from "../trace/outline.ts";
 import { stepsOutsidePast } from "../trace/why.ts";
@@ -38,7 +37,7 @@ const removeSteps = async (subject: Subject, traced: RunResult): Promise<void> =
   const steps = Math.min(2 * traced.run.steps + LEAST_WORK.plain, subject.settings.steps);
   let work = 0;
 
-  for (const [host, own] of groupedBy(candidates, (entry) => entries[entry]!.host!))
+  for (const [host, own] of Map.groupBy(candidates, (entry) => entries[entry]!.host!))
     for (const [at, entry] of own.entries()) {
       work += Math.max(traced.run.steps, leastWork);
       if (work > MAX_WORK) return;

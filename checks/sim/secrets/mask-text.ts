@@ -1,5 +1,5 @@
 /** Replaces credentials in a text: `/send?key=abc12345` becomes `/send?key=[masked:API_KEY]`. */
-import { cached, getOrCreate } from "../../base/collections.ts";
+import { cached } from "../../base/collections.ts";
 import { orNull } from "../../base/values.ts";
 import { credentialsIn, isCredentialName } from "./credentials.ts";
 import type { EnvVariable } from "./variables.ts";
@@ -29,7 +29,7 @@ export const createMasker = (variables: readonly EnvVariable[], names: readonly 
     text.length < MIN_LENGTH || COMMON_WORD.test(text) || names.some((name) => name.includes(text));
   const spellings = new Map<string, Spelling>();
   const add = (spelling: Spelling): void =>
-    void getOrCreate(spellings, spelling.text, () => spelling);
+    void spellings.getOrInsertComputed(spelling.text, () => spelling);
 
   for (const [variable, value] of variables)
     for (const credential of credentialsIn(variable, value))
@@ -55,7 +55,7 @@ const createMasks = () => {
   const numbersOf = cached((_variable: string) => new Map<string, number>());
   return ({ variable, credential }: Spelling): string => {
     const numbers = numbersOf(variable);
-    const number = getOrCreate(numbers, credential, () => numbers.size + 1);
+    const number = numbers.getOrInsertComputed(credential, () => numbers.size + 1);
     return `[masked:${variable}${number === 1 ? "" : `:${number}`}]`;
   };
 };

@@ -4,7 +4,6 @@
  * leave. For example, a reader that fills the cache with the old price after a writer has emptied it
  * leaves an entry that neither "read, then write" nor "write, then read" does.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { bareValue, changedRows, type FlatRow, rowsNotIn } from "./cells.ts";
 import { type RowDifference, rowDifferences } from "./difference.ts";
 import { type GeneratedColumns, type MaskedRow, maskRows, type RowsAfter } from "./generated.ts";
@@ -29,7 +28,7 @@ export const findReaders = (calls: readonly SerialCall[]): CacheReaders => {
     rowsNotIn(after, before).some(({ redis }) => redis && readKeys.includes(redis.key));
   const writes = ({ before, after }: SerialCall): boolean =>
     changedRows(before, after).some((row) => row.redis === undefined && isData(row));
-  const readers = [...groupedBy(calls, ({ name }) => name)].filter(
+  const readers = [...Map.groupBy(calls, ({ name }) => name)].filter(
     ([, own]) => own.some(fills) && !own.some(writes),
   );
 
@@ -159,7 +158,7 @@ export class CacheComparison<Run extends CachedRun> {
       new Set(entries.map(({ redis }) => redis.key));
     const known = keysOf(left);
 
-    return [...groupedBy(own, ({ table }) => table)].flatMap(([table, entries]) => {
+    return [...Map.groupBy(own, ({ table }) => table)].flatMap(([table, entries]) => {
       const keys = [...keysOf(entries)];
       const countIn = (serial: Run): number =>
         keysOf(left.filter((entry) => entry.run === serial && entry.table === table)).size;
@@ -210,7 +209,7 @@ export class CacheComparison<Run extends CachedRun> {
         .flatMap(({ cells }) => cells.filter(({ text, json }) => text !== json).map(bareValue))
         .filter((value) => value.length >= MIN_COPIED_LENGTH && !hasTimestamp(value));
 
-      const slots = groupedBy(cached, ({ table, redis }) => `${table} ${redis!.slot}`);
+      const slots = Map.groupBy(cached, ({ table, redis }) => `${table} ${redis!.slot}`);
       return [...slots.values()].map((rows): Entry<Run> => {
         const { table, redis, cells } = rows[0]!;
         const copies = rows

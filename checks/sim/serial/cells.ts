@@ -1,5 +1,5 @@
 /** Splits rows into their scalar values, so that each field of a JSON value is compared alone. */
-import { getOrCreate, increase } from "../../base/collections.ts";
+import { increase } from "../../base/collections.ts";
 import { isCompound } from "../../base/values.ts";
 import type { RedisKeySnapshot } from "../redis/real/snapshot.ts";
 
@@ -60,7 +60,7 @@ export type ColumnValues = ReadonlyMap<string, ReadonlyMap<string, number>>;
 export const columnValuesOf = (rows: readonly FlatRow[]): ColumnValues => {
   const columns = new Map<string, Map<string, number>>();
   for (const cell of rows.flatMap(({ cells }) => cells).filter(({ json }) => json !== "null")) {
-    const counts = getOrCreate(columns, cell.column, () => new Map<string, number>());
+    const counts = columns.getOrInsertComputed(cell.column, () => new Map<string, number>());
     increase(counts, bareValue(cell));
   }
   return columns;

@@ -7,7 +7,6 @@
  * sequence, so that all rows are equal up to renaming. A backtracking search finds such a reading.
  * A count can equal an id by accident, but it stays small in a run whose sequences give large ids.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { MIN_SKIPPED_IDS } from "../postgres/sequences.ts";
 import { bareValue, columnValuesOf } from "./cells.ts";
 import { isNamedLikeId, type MaskedCell, type MaskedRow } from "./generated.ts";
@@ -160,7 +159,7 @@ const splitRow = (
     const template = text.replaceAll(patternOf(column), "#");
     const numbers = (text.match(patternOf(column)) ?? []).map((digits, at) => {
       const key = JSON.stringify([column, template, at, isReference && !isExternal && words]);
-      const site = getOrCreate(sites, key, (): Site => ({
+      const site = sites.getOrInsertComputed(key, (): Site => ({
         column,
         isExternal,
         isInReply: isReply(row.table),

@@ -4,7 +4,6 @@
  * sequences hand out, are renamed (`renaming.ts`). Other volatile values, such as times, are
  * ignored, but the text around them is not (`skeletons.ts`).
  */
-import { getOrCreate } from "../../base/collections.ts";
 import {
   bareValue,
   type ColumnValues,
@@ -75,7 +74,7 @@ const findVolatile = (repeats: readonly (readonly ColumnValues[])[]) => {
   const columns = new Map<string, Map<string, boolean>>();
   for (const runs of repeats)
     for (const [column, counts] of runs.flatMap((run) => [...run])) {
-      const stability = getOrCreate(columns, column, () => new Map<string, boolean>());
+      const stability = columns.getOrInsertComputed(column, () => new Map<string, boolean>());
       for (const [value, count] of counts) {
         const recurs = runs.every((run) => run.get(column)?.get(value) === count);
         stability.set(value, recurs && stability.get(value) !== false);

@@ -2,7 +2,7 @@
  * Checks the runs of a search against their serial orders, each of which it runs when first needed.
  * A run is compared once its requests count as finished, and again after their late work, if any.
  */
-import { getOrCreate, range } from "../../base/collections.ts";
+import { range } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
 import { createTrial, type RaceTrial } from "../kernel/trial.ts";
 import { BackgroundWork, hasJobWrites, type WatchedRun } from "./background.ts";
@@ -272,7 +272,7 @@ class Oracle {
     const key = `${seeds.join()}; ${isLate}; ${further}; ${trial.key}`;
     const create = () =>
       new SerialOrders(trial, settings, serial, this.backgroundOf(trial)!, isLate, further);
-    return getOrCreate(this.#orders, key, create);
+    return this.#orders.getOrInsertComputed(key, create);
   }
 }
 
@@ -288,4 +288,4 @@ const atEnd = (outcome: TrialOutcome): TrialOutcome => {
 const bySearch = new WeakMap<object, Oracle>();
 
 export const serialOracleOf = (search: object): Oracle =>
-  getOrCreate(bySearch, search, () => new Oracle());
+  bySearch.getOrInsertComputed(search, () => new Oracle());

@@ -3,7 +3,7 @@
  * which correct runs fill differently. The keys that differ only in ids form one table, such as
  * `redis:cart:*`. It has a row for each string, and for each item of a collection.
  */
-import { chunks, groupedBy } from "../../base/collections.ts";
+import { chunks } from "../../base/collections.ts";
 import type { RedisKeySnapshot } from "../redis/real/snapshot.ts";
 import { bareValue, type FlatRow, flattenRows, rowsNotIn } from "./cells.ts";
 import { hasTimestamp, parsedIfCompound, withoutIdSegments, wordTest } from "./texts.ts";
@@ -85,7 +85,7 @@ const usesIn = (accesses: readonly RedisAccess[]) => {
 };
 
 const redisTablesOf = (rows: readonly FlatRow[]) =>
-  groupedBy(
+  Map.groupBy(
     rows.filter(({ redis }) => redis !== undefined),
     ({ table }) => table,
   );

@@ -1,5 +1,4 @@
 /** Finds the requests that an application turns away in every serial order, which test nothing. */
-import { groupedBy } from "../../base/collections.ts";
 import { truncated } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
 import { UNKNOWN_FOOTPRINT } from "../postgres/footprints.ts";
@@ -118,7 +117,7 @@ const staysInMiddleware = (call: SerialCall): boolean => {
   );
 };
 
-const byRequest = (calls: readonly SerialCall[]) => [...groupedBy(calls, ({ name }) => name)];
+const byRequest = (calls: readonly SerialCall[]) => [...Map.groupBy(calls, ({ name }) => name)];
 
 export const alwaysRefusedAmong = (calls: readonly SerialCall[]): readonly string[] =>
   byRequest(calls).flatMap(([name, own]) =>

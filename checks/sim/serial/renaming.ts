@@ -4,7 +4,6 @@
  * ids always get different names. So two sets of rows with the same canonical form are equal up to
  * a renaming, and a row that refers to the wrong parent is seen.
  */
-import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import type { MaskedCell, MaskedRow } from "./generated.ts";
 
 type Colours = ReadonlyMap<string, number>;
@@ -24,7 +23,7 @@ export const canonicalRowKeys = (rows: readonly MaskedRow[]): readonly string[] 
   const linked = rows.filter(({ cells }) => cells.some(({ id }) => id !== undefined));
   let colours = refine(linked, new Map());
   for (;;) {
-    const ties = [...groupedBy([...colours], ([, colour]) => colour)]
+    const ties = [...Map.groupBy([...colours], ([, colour]) => colour)]
       .filter(([, ids]) => ids.length > 1)
       .toSorted(([a], [b]) => a - b);
     const tied = ties[0]?.[1][0]![0];
@@ -44,7 +43,7 @@ const refine = (rows: readonly MaskedRow[], colours: Colours): Colours => {
   for (const row of rows) {
     const key = maskedRowKey(row, ({ id }) => colours.get(id!));
     for (const { id, name } of row.cells)
-      if (id !== undefined) getOrCreate(uses, id, () => []).push(`${name} ${key}`);
+      if (id !== undefined) uses.getOrInsertComputed(id, () => []).push(`${name} ${key}`);
   }
 
   const signatures = new Map([...uses].map(([id, texts]) => [id, texts.toSorted().join("\n")]));

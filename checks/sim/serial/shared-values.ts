@@ -2,7 +2,6 @@
  * Finds a random value, such as a token, that both requests of a pair get although no serial order
  * gives both the same. The comparison of bodies cannot see that, since it masks volatile values.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
 import { bareValue } from "./cells.ts";
 import type { OpenDifference } from "./further-comparisons.ts";
@@ -21,7 +20,7 @@ const sharedValuesIn = ({ trial, settings }: RaceSender, replies: readonly RaceR
       .flatMap(({ cells }) => cells)
       .filter((cell) => LONG_VALUE.test(withoutTimes(bareValue(cell)))),
   );
-  const byValue = groupedBy(second, bareValue);
+  const byValue = Map.groupBy(second, bareValue);
   return new Map(
     first.flatMap((cell) =>
       (byValue.get(bareValue(cell)) ?? []).map(({ column }) => {

@@ -2,7 +2,6 @@
  * Compares the times that follow the clock, such as the end of a subscription. They differ between
  * any two runs, but by no more than the runs take. A greater difference is one in the data.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { MaskedCell, MaskedRow } from "./generated.ts";
 import { TIMESTAMPS } from "./texts.ts";
 
@@ -37,7 +36,7 @@ const timesByColumn = (runs: readonly TimedRows[]): ReadonlyMap<string, readonly
   for (const { rows, clock } of runs)
     for (const cell of rows.flatMap(({ cells }) => cells)) {
       const time = unshifted(cell, clock);
-      if (!Number.isNaN(time)) getOrCreate(columns, cell.column, () => []).push(time);
+      if (!Number.isNaN(time)) columns.getOrInsertComputed(cell.column, () => []).push(time);
     }
   for (const times of columns.values()) times.sort((a, b) => a - b);
   return columns;

@@ -1,5 +1,4 @@
 /** The real servers of each search. A server starts in the first run, and serves all later ones. */
-import { getOrCreate } from "../../base/collections.ts";
 import type { RealServer, ServerDriver, ServerProgram } from "./driver.ts";
 import { startProgram } from "./process.ts";
 
@@ -52,8 +51,8 @@ export class RunningServer {
 const bySearch = new WeakMap<object, Map<string, RunningServer>>();
 
 export const runningServer = (search: object, name: string, identity: string): RunningServer => {
-  const servers = getOrCreate(bySearch, search, () => new Map<string, RunningServer>());
-  return getOrCreate(servers, name, () => new RunningServer(identity));
+  const servers = bySearch.getOrInsertComputed(search, () => new Map<string, RunningServer>());
+  return servers.getOrInsertComputed(name, () => new RunningServer(identity));
 };
 
 interface Stoppable {
@@ -64,7 +63,7 @@ const othersBySearch = new WeakMap<object, Stoppable[]>();
 
 /** Has a process that is no server stopped together with the servers of a search. */
 export const stopWithServers = (search: object, other: Stoppable): void =>
-  void getOrCreate(othersBySearch, search, () => []).push(other);
+  void othersBySearch.getOrInsertComputed(search, () => []).push(other);
 
 /**
  * Stops all servers of a search. Errors are ignored, so that the search still gives its verdict.

@@ -4,7 +4,6 @@
  * request has released the connection. So a statement belongs to the request whose promise awaits
  * its reply. If that is ambiguous, it belongs to none.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { creationStackOf, ownerOf } from "../kernel/context.ts";
 import type { RunLog, RunLogEntry } from "../kernel/log.ts";
 import type { HandledRequest, TrackedPromise } from "../kernel/request-context.ts";
@@ -50,7 +49,7 @@ const mayServeAnother = (
 const senderOf = (log: RunLog, statement: RunLogEntry, at: number): HandledRequest | null => {
   const { entries } = log;
   const { cause, handling } = statement.origin!;
-  const waiting = getOrCreate(waiters, statement, () => waitingAt(log, statement));
+  const waiting = waiters.getOrInsertComputed(statement, () => waitingAt(log, statement));
   const answered = waiting.filter(
     ({ settled, settler }) => !settler && entries[settled]?.origin?.request === statement,
   );

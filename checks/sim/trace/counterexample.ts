@@ -2,7 +2,6 @@
  * Converts the recording of a violating run to the trace format of the model checker, so that the
  * same reports and pages can show both.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { downBy } from "../../semantics/explanation/step-effects.ts";
@@ -87,7 +86,7 @@ const lossOf = (sending: LoggedSend, numbers: Outline["numbers"]) => {
 
 const stepsOf = ({ log, observed }: Recording, outline: Outline): readonly WorldStep[] => {
   const { entries, numbers, remarks } = outline;
-  const sent = groupedBy(log.sendings, ({ origin }) => String(origin.cause));
+  const sent = Map.groupBy(log.sendings, ({ origin }) => String(origin.cause));
   const stepNumbers = new Map(entries.map((entry, at) => [entry, numbers.get(at)]));
   let down: ReadonlySet<string> = new Set();
   return outline.steps.map(({ group, skipped }) => {

@@ -2,7 +2,7 @@
  * Finds the user's source line behind a request to a real server. A connection pool sends requests
  * from its own callbacks, so the stack trace of the write often has no line of the user's code.
  */
-import { firstFound, getOrCreate } from "../../base/collections.ts";
+import { firstFound } from "../../base/collections.ts";
 import { withoutConnection } from "../../results/session-labels.ts";
 import type { RunLogEntry, RunLog } from "../kernel/log.ts";
 import { placeOf, userPlaceOf } from "../kernel/places.ts";
@@ -25,7 +25,7 @@ const places = new WeakMap<RunLogEntry, string | null>();
  * @param request the log entry in which the request reaches the server.
  */
 export const placeOfRequest = (log: RunLog, request: RunLogEntry): string | null =>
-  getOrCreate(places, request, () => {
+  places.getOrInsertComputed(request, () => {
     const equals = log.entries.filter(
       (entry) => isRequest(entry) && textOf(entry) === textOf(request),
     );

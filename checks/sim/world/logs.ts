@@ -1,5 +1,4 @@
 /** Records what the hosts of a run print, and when they crash, for a check of their logs. */
-import { getOrCreate } from "../../base/collections.ts";
 import { isUsageError } from "../../base/errors.ts";
 import type { LineStamp } from "../../results/log.ts";
 import type { Incarnation, Machine, Run } from "../kernel/interfaces.ts";
@@ -98,7 +97,7 @@ export class HostLogs {
 
   #logOf(machine: Machine): HostLog {
     const empty = () => ({ machine, lines: [], stamps: [], entries: [], partial: "" });
-    return getOrCreate(this.#logs, machine.name, empty);
+    return this.#logs.getOrInsertComputed(machine.name, empty);
   }
 
   #endLine(log: HostLog): void {

@@ -5,7 +5,6 @@
  *
  * Code that tolerates a missing file stays in `/`, so a world that passes there never loads `.env`.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { projectWith } from "../disk/real-files.ts";
 import type { Run } from "../kernel/interfaces.ts";
 
@@ -16,7 +15,7 @@ const bySearch = new WeakMap<object, Map<string, string>>();
  * project has. Returns the project's folder for each such host, by the host's name.
  */
 export const projectFoldersOf = ({ search }: Run): Map<string, string> =>
-  getOrCreate(bySearch, search, () => new Map());
+  bySearch.getOrInsertComputed(search, () => new Map());
 
 /** The host and path of the uncaught `ENOENT` that has ended a run, if the project has that file. */
 const missedFileOf = ({ uncaught, machines }: Run) => {

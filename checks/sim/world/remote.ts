@@ -8,7 +8,6 @@
  * function.
  */
 import { inspect, types } from "node:util";
-import { getOrCreate } from "../../base/collections.ts";
 import { isCompound } from "../../base/values.ts";
 import { within } from "../kernel/context.ts";
 import { failDespiteCatch, isEvidentBug } from "../kernel/late-failures.ts";
@@ -234,12 +233,10 @@ class Transfer {
    * same value always gives the same proxy, so that a remote `off(listener)` undoes `on(listener)`.
    */
   #standInFor(target: object, create: () => object): object {
-    const known = getOrCreate(
-      this.#from.extension(createStandInCache),
-      this.#to,
-      () => new WeakMap(),
-    );
-    const standIn = getOrCreate(known, target, create);
+    const known = this.#from
+      .extension(createStandInCache)
+      .getOrInsertComputed(this.#to, () => new WeakMap());
+    const standIn = known.getOrInsertComputed(target, create);
     this.#from.run.extension(handlesOf).set(standIn, { owner: this.#from, target });
     return standIn;
   }

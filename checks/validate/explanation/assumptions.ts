@@ -2,7 +2,6 @@
  * Lists the caveats of a trace-validation verdict for the report: what the verdict assumes about
  * the network, the nodes and time, and what was not checked.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { counted, listed } from "../../base/text.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { MessageType, Node } from "../../model/instance.ts";
@@ -41,7 +40,7 @@ export const assumptionsOf = (
     (name) => !fields.some(([other, isGiven]) => other === name && isGiven),
   );
   const messages = instance.nodes.flatMap(({ receives }) => receives);
-  const kinds = groupedBy(messages, networkFaultsText);
+  const kinds = Map.groupBy(messages, networkFaultsText);
   const tagsOf = (types: readonly MessageType[]) =>
     [...new Set(types.map(({ tag }) => tag))].join(", ");
 

@@ -3,7 +3,6 @@
  * vector clocks. They order a node's lines, reveal missing lines, and restrict which send a receive
  * can match.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
 import { isPlainObject } from "../../model/schema/shape.ts";
@@ -170,7 +169,7 @@ export class VectorClocks {
     for (const [index, entries] of this.#entries.entries()) {
       const count = vector[index] ?? 0;
       if (count <= (previous?.line.clocks!.vector![index] ?? 0)) continue;
-      const entry = getOrCreate(entries, count, () => ({ later: [] }));
+      const entry = entries.getOrInsertComputed(count, () => ({ later: [] }));
       if (index === node.index) entry.source = next;
       else entry.later.push(next);
       if (entry.source !== undefined)

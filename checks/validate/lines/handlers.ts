@@ -3,7 +3,6 @@
  * event. Trace validation calls these rules on plain values and ignores the bounds of schemas,
  * because real terms and indexes exceed the bounds that suit model checking.
  */
-import { groupedBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { type AnyRule, initialOutcomesOfNode } from "../../model/apply.ts";
@@ -56,7 +55,7 @@ export const handlersOf = (instance: Instance, node: Node): Handlers => {
   // A tag can have several entries in `node.receives`. The shared store has one for a normal
   // `Read`, for example, and one for each fault of a `Read`, such as a lost reply. Merge them into
   // one handler with alternative rules.
-  for (const [tag, types] of groupedBy(node.receives, (type) => type.tag)) {
+  for (const [tag, types] of Map.groupBy(node.receives, (type) => type.tag)) {
     const { name, shape, notice } = types[0]!;
     const rules = types.map(({ rule }) => rule);
     handlers.set(tag, { kind: "message", name, tag, rules, shape, payloads: [], notice });
@@ -70,7 +69,7 @@ export const handlersOf = (instance: Instance, node: Node): Handlers => {
   }
 
   const initiated = instance.joint.filter((step) => step.node === node.index);
-  for (const [tag, steps] of groupedBy(initiated, (step) => step.tag)) {
+  for (const [tag, steps] of Map.groupBy(initiated, (step) => step.tag)) {
     const { name, shape, payload } = steps[0]!;
     const payloads = [...new Set(steps.map((step) => step.payload))];
     const joint = steps.filter((step) => step.payload === payload);

@@ -3,7 +3,6 @@
  * its table lacks. Such a line gets undefined instead of null, and has all the fields that the nodes'
  * lines have in common. A line of another logger lacks some of them.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import { orNull } from "../../base/values.ts";
 import { isPlainObject } from "../../model/schema/shape.ts";
 import type { ParsedLine } from "../../results/log.ts";
@@ -46,7 +45,7 @@ export class UnassignedLines {
     const form = names.join();
     if (this.#forms.size >= MAX_FORMS && !this.#forms.has(form)) return;
     const create = () => ({ names, first: `${file}:${line.number}`, count: 0 });
-    getOrCreate(this.#forms, form, create).count++;
+    this.#forms.getOrInsertComputed(form, create).count++;
   }
 
   /** The skipped lines that look like those of the nodes; null if there are none. */

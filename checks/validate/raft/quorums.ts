@@ -4,7 +4,6 @@
  * nodes that never lose the vote or the entry. A correct Raft always has a majority of those, and
  * may freely lose what it has not made durable. If there is none, the model rejects the run.
  */
-import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { EMPTY_LOG_END, isAsUpToDate, type LogEnd, type RaftSample } from "./samples.ts";
 
 export interface RaftElection {
@@ -37,11 +36,11 @@ interface Support {
 type History = readonly RaftSample[];
 
 export const chooseRaftQuorums = (samples: History): ReadonlyMap<RaftSample, QuorumParts> => {
-  const histories = [...groupedBy(samples, ({ host }) => host).values()];
+  const histories = [...Map.groupBy(samples, ({ host }) => host).values()];
   const majority = (samples[0]!.members.length >> 1) + 1;
   const parts = new Map<RaftSample, QuorumParts>();
   const partsAt = (sample: RaftSample) =>
-    getOrCreate(parts, sample, (): QuorumParts => ({ acknowledges: [], votesIn: [] }));
+    parts.getOrInsertComputed(sample, (): QuorumParts => ({ acknowledges: [], votesIn: [] }));
   const choose = (count: number, supportOf: (history: History) => Support | null) =>
     histories
       .flatMap((history) => supportOf(history) ?? [])

@@ -5,7 +5,6 @@
  * The moves of the explaining run are therefore sorted, by timestamp for example, and replayed. No
  * move overtakes a move that it depends on, so the result also explains the logs.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Feed } from "../lines/feed.ts";
 import type { Line, NodeLines } from "../lines/line.ts";
 import type { LogSetup } from "../lines/setup.ts";
@@ -106,7 +105,7 @@ class Replay {
       const sender = received && this.#senders.get(messageKey(received))?.shift();
       if (sender && sender !== waiting) waiting.causes.push(sender);
       for (const sent of sends)
-        getOrCreate(this.#senders, messageKey(sent), () => []).push(waiting);
+        this.#senders.getOrInsertComputed(messageKey(sent), () => []).push(waiting);
     }
     for (const [index, queue] of this.#queues.entries()) {
       const seen = line?.clocks?.vector?.[index];

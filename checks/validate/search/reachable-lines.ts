@@ -13,7 +13,6 @@
  * unknown from that step on, and may then send anything.
  */
 import { equal } from "../../../models/language/protocol.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
 import type { StructShape } from "../../model/schema/shape.ts";
@@ -187,13 +186,13 @@ export class ReachableLines {
   #addState(place: Place, local: LocalState, causes: Causes, unlogged: number): void {
     const { state, clock } = local;
     const keyOf = () => localKeyOf(local);
-    const stateKey = clock === undefined ? getOrCreate(this.#keys, state, keyOf) : keyOf();
+    const stateKey = clock === undefined ? this.#keys.getOrInsertComputed(state, keyOf) : keyOf();
     const key = unlogged === 0 ? stateKey : `${unlogged} ${stateKey}`;
     const least = loweredCauses(place.states.get(key)?.causes, causes);
     if (least === null) return;
 
     const create = () => ({ place, state, clock, unlogged, causes, tried: 0, isPending: false });
-    const reached = getOrCreate(place.states, key, create);
+    const reached = place.states.getOrInsertComputed(key, create);
     reached.causes = least;
     reached.tried = 0;
     this.#enqueue(reached);

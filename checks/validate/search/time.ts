@@ -8,7 +8,6 @@
  * at every whole unit. An instant is represented by the node's state and clock at that time.
  */
 import { equal } from "../../../models/language/protocol.ts";
-import { getOrCreate } from "../../base/collections.ts";
 import { type AnyRule, outcomesOfRule } from "../../model/apply.ts";
 import type { Node } from "../../model/instance.ts";
 import type { Input } from "../../model/instance/inputs.ts";
@@ -160,7 +159,7 @@ export class NodeTime {
       const effect = [state, chain.taken.map(({ received, sends }) => [received, sends])];
       if (!equal(last?.effect, effect))
         last = { effect, key: keyOf({ taken: chain.taken, state }) };
-      const group = getOrCreate(groups, last!.key, () => []);
+      const group = groups.getOrInsertComputed(last!.key, () => []);
 
       const others = isNear ? group : group.slice(-1);
       if (others.some((other) => leadsTo(other, next))) continue;

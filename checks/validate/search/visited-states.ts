@@ -3,7 +3,6 @@
  * same global state: equal node states and log positions, and equal sequences of messages received
  * and sent by each node.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { SentMessage } from "./network.ts";
 import type { ExplainingRun, RunPoint } from "./run.ts";
 import { localKeyOf, valueKeyOf } from "./steps.ts";
@@ -27,7 +26,7 @@ export class VisitedLogStates {
     const nodes = run.nodes.map((progress) => [
       progress.cursor,
       progress.unlogged,
-      getOrCreate(this.#stateIds, progress, () => this.#idOf(localKeyOf(progress))),
+      this.#stateIds.getOrInsertComputed(progress, () => this.#idOf(localKeyOf(progress))),
     ]);
     const key = `${nodes.join(" ")} ${this.#trafficOf(run).join(" ")}`;
     if (this.#keys.has(key)) return false;
@@ -55,6 +54,6 @@ export class VisitedLogStates {
   }
 
   #idOf(text: string): number {
-    return getOrCreate(this.#ids, text, () => this.#ids.size);
+    return this.#ids.getOrInsertComputed(text, () => this.#ids.size);
   }
 }

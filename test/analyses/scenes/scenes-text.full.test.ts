@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { getOrCreate } from "../../../checks/base/collections.ts";
 import { scenes, type ScenesReport } from "../../../checks/index.ts";
 import model from "../../../models/traitors/oral-messages.ts";
 import signals from "./signals.ts";
@@ -7,7 +6,7 @@ import { wholeText } from "./whole-text.ts";
 
 const texts = new Map<string, Promise<string>>();
 const generals = (nodes: number, traitors: number, m: number = traitors): Promise<string> =>
-  getOrCreate(texts, [nodes, traitors, m].join(), async () =>
+  texts.getOrInsertComputed([nodes, traitors, m].join(), async () =>
     wholeText(await scenes(model, { parameters: { nodes, traitors, m } }), {}),
   );
 /** Collapses whitespace, so that assertions do not depend on line wrapping. */

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { groupedBy } from "../../../checks/base/collections.ts";
 import { UsageError } from "../../../checks/base/errors.ts";
 import { Random } from "../../../checks/base/random.ts";
 import { checkRun } from "../../../checks/harness/run/check-run.ts";
@@ -48,7 +47,7 @@ describe("keyValue", () => {
     const workload = keyValue({ keyCount: 3, maxWritesPerKey: 5, compareAndSet: false });
     const puts = generated(workload).filter((call) => call.do === "put");
     expect(new Set(puts.map(({ value }) => value)).size).toBe(puts.length);
-    const counts = [...groupedBy(puts, ({ key }) => String(key)).values()].map(
+    const counts = [...Map.groupBy(puts, ({ key }) => String(key)).values()].map(
       ({ length }) => length,
     );
     expect(Math.max(...counts)).toBe(5);

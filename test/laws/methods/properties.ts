@@ -2,7 +2,6 @@
  * Draws properties for any model: of every kind, over any field. They know nothing of what the model
  * is meant to do, so many are false or vacuous.
  */
-import { groupedBy } from "../../../checks/base/collections.ts";
 import { check } from "../../../checks/analyses/check/check.ts";
 import { KINDS, type PropertyKind } from "../../../checks/model/kinds.ts";
 import * as language from "../../../models/language/protocol.ts";
@@ -89,7 +88,7 @@ export const randomProperties = (
   kinds: readonly DrawnProperty["kind"][],
   flag: "up" | "inboxEmpty" | null,
 ): readonly DrawnProperty[] => {
-  const byRole = [...groupedBy(atoms, ({ role }) => role).values()];
+  const byRole = [...Map.groupBy(atoms, ({ role }) => role).values()];
   const condition = (): Condition => ({
     ...prng.pick(prng.chance(0.5) ? atoms : prng.pick(byRole)),
     ...(prng.chance(0.2) && { value: NEVER }),

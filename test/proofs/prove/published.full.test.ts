@@ -1,6 +1,5 @@
 /** The bounds of the papers, derived from the catalogue's models. */
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { getOrCreate } from "../../../checks/base/collections.ts";
 import { loadZ3 } from "../../../checks/base/host/host.ts";
 import { prove, resilience } from "../../../checks/index.ts";
 import { SizeChecker } from "../../../checks/proofs/prove/size-checker.ts";
@@ -27,7 +26,7 @@ const shareWork = async (): Promise<void> => {
   const { check } = z3;
   const answers = new Map<string, ReturnType<typeof check>>();
   vi.spyOn(z3, "check").mockImplementation((script, isOver, effort) =>
-    getOrCreate(answers, `${effort} ${script}`, () => check(script, isOver, effort)),
+    answers.getOrInsertComputed(`${effort} ${script}`, () => check(script, isOver, effort)),
   );
 
   const search = Reflect.get(SizeChecker.prototype, "search");
@@ -36,7 +35,7 @@ const shareWork = async (): Promise<void> => {
     this: SizeChecker,
     ...query
   ) {
-    return getOrCreate(reports, JSON.stringify(query), () => search.apply(this, query));
+    return reports.getOrInsertComputed(JSON.stringify(query), () => search.apply(this, query));
   });
 };
 afterEach(() => void vi.restoreAllMocks());

@@ -1,7 +1,6 @@
 /** Tests the marking of lies in a given run, and its path, against the search for the fewest lies. */
 import { expect, it } from "vitest";
 import { explainActions } from "../../../checks/analyses/simulate/explain-run.ts";
-import { groupedBy } from "../../../checks/base/collections.ts";
 import { withDeadline } from "../../../checks/base/replay-deadline.ts";
 import { check, follow } from "../../../checks/index.ts";
 import { allowedStarts, initialOutcomes } from "../../../checks/model/initial.ts";
@@ -65,7 +64,7 @@ it("reads a path back as the run that it was written for", () => {
     const actions: Action[] = [];
     let world = interpreter.start(outcomes, traitors);
     while (actions.length < 12) {
-      const byKind = groupedBy(candidateActions(interpreter, world), ({ kind }) => kind);
+      const byKind = Map.groupBy(candidateActions(interpreter, world), ({ kind }) => kind);
       if (byKind.size === 0) break;
       const action = prng.pick(prng.pick([...byKind.values()]));
       const next = tryAction(interpreter, world, action);

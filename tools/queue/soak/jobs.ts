@@ -2,7 +2,7 @@
  * The jobs of the soak, in four kinds. The seed chooses their random models and their order. Each
  * command stops at its first failure, since a job that the deadline kills counts as deferred.
  */
-import { chunks, groupedBy } from "../../../checks/base/collections.ts";
+import { chunks } from "../../../checks/base/collections.ts";
 import { interleaved } from "../../../checks/analyses/suite/shards.ts";
 import { LAWS } from "../../../test/laws/all.ts";
 import { OF_METHODS } from "../../../test/laws/of-methods.ts";
@@ -51,7 +51,9 @@ const fuzzJobs = (seed: number): readonly Job[] =>
 const mutantJobs = (seed: number, changed: readonly string[]): readonly Job[] => {
   const mutants = shuffled(MUTANTS, seed, ({ name }) => name);
   const groupsOf = (some: typeof MUTANTS) =>
-    [...groupedBy(some, ({ tests }) => tests[0]).values()].map((same) => chunks(same, GROUP_SIZE));
+    [...Map.groupBy(some, ({ tests }) => tests[0]).values()].map((same) =>
+      chunks(same, GROUP_SIZE),
+    );
   const ofChanged = mutants.filter(({ file }) => changed.includes(file));
   const others = mutants.filter((mutant) => !ofChanged.includes(mutant));
   return interleaved([

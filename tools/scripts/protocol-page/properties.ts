@@ -1,5 +1,4 @@
 /** Renders the properties of a protocol, with their status in each scenario. */
-import { groupedBy } from "../../../checks/base/collections.ts";
 import { prose, markdownTable } from "../../../checks/reports/render/markdown.ts";
 import { commentAbove } from "../../../checks/reports/trace/source-comments.ts";
 import type { PropertyReport } from "../../../checks/results/report.ts";
@@ -28,7 +27,7 @@ const statusText = ({ scenarios }: Protocol, name: string): string => {
       .filter((it) => it.name === name)
       .map(({ status }) => ({ scenario, status: STATUSES[status] })),
   );
-  const groups = [...groupedBy(found, ({ status }) => status)];
+  const groups = [...Map.groupBy(found, ({ status }) => status)];
   return groups
     .toSorted(([, a], [, b]) => a.length - b.length)
     .map(([status, of], at) => {

@@ -2,7 +2,6 @@
  * Chooses a change to a scenario that stops a *pump* after a few turns. A pump is a cycle of
  * actions that makes part of the state grow, and a turn is one pass through that cycle.
  */
-import { groupedBy } from "../../../base/collections.ts";
 import type { Growth } from "../../../results/diagnosis-report.ts";
 import { inFlight } from "../../../semantics/interpreter/world.ts";
 import { eventOf, followPath } from "../../../semantics/traces/counterexample.ts";
@@ -60,7 +59,7 @@ export const boundFailure = (probe: GrowthProbe, { run, error }: FailingRun): Pu
     .filter(isLimitable)
     .flatMap((action) => eventOf(interpreter, action) ?? [])
     .filter(({ tag }) => (instance.scenario.limits?.[tag] ?? Infinity) === Infinity);
-  const frequent = [...groupedBy(events, ({ tag }) => tag).values()]
+  const frequent = [...Map.groupBy(events, ({ tag }) => tag).values()]
     .filter(({ length }) => length > USUAL_TURNS)
     .toSorted((a, b) => b.length - a.length)
     .flat();

@@ -3,7 +3,6 @@
  * and as the source text of that constraint, for the user to paste.
  */
 import type { Within } from "../../../../models/language/protocol.ts";
-import { groupedBy } from "../../../base/collections.ts";
 import { isRecord } from "../../../base/values.ts";
 import type { ObserveFunction } from "../../../model/observed.ts";
 import type { ValueQuantity, Segment } from "./quantities.ts";
@@ -65,7 +64,7 @@ const amountOf = (value: unknown, { reading }: FieldBound): number => {
 
 /** Returns the source text of a constraint that holds if all bounds hold. */
 export const constraintSource = (bounds: readonly FieldBound[]): string => {
-  const byOwner = [...groupedBy(bounds, ({ owner }) => owner)];
+  const byOwner = [...Map.groupBy(bounds, ({ owner }) => owner)];
   const observers = byOwner.map(([owner, owned]) => {
     const conditions = owned.map((bound) => conditionSource("state", bound.path, bound));
     return `${keySource(owner)}: (state) => ${conditions.join(" && ")}`;

@@ -7,7 +7,7 @@
  * a candidate counts only once it has been repeated many times. A breadth-first search finds short
  * pumps near the start, and seeded random runs find those that lie deeper.
  */
-import { getOrCreate, increase } from "../../../base/collections.ts";
+import { increase } from "../../../base/collections.ts";
 import { InvalidModel } from "../../../base/errors.ts";
 import type { Pacer } from "../../../base/pacer.ts";
 import { Random } from "../../../base/random.ts";
@@ -177,7 +177,8 @@ export class PumpFinder {
 
     for (const action of actions.filter(isLimitable)) {
       const rule = eventOf(this.#probe.interpreter, action)?.name;
-      if (rule !== undefined) getOrCreate(this.#firstEnabled, rule, () => ({ visit, action }));
+      if (rule !== undefined)
+        this.#firstEnabled.getOrInsertComputed(rule, () => ({ visit, action }));
     }
     return actions;
   }

@@ -1,5 +1,4 @@
 /** Finds the limits that may prevent an overflow: a counter or a list that outgrows its schema. */
-import { groupedBy } from "../../../base/collections.ts";
 import { attempt, SchemaOverflow } from "../../../base/errors.ts";
 import type { Counterexample } from "../../../results/report.ts";
 import { eventOf } from "../../../semantics/traces/counterexample.ts";
@@ -31,7 +30,7 @@ export const limitsAgainstOverflow = (
   const events = actions
     .filter(isLimitable)
     .flatMap((action) => eventOf(interpreter, action) ?? []);
-  const groups = [...groupedBy(events, ({ tag }) => tag)];
+  const groups = [...Map.groupBy(events, ({ tag }) => tag)];
   const most = Math.max(...groups.map(([, { length }]) => length));
   return groups.filter(([, { length }]) => length === most).map(([tag]) => limitOf(tag, most));
 };

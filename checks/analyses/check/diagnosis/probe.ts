@@ -1,6 +1,6 @@
 /** Runs a scenario in the reference interpreter, within its state constraints, and measures it. */
 import { equal } from "../../../../models/language/protocol.ts";
-import { getOrCreate, increase } from "../../../base/collections.ts";
+import { increase } from "../../../base/collections.ts";
 import { attempt, InvalidModel, OutsideSchema } from "../../../base/errors.ts";
 import { allowedStarts, initialOutcomes } from "../../../model/initial.ts";
 import type { Instance } from "../../../model/instance.ts";
@@ -195,7 +195,7 @@ export class GrowthProbe {
   }
 
   #surveyOfMessage(envelope: number): Survey {
-    return getOrCreate(this.#messageSurveys, envelope, () => {
+    return this.#messageSurveys.getOrInsertComputed(envelope, () => {
       const { envelopes } = this.interpreter;
       const { tag, shape } = envelopes.type(envelope);
       const { skeleton, quantities } = surveyOf(envelopes.payload(envelope), shape);

@@ -1,5 +1,4 @@
 /** Reads a ledger: its verdict, the statuses of its properties, and what these assume. */
-import { groupedBy } from "../../../base/collections.ts";
 import {
   type CheckedProperty,
   isWitness,
@@ -55,7 +54,7 @@ export const propertyReportsOf = (
   { standings }: Ledger,
   properties: readonly CheckedProperty[],
 ): readonly PropertyReport[] => {
-  const byName = groupedBy(standings, ({ obligation }) => obligation.name);
+  const byName = Map.groupBy(standings, ({ obligation }) => obligation.name);
   return properties.map((property) => {
     const { name, definition } = property;
     const related = byName.get(name) ?? [];

@@ -4,7 +4,6 @@
  * prover only selects among the steps, so a wrong proposal finds nothing. The searches are
  * generators, which yield wherever the caller may pause.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
 import { PropertyChecker } from "../../../engine/evaluation/property-checker.ts";
 import { StateChecker } from "../../../engine/evaluation/state-checker.ts";
@@ -192,7 +191,10 @@ export class RealRunFinder {
     const delays = this.#listActions(end, proposal).map((number) => {
       const isRule = stepper.rule(number) >= 0 && !stepper.isFault(number);
       const group = isRule ? stepper.rule(number) : -1 - kindIndexOf(stepper.code(number));
-      return { number, delay: -Math.log(random.next()) / getOrCreate(weights, group, drawWeight) };
+      return {
+        number,
+        delay: -Math.log(random.next()) / weights.getOrInsertComputed(group, drawWeight),
+      };
     });
 
     for (const { number } of delays.toSorted((a, b) => a.delay - b.delay)) {
@@ -283,7 +285,10 @@ export class RealRunFinder {
       const known: number[] = [];
       const classify = (cell: number): number => {
         const inbox = table.messagesOf(cell).filter((sent) => this.#mayArrive(sent, proposal));
-        return getOrCreate(ids, `${table.packedState(cell)} ${inbox.join()}`, () => ids.size);
+        return ids.getOrInsertComputed(
+          `${table.packedState(cell)} ${inbox.join()}`,
+          () => ids.size,
+        );
       };
       return (cell: number): number => (known[cell] ??= classify(cell));
     });

@@ -1,5 +1,4 @@
 /** Words the reason for an unknown result: a proposed run that is neither refuted nor found. */
-import { groupedBy } from "../../../base/collections.ts";
 import { listed } from "../../../base/text.ts";
 import { poolOfInput } from "../../../engine/lemmas/graphs/spending.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
@@ -52,13 +51,13 @@ const libertiesIn = (
     (event & 1) === 1 ? [{ node, input: node.inputs[event >> 1]! }] : [],
   );
 
-  const repeated = [...groupedBy(messages, (message) => message)]
+  const repeated = [...Map.groupBy(messages, (message) => message)]
     .filter(([message, { length }]) => length > 1 && envelopes.kind(message) !== "set")
     .map(([message]) => `the same ${envelopes.type(message).tag} arrive more than once`);
   const detectors = inputs
     .filter(({ input }) => input.detects !== null)
     .map(({ input }) => `the failure detector ${input.tag} fire even if its peer has not failed`);
-  const overspent = [...groupedBy(inputs, ({ node, input }) => poolOfInput(node, input))]
+  const overspent = [...Map.groupBy(inputs, ({ node, input }) => poolOfInput(node, input))]
     .filter(([pool, { length }]) => length > (instance.budgets.pools[pool]?.amount ?? Infinity))
     .map(([pool]) => `the run exceed ${instance.budgets.pools[pool]!.name}`);
   return [...new Set([...repeated, ...detectors, ...overspent])];

@@ -3,7 +3,7 @@
  * emit, but not the timers, requests and other sends on the way, which are too many to try blindly.
  * Each node's local graph shows which steps lead there, and how many are left.
  */
-import { cached, getOrCreate } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import { type AtomId, type LocalSystem, TRUE_ATOM } from "../../../engine/lemmas/local-system.ts";
 import { charge } from "../../../engine/memos/work-meter.ts";
 
@@ -119,7 +119,7 @@ const exploreProduct = (
   );
   const drafts = new Map<string, Draft>();
   const draftOf = (vertex: number, missing: bigint, via: Draft["via"]): Draft =>
-    getOrCreate(drafts, `${vertex} ${missing}`, () => ({
+    drafts.getOrInsertComputed(`${vertex} ${missing}`, () => ({
       vertex,
       missing,
       via,

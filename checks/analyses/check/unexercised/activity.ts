@@ -3,7 +3,6 @@
  * the memo of rule results, which has every step of the search and perhaps some unreachable steps.
  * So whatever is missing from the memo happens in no run.
  */
-import { groupedBy } from "../../../base/collections.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { fieldNamesOf, hasFiles, isDiskField } from "../../../model/faults/restarts.ts";
 import { isStore } from "../../../model/faults/store.ts";
@@ -140,7 +139,7 @@ const constantFields = ({ instance, steps }: Tables): readonly string[] => {
     return first !== undefined;
   };
 
-  return [...groupedBy(nodes, ({ role }) => role)]
+  return [...Map.groupBy(nodes, ({ role }) => role)]
     .filter(([role]) => !isStore(model, role))
     .flatMap(([role, members]) =>
       (fieldNamesOf(members[0]!.shape) ?? [])

@@ -12,7 +12,7 @@
  * A property that survives small values can be tried again with large collections, and with the strings
  * and numbers of `likely-values.ts`.
  */
-import { getOrCreate, range } from "../../../base/collections.ts";
+import { range } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
 import { orNull } from "../../../base/values.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
@@ -175,7 +175,7 @@ const observedPools = (
   const inputs = sources.flatMap(({ role, draw }) =>
     range(size).map((at) => {
       const given = draw();
-      if (areEqual) given[0] = getOrCreate(common, `${role} ${at}`, () => given[0]);
+      if (areEqual) given[0] = common.getOrInsertComputed(`${role} ${at}`, () => given[0]);
       return { look: definition.observation[role] as ObserveFunction, given };
     }),
   );

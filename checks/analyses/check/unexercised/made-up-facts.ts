@@ -3,7 +3,7 @@
  * states of its nodes, so the test lets every node hold the facts of many made-up states at once.
  */
 import type { Claim, Observed } from "../../../../models/language/protocol.ts";
-import { distinctBy, groupedBy, range } from "../../../base/collections.ts";
+import { distinctBy, range } from "../../../base/collections.ts";
 import type { Random } from "../../../base/random.ts";
 import { orNull } from "../../../base/values.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
@@ -38,7 +38,7 @@ export const canBreakClaim = (
     const held = heldFactsOf(tables, name, claim, nodes, count, random, dictionary);
     if (held === null) return null;
 
-    const counting = [...groupedBy(held, ({ text }) => text).values()]
+    const counting = [...Map.groupBy(held, ({ text }) => text).values()]
       .map((same) => ({ fact: same[0]!.fact, holders: distinctBy(same, ({ by }) => by).length }))
       .filter(({ holders }) => holders >= needed);
     const isBroken = (): boolean => {

@@ -8,7 +8,6 @@
  */
 import { alternativesOf } from "../../../../models/language/one-of.ts";
 import type { Outcome } from "../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../base/collections.ts";
 import type { CallBranch } from "../../../engine/lemmas/graphs/rule-branches.ts";
 import { EvenSample } from "../../../engine/memos/sample.ts";
 import type { FoundStates } from "../../../engine/search/found.ts";
@@ -78,7 +77,7 @@ export const sampledCalls = (tables: Tables): readonly RuleCall[] => {
   for (let step = 0; step < steps.size; step++) {
     const changes = steps.after(step) === steps.before(step) ? 0 : 1;
     const branch = 16 * steps.rule(step) + 2 * Math.min(steps.sends(step).length, 7) + changes;
-    const sample = getOrCreate(branches, branch, () => new EvenSample());
+    const sample = branches.getOrInsertComputed(branch, () => new EvenSample());
     if (sample.advance()) sample.keep(step);
   }
   const enabled = [...branches.values()].flatMap(({ kept }) => spreadOver(kept));
@@ -96,7 +95,7 @@ const rejectedCalls = (tables: Tables): readonly RuleCall[] => {
       if (left-- === 0) break;
       if (steps.cachedStep(node.index, local, event) !== NONE) continue;
       const { name } = steps.handler(node, event);
-      getOrCreate(byRule, name, () => []).push([node.index, local, event]);
+      byRule.getOrInsertComputed(name, () => []).push([node.index, local, event]);
     }
   }
   return [...byRule.values()].flatMap(spreadOver).map((input) => callOf(tables, ...input));

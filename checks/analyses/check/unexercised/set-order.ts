@@ -6,7 +6,7 @@
  * A sample of the search's calls is repeated with its sets and maps reversed.
  */
 import { equal } from "../../../../models/language/protocol.ts";
-import { groupedBy, range } from "../../../base/collections.ts";
+import { range } from "../../../base/collections.ts";
 import { orNull } from "../../../base/values.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { seemsToHaveSideEffects } from "../../../model/functions/syntax/effects-guess.ts";
@@ -25,7 +25,7 @@ export const orderDependentRules = (
   calls: readonly RuleCall[],
   mayProbe: () => boolean,
 ): readonly Unexercised[] =>
-  [...groupedBy(calls, ({ rule }) => rule)].flatMap(([name, ofRule]): readonly Unexercised[] => {
+  [...Map.groupBy(calls, ({ rule }) => rule)].flatMap(([name, ofRule]): readonly Unexercised[] => {
     const [role = "", tag = ""] = name.split(".");
     if (!isUserRule(instance, role, tag) || !mayProbe()) return [];
     const affected = ofRule.flatMap(({ inputOf, run }) => {

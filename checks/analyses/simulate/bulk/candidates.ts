@@ -3,7 +3,7 @@
  * show them. They only steer the runs (`bias.ts`), so a wrong guess costs time and nothing else.
  */
 import { storedIn } from "../../../../models/language/merged-votes.ts";
-import { getOrCreate, range } from "../../../base/collections.ts";
+import { range } from "../../../base/collections.ts";
 import type { Fields } from "../../../base/values.ts";
 import type { Instance } from "../../../model/instance.ts";
 import {
@@ -59,7 +59,7 @@ export class Candidates {
 
   /** Like `mentionedIn`, for an event, which many letters share. */
   mentionedInEvent(event: object): number {
-    return getOrCreate(this.#memo, event, () => this.mentionedIn(event));
+    return this.#memo.getOrInsertComputed(event, () => this.mentionedIn(event));
   }
 }
 

@@ -2,7 +2,6 @@
  * The signatures that the traitors of a run have collected. A run only lists the messages to traitors,
  * so that it can be rewound. They are read when a lie or a twin's message is verified.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import type { SignedValue } from "../../../model/byzantine/signatures.ts";
 import { canForge } from "../../../semantics/adversary/forgeable.ts";
 import { type Knowledge, revealedBy } from "../../../semantics/adversary/knowledge.ts";
@@ -72,6 +71,6 @@ export class Collection {
   }
 
   #revealedBy(envelope: number): readonly SignedValue[] {
-    return getOrCreate(this.#revealed, envelope, () => revealedBy(this.#interned, envelope));
+    return this.#revealed.getOrInsertComputed(envelope, () => revealedBy(this.#interned, envelope));
   }
 }

@@ -2,7 +2,6 @@
  * Keeps some letters of a phase on their way until nothing else moves, and then lets them arrive one
  * sender at a time. A node then acts on its first quorum, before the letters that would tell it more.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import type { Bias } from "./bias.ts";
 import type { Dice } from "./dice.ts";
 import type { BulkRun, BulkStep, Letter } from "./run.ts";
@@ -26,7 +25,7 @@ export class Delays {
   keep(letter: Letter): boolean {
     const isLoyal = letter.from in this.#ranks;
     if (this.#stanceOf(letter) >= 0 && !(this.#delaysLoyal && isLoyal)) return false;
-    getOrCreate(this.#waiting, letter.cause, () => []).push(letter);
+    this.#waiting.getOrInsertComputed(letter.cause, () => []).push(letter);
     return true;
   }
 

@@ -2,7 +2,6 @@
  * Draws the actions of a bulk run that are no plain steps of a node: faults, recoveries, failure
  * detectors, steps of several nodes, and time. The interpreter lists them.
  */
-import { groupedBy } from "../../../base/collections.ts";
 import { hasDetectors, type Instance, mayBeDown, type Node } from "../../../model/instance.ts";
 import { type Action, actionClassOf, isFault } from "../../../semantics/actions.ts";
 import { EnabledActions } from "../../../semantics/interpreter/enabled.ts";
@@ -51,7 +50,7 @@ export class BulkEnvironment {
     const faults = [...(node ? this.actionsAt(node) : []), ...this.#globalActions()].filter(
       isFault,
     );
-    const kinds = groupedBy(faults, (action) => actionClassOf(this.#instance, action));
+    const kinds = Map.groupBy(faults, (action) => actionClassOf(this.#instance, action));
     const fault = this.#dice.pick(this.#dice.pick([...kinds.values()]) ?? []);
     if (fault !== undefined) this.#run.act(this.#withSomeSends(fault), listener);
   }

@@ -5,7 +5,7 @@
  */
 import { multisetOf } from "../../../../models/language/counted-votes.ts";
 import { equal } from "../../../../models/language/protocol.ts";
-import { getOrCreate, range } from "../../../base/collections.ts";
+import { range } from "../../../base/collections.ts";
 import type { Fields } from "../../../base/values.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { signedFieldsOf } from "../../../model/schema/counted-certificates.ts";
@@ -110,7 +110,7 @@ export class Forger {
         (one) => one.kind === "literal" && one.values.includes(null),
       );
       if (isNullable && dice.chance(0.4)) return null;
-      const choose = getOrCreate(CHOOSERS, shape, () => chooserOf(shape.members, accepts));
+      const choose = CHOOSERS.getOrInsertComputed(shape, () => chooserOf(shape.members, accepts));
       const member = shape.members[choose(value)];
       if (member !== undefined && dice.chance(0.5)) return this.changed(member, value);
     }

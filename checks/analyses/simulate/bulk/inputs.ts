@@ -1,5 +1,4 @@
 /** Fires the timers and requests of one phase. Restarts and failure detectors belong to the environment. */
-import { getOrCreate, groupedBy } from "../../../base/collections.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { Bias } from "./bias.ts";
 import type { Dice } from "./dice.ts";
@@ -41,9 +40,10 @@ export class Inputs {
     const share = dice.chance(ragged) ? 0.6 : 1;
     const skipped = new Map<string, boolean>();
     const ranks = new Map<string, number>();
-    const rankOf = ({ tag }: EventGroup): number => getOrCreate(ranks, tag, () => dice.next());
+    const rankOf = ({ tag }: EventGroup): number =>
+      ranks.getOrInsertComputed(tag, () => dice.next());
     const isDue = ({ tag, isPeriodic }: EventGroup): boolean =>
-      isPeriodic && !getOrCreate(skipped, tag, () => dice.chance(ragged));
+      isPeriodic && !skipped.getOrInsertComputed(tag, () => dice.chance(ragged));
     for (const actor of this.#run.actors.filter(() => dice.chance(share))) {
       const due = eventGroupsOf(actor.node).filter(isDue);
       if (staggersTimers) due.sort((a, b) => rankOf(a) - rankOf(b));
@@ -63,7 +63,7 @@ export class Inputs {
       if (group.isPeriodic) continue;
       const name = group.isLimited ? group.tag : `${group.tag} ${actor.index}`;
       const chance = group.isLimited ? chances.limited : chances.other;
-      const isWanted = getOrCreate(this.#wanted, name, () => this.#dice.chance(chance));
+      const isWanted = this.#wanted.getOrInsertComputed(name, () => this.#dice.chance(chance));
       if (isWanted && this.fire(actor, group)) this.#wanted.set(name, false);
     }
   }
@@ -85,7 +85,7 @@ export class Inputs {
     }
     if (twin === 0) return shuffle().some(fire);
     // The twins of a traitor try the payloads in opposite orders, so that they equivocate.
-    const order = getOrCreate(this.#orders, `${tag} ${node.index}`, shuffle);
+    const order = this.#orders.getOrInsertComputed(`${tag} ${node.index}`, shuffle);
     return (twin === 1 ? order : order.toReversed()).some(fire);
   }
 }
@@ -93,11 +93,11 @@ export class Inputs {
 const EVENT_GROUPS = new WeakMap<Node, readonly EventGroup[]>();
 
 export const eventGroupsOf = (node: Node): readonly EventGroup[] =>
-  getOrCreate(EVENT_GROUPS, node, () => {
+  EVENT_GROUPS.getOrInsertComputed(node, () => {
     const plain = [...node.inputs.keys()].filter(
       (at) => node.inputs[at]!.kind !== "restart" && node.inputs[at]!.detects === null,
     );
-    const byTag = groupedBy(plain, (at) => node.inputs[at]!.tag);
+    const byTag = Map.groupBy(plain, (at) => node.inputs[at]!.tag);
     return Array.from(byTag, ([tag, inputs]) => {
       const { kind, budget } = node.inputs[inputs[0]!]!;
       return { tag, inputs, isLimited: budget >= 0, isPeriodic: kind === "timer" && budget < 0 };

@@ -3,7 +3,6 @@
  * observation sees, and once for each combination of observed values.
  */
 import type { Observation } from "../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../base/collections.ts";
 import { isLiveness } from "../../../model/kinds.ts";
 import {
   type CheckedProperty,
@@ -140,7 +139,7 @@ export class BulkMonitor {
           property,
           before ? interpreter.snapshot(before.position.world) : undefined,
         );
-      return getOrCreate(memo, key, () => Number(evaluate())) === 1;
+      return memo.getOrInsertComputed(key, () => Number(evaluate())) === 1;
     };
 
     // As in a search, a state outside the bounds can violate an invariant, but meets no goal.
@@ -159,7 +158,7 @@ export class BulkMonitor {
         const formula =
           obligation instanceof FormulaMonitor ? obligation : FormulaMonitor.of(definition);
         return formula.after(
-          getOrCreate(memo, id, () => letterIn(snapshot, property)),
+          memo.getOrInsertComputed(id, () => letterIn(snapshot, property)),
           0,
         );
       }
@@ -168,7 +167,7 @@ export class BulkMonitor {
         settles(snapshot, property)
           ? GOAL_IS_FALSE | (isTriggered(snapshot, property, false) ? IS_TRIGGERED : 0)
           : 0;
-      const flags = getOrCreate(memo, id, flagsOf);
+      const flags = memo.getOrInsertComputed(id, flagsOf);
       const isEventually = definition.kind === "eventually";
       if (flags === 0 && isEventually && !isOutside) met.add(property);
       const isDue = obligation === true || (isEventually && before === null);

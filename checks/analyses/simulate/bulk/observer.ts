@@ -3,7 +3,6 @@
  * memoised by the fields of its state that the observation reads, since most steps change only others.
  */
 import type { Observation } from "../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../base/collections.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { textOf } from "../../../model/observed.ts";
 import { observedValues } from "../../../model/properties/evaluate.ts";
@@ -100,7 +99,7 @@ export class SightTracker {
       { ...snapshot, isLoyal: (node) => node === at },
       { [name]: this.#observation[name]! },
     )[0]!;
-    const number = getOrCreate(this.#values, textOf(value), () => this.#values.size);
+    const number = this.#values.getOrInsertComputed(textOf(value), () => this.#values.size);
     const reads = [...local.parts.keys()].filter((part) => isRead(this.#fields[at]![part]));
     return { value: number, reads, looksAtInbox };
   }

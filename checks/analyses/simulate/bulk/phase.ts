@@ -3,7 +3,6 @@
  * flow until nothing moves. Each kind of message reaches all, most, some, one or no nodes. So a few
  * draws decide what takes a hundred choices if messages are picked one at a time.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { drawRate, drawSpeed } from "../guided/phase.ts";
 import type { Bias } from "./bias.ts";
 import type { Dice } from "./dice.ts";
@@ -208,7 +207,7 @@ export class BulkPhase implements StepListener {
     const letters = [...actor.inbox];
     const weights = [
       ...letters.map(() => 1),
-      ...groups.map(({ tag }) => getOrCreate(rates, tag, () => drawRate(dice))),
+      ...groups.map(({ tag }) => rates.getOrInsertComputed(tag, () => drawRate(dice))),
     ];
     for (let left = weights.length; left > 0 && !this.isOver; left--) {
       const at = dice.weighted(weights);

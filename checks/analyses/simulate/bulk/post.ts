@@ -2,7 +2,7 @@
  * Routes the messages of one phase to the actors. The traitors choose for each kind of message whether
  * their twins' messages go out, or are replaced by a lie that is made from a message of that kind.
  */
-import { getOrCreate, groupedBy, increase } from "../../../base/collections.ts";
+import { increase } from "../../../base/collections.ts";
 import type { Bias } from "./bias.ts";
 import { Delays } from "./delays.ts";
 import type { Dice } from "./dice.ts";
@@ -140,7 +140,7 @@ export class Post {
       const envelope = point.action!.said === "lie" ? point.action!.subject : point.sends[0];
       if (envelope !== undefined) past.push(envelope);
     }
-    return [...groupedBy(past, (envelope) => envelopes.type(envelope).tag).values()];
+    return [...Map.groupBy(past, (envelope) => envelopes.type(envelope).tag).values()];
   }
 
   #tell(drawModel: () => number | null, mustAnswer: boolean): boolean {
@@ -162,8 +162,9 @@ export class Post {
     // A kind that a twin sends first may be one that only the traitor may send, as a leader.
     const chance = helpsRival ? LIES_AGAINST_RIVALS : this.#lieChance * (isOfTwin ? 2 : 1 / 2);
     const kind = helpsRival ? `${tag} for a rival` : tag;
-    if (!getOrCreate(this.#liesAbout, kind, () => this.#dice.chance(chance))) return undefined;
-    return getOrCreate(this.#pending, tag, () => ({ model: envelope, withheld: [] }));
+    if (!this.#liesAbout.getOrInsertComputed(kind, () => this.#dice.chance(chance)))
+      return undefined;
+    return this.#pending.getOrInsertComputed(tag, () => ({ model: envelope, withheld: [] }));
   }
 
   #messageOf(envelope: number): Message {

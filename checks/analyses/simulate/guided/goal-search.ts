@@ -3,7 +3,6 @@
  * goal that injects no faults. A state only counts as a violation if that search is complete: no
  * bound of the scenario, used-up limit or possibly lost message may have hidden a way to the goal.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { isPastDeadline } from "../../../base/replay-deadline.ts";
 import { vectorSeesLostMessages } from "../../../engine/evaluation/lost-messages.ts";
@@ -80,7 +79,7 @@ export class GoalSearch {
 
   /** Searches for the goal from a state. Results are memoised. */
   searchFrom(state: readonly number[]): Reachability {
-    return getOrCreate(this.#known, this.#ids.intern(state), () => this.#search(state));
+    return this.#known.getOrInsertComputed(this.#ids.intern(state), () => this.#search(state));
   }
 
   #search(first: readonly number[]): Reachability {

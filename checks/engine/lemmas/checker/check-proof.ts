@@ -3,7 +3,7 @@
  * prover, so a defect of the prover or its solver cannot cause a pass. It trusts the system: its
  * graphs, symmetries and goals.
  */
-import { cached, getOrCreate } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import type { AtomLiteral, LemmaProof, LemmaStep, LoopMember } from "../lemma-proof.ts";
 import { type AtomId, type LocalGraph, type LocalSystem, TRUE_ATOM } from "../local-system.ts";
 import { atomsAround, atomsDespite, hasLocalPath, type PathQuestion } from "./paths.ts";
@@ -126,7 +126,7 @@ class StepChecker {
           this.#system.atoms.length,
           [...postponed, ...avoided].map(owner.rename),
         );
-      return !getOrCreate(early, owner.node, search).has(owner.rename(atom));
+      return !early.getOrInsertComputed(owner.node, search).has(owner.rename(atom));
     };
     const cannotBeFirst = ({ atom, given }: LoopMember): boolean =>
       (given.length === 0 && isNeverEarly(atom)) ||

@@ -3,7 +3,6 @@
  * these *hidden* fields on, or calls `add` on them, its result is right for all their values.
  */
 import { add, OpaqueVotesId } from "../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../base/collections.ts";
 import { type Fields, orNull } from "../../../base/values.ts";
 import { callModel } from "../../../model/apply.ts";
 import { StandIns } from "../../../model/functions/stand-ins.ts";
@@ -66,7 +65,7 @@ class BlindCall {
   }
 
   #standInsOf(name: string): StandIns {
-    return getOrCreate(this.#standIns, name, () => new StandIns());
+    return this.#standIns.getOrInsertComputed(name, () => new StandIns());
   }
 
   #abort(name: string): never {

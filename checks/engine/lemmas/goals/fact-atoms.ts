@@ -2,7 +2,7 @@
  * Adds atoms for facts about one node's path. A fact is a set of vertices or of steps, so its image
  * under a symmetry is again a fact, whether or not the property that needs it is symmetric.
  */
-import { getOrCreate, groupedBy, range } from "../../../base/collections.ts";
+import { range } from "../../../base/collections.ts";
 import type { AtomId, AtomSource, LocalGraph, LocalSystem } from "../local-system.ts";
 import type { DescribedSystem } from "./described-system.ts";
 import { graphWithFacts, type PathFact } from "./fact-edges.ts";
@@ -22,7 +22,7 @@ export class FactAtoms {
     const { atoms, nodes } = described.system;
     this.#described = described;
     this.#atoms = [...atoms];
-    this.#sharers = groupedBy(range(nodes.length), (node) => nodes[node]!.graph);
+    this.#sharers = Map.groupBy(range(nodes.length), (node) => nodes[node]!.graph);
   }
 
   /** Interns a fact about a node's path. `listed` has its vertices or steps, as in `PathFact`. */
@@ -30,9 +30,9 @@ export class FactAtoms {
     const { graph } = this.#described.system.nodes[node]!;
     const sharers = this.#sharers.get(graph)!;
     const members = new Set(listed);
-    const known = getOrCreate(this.#facts, graph, () => new Map());
+    const known = this.#facts.getOrInsertComputed(graph, () => new Map());
     const key = `${kind} ${Float64Array.from(members).toSorted().join()}`;
-    const { first } = getOrCreate(known, key, () => {
+    const { first } = known.getOrInsertComputed(key, () => {
       const fact = { kind, members, first: this.#atoms.length };
       for (const sharer of sharers)
         this.#factOfAtom.set(this.#atoms.push({ kind: "emitted", node: sharer }) - 1, fact);
@@ -53,7 +53,7 @@ export class FactAtoms {
   atLeast(count: number, atoms: readonly AtomId[]): AtomId {
     const among = atoms.toSorted((a, b) => a - b);
     const add = () => this.#atoms.push({ kind: "gate", count, among }) - 1;
-    return getOrCreate(this.#gates, `${count} ${among.join()}`, add);
+    return this.#gates.getOrInsertComputed(`${count} ${among.join()}`, add);
   }
 
   /** Returns the system with edges that also emit the facts, and their symmetric images. */
@@ -75,7 +75,7 @@ export class FactAtoms {
       for (const { first } of facts)
         [renaming[first], renaming[first + rank]] = [first + rank, first];
       return {
-        graph: getOrCreate(graphs, graph, () =>
+        graph: graphs.getOrInsertComputed(graph, () =>
           facts.length === 0 ? graph : graphWithFacts(graph, facts),
         ),
         renaming: given === null && rank === 0 ? null : renaming,

@@ -1,5 +1,5 @@
 /** Rewrites a local graph so that its edges emit facts about the path. */
-import { getOrCreate, range } from "../../../base/collections.ts";
+import { range } from "../../../base/collections.ts";
 import { type AtomId, type LocalGraph, TRUE_ATOM } from "../local-system.ts";
 
 export interface PathFact {
@@ -18,7 +18,8 @@ const atomsByMember = (
 ): Map<number, AtomId[]> => {
   const atoms = new Map<number, AtomId[]>();
   for (const { kind, members, first } of facts)
-    if (kind === wanted) for (const one of members) getOrCreate(atoms, one, () => []).push(first);
+    if (kind === wanted)
+      for (const one of members) atoms.getOrInsertComputed(one, () => []).push(first);
   return atoms;
 };
 
@@ -38,8 +39,7 @@ export const graphWithFacts = (graph: LocalGraph, facts: readonly PathFact[]): L
   const extended = (emission: number, atoms: readonly AtomId[]): number =>
     atoms.length === 0
       ? emission
-      : getOrCreate(
-          known,
+      : known.getOrInsertComputed(
           `${emission} ${atoms.join()}`,
           () => emissions.push([...emissions[emission]!, ...atoms]) - 1,
         );

@@ -1,6 +1,5 @@
 /** Translates an invariant over facts into goals: a goal for each way to violate it. */
 import type { Claim, Context, Observed } from "../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../base/collections.ts";
 import { choose, subsetsOfSize } from "../../../base/combinatorics.ts";
 import { breachesAmong } from "../../../model/facts/breaches.ts";
 import { factReadersOf, holdersNeeded } from "../../../model/facts/fact-property.ts";
@@ -35,8 +34,11 @@ export const goalsOfFacts = (
     if (failing.length > 0) goals.push([facts.fact(at, "visits", failing)]);
     for (const { value, vertices } of found)
       for (const fact of value as readonly Observed[]) {
-        const { places } = getOrCreate(held, textOf(fact), () => ({ fact, places: new Map() }));
-        getOrCreate(places, at, () => []).push(vertices);
+        const { places } = held.getOrInsertComputed(textOf(fact), () => ({
+          fact,
+          places: new Map(),
+        }));
+        places.getOrInsertComputed(at, () => []).push(vertices);
       }
   }
 

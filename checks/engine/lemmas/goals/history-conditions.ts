@@ -3,7 +3,7 @@
  * with given values. An *effect* is a class of steps with the same transition function on
  * histories.
  */
-import { cached, getOrCreate, groupedBy, increase, range } from "../../../base/collections.ts";
+import { cached, increase, range } from "../../../base/collections.ts";
 import { combinations } from "../../../base/combinatorics.ts";
 import type { AtomId } from "../local-system.ts";
 import { forEachLocalEdge, NoGoals } from "./described-system.ts";
@@ -47,7 +47,7 @@ interface Effect {
 }
 
 const stepsByNode = (groups: readonly StepGroup[]) =>
-  [...groupedBy(groups, ({ node }) => node)].map(([node, own]) => ({
+  [...Map.groupBy(groups, ({ node }) => node)].map(([node, own]) => ({
     node,
     steps: own.flatMap(({ steps }) => steps),
   }));
@@ -67,7 +67,7 @@ export class HistoryConditions {
     this.#context = context;
     this.#next = next;
     const rows = next.filter((row) => row !== null);
-    const alike = groupedBy(range(groups.length), (at) => rows.map((row) => row[at]).join());
+    const alike = Map.groupBy(range(groups.length), (at) => rows.map((row) => row[at]).join());
     this.#effects = [...alike.values()].map((members, at) => ({
       bit: 1n << BigInt(at),
       groups: members.map((member) => groups[member]!),
@@ -110,7 +110,7 @@ export class HistoryConditions {
   #taking(effects: bigint): AtomCondition {
     const { facts } = this.#context;
     const takersOf = (effect: Effect) =>
-      getOrCreate(this.#takers, effect, () =>
+      this.#takers.getOrInsertComputed(effect, () =>
         stepsByNode(effect.groups).map(({ node, steps }) => facts.fact(node, "takes", steps)),
       );
     // A goal that names the node which takes a step is easier to refute, but naming multiplies the

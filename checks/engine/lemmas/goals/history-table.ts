@@ -2,7 +2,7 @@
  * The transition table of the history variable, filled on demand. It over-approximates all runs,
  * because any recorded step may follow any other.
  */
-import { cached, getOrCreate } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import type { Fields } from "../../../base/values.ts";
 import { canonicalCopy } from "../../../model/freeze.ts";
 import type { Field } from "../../../model/schema/shape.ts";
@@ -92,6 +92,6 @@ export class HistoryTable {
   #idOf(history: object): number {
     const codec = this.#context.instance.history!;
     const add = () => this.#values.push(canonicalCopy(codec, history)) - 1;
-    return getOrCreate(this.#ids, codec.encode(history).join(), add);
+    return this.#ids.getOrInsertComputed(codec.encode(history).join(), add);
   }
 }

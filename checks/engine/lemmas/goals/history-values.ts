@@ -6,7 +6,7 @@
  * - Grow-only sets, to which recorders only `add`, get a graph without the other fields.
  */
 import { add, type Observed } from "../../../../models/language/protocol.ts";
-import { cached, getOrCreate } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import { unlessThrows } from "../../../base/errors.ts";
 import { FieldReads } from "../../../model/functions/field-reads.ts";
 import { writtenRecordersOf } from "../../../model/facts/fact-records.ts";
@@ -145,7 +145,7 @@ export class HistoryValues {
     );
     const key = JSON.stringify([this.#steps.version, ...hidden!, ...ofFacts!], ["name"]);
     const create = () => new HistoryTable(this.#context, groups, hidden, ofFacts);
-    return getOrCreate(this.#tables, key, create);
+    return this.#tables.getOrInsertComputed(key, create);
   }
 
   /**
@@ -168,7 +168,7 @@ export class HistoryValues {
       if (keyOf(result) === keyOf(values[0]!)) continue;
 
       const record = (history: object) => unitedIn(sets, history, result);
-      const group = getOrCreate(merged, `${node} ${keyOf(result)}`, () => ({
+      const group = merged.getOrInsertComputed(`${node} ${keyOf(result)}`, () => ({
         node,
         steps: [],
         record,

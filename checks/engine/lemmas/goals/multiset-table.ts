@@ -5,7 +5,7 @@
  * A goal is a minimal multiset that violates the predicate whatever the other nodes hold. For
  * `server.filter(isLeader).length <= 1`, the only goal is that at least two nodes end as leaders.
  */
-import { getOrCreate, groupedBy, range } from "../../../base/collections.ts";
+import { range } from "../../../base/collections.ts";
 import { combinations } from "../../../base/combinatorics.ts";
 import { textOf } from "../../../model/observed.ts";
 import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.ts";
@@ -29,7 +29,7 @@ const groupsOf = (inputs: readonly ObservedInput[]): readonly Group[] => {
     const indices = range(texts.length).toSorted((a, b) => (texts[a]! < texts[b]! ? -1 : 1));
     return { at, indices, key: `${name} ${texts.toSorted().join()}` };
   });
-  const groups = groupedBy(all, ({ key }) => key).values();
+  const groups = Map.groupBy(all, ({ key }) => key).values();
   return [...groups].map((members) => ({ members, size: members[0]!.indices.length }));
 };
 
@@ -114,13 +114,13 @@ export class MultisetTable {
     const others = this.#rows((other, members) => [other === group ? members - 1 : members]);
     const columnOf = (value: number): string =>
       others.map((row) => Number(this.#mustViolate(withValue(row, group, value)))).join("");
-    const classes = groupedBy(range(this.#groups[group]!.size), columnOf).values();
+    const classes = Map.groupBy(range(this.#groups[group]!.size), columnOf).values();
     this.#classes[group] = [...classes].map((values) => [...values]);
   }
 
   /** Whether a row violates the predicate, whatever the members that it leaves out hold. */
   #mustViolate(row: Row): boolean {
-    return getOrCreate(this.#known, row.join(";"), () => {
+    return this.#known.getOrInsertComputed(row.join(";"), () => {
       if (this.#known.size % 1024 === 0) this.#context.poll();
       const open = this.#groups.findIndex(({ members }, at) => row[at]!.length < members.length);
       if (open >= 0)

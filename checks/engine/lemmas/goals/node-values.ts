@@ -1,6 +1,6 @@
 /** Lists the values that an observation takes on a node's graph. */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { getOrCreate, lowerBound } from "../../../base/collections.ts";
+import { lowerBound } from "../../../base/collections.ts";
 import { attempt, InvalidModel, notDeterministic } from "../../../base/errors.ts";
 import { FieldReads } from "../../../model/functions/field-reads.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
@@ -34,7 +34,7 @@ export class ValuesByVertex {
       throw notDeterministic(this.#place, "calls");
 
     const addValue = () => this.found.push({ value: deepFreeze(seen.value), vertices: [] }) - 1;
-    const id = getOrCreate(this.#ids, seen.text, addValue);
+    const id = this.#ids.getOrInsertComputed(seen.text, addValue);
     this.found[id]!.vertices.push(vertex);
     return this.found[id]!.value;
   }
@@ -56,7 +56,7 @@ export class ValuesByVertex {
       name,
       values: this.found.map(({ value }) => [value, value]),
       conditionOf: (ids) =>
-        getOrCreate(known, ids.join(), () =>
+        known.getOrInsertComputed(ids.join(), () =>
           endingAt(ids.flatMap((id) => this.found[id]!.vertices)),
         ),
     };
@@ -132,9 +132,9 @@ export const changesOfNode = (
     for (const before of idsAt[from]!)
       for (const after of idsAt[to]!)
         if (before !== after)
-          getOrCreate(stepsByChange, before * found.length + after, () => []).push(
-            from * states.length + to,
-          );
+          stepsByChange
+            .getOrInsertComputed(before * found.length + after, () => [])
+            .push(from * states.length + to);
   };
   forEachLocalEdge(system.nodes[at]!.graph, note);
   for (const vertex of states.keys()) note(vertex, vertex);

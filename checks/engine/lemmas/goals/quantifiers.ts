@@ -9,7 +9,7 @@
  * effects: they are not called for the other nodes.
  */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { cached, groupedBy } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
 import { findSideEffects } from "../../../model/functions/syntax/side-effects.ts";
 import type { Sources } from "../../../model/functions/syntax/sources.ts";
@@ -185,7 +185,7 @@ export const cubesByQuantifiers = (
 
 /** Unites the cubes that differ only in one input. */
 const mergedAlong = (cubes: readonly ValueCube[], size: number, at: number): ValueCube[] =>
-  [...groupedBy(cubes, (cube) => cube.with(at, null).join(";")).values()].map((group) => {
+  [...Map.groupBy(cubes, (cube) => cube.with(at, null).join(";")).values()].map((group) => {
     const values = new Set(group.flatMap((cube) => cube[at] ?? []));
     const isFree = values.size === size || group.some((cube) => cube[at] === null);
     return group[0]!.with(at, isFree ? null : [...values].toSorted((a, b) => a - b));

@@ -3,7 +3,7 @@
  * stand for its group, as long as no call reads anything new.
  */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { cached, getOrCreate } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import { FieldReads } from "../../../model/functions/field-reads.ts";
 import { canonicalCopy } from "../../../model/freeze.ts";
 import { textOf } from "../../../model/observed.ts";
@@ -94,6 +94,6 @@ const keyOf = (record: object, { isWhole, names }: FieldReads): string => {
 const classesOf = (states: readonly (object | null)[], reads: FieldReads): readonly number[] => {
   const ids = new Map<string, number>();
   return states.map((state) =>
-    state === null ? -1 : getOrCreate(ids, keyOf(state, reads), () => ids.size),
+    state === null ? -1 : ids.getOrInsertComputed(keyOf(state, reads), () => ids.size),
   );
 };

@@ -3,7 +3,6 @@
  * traitors can forge, any number of times. This is a least fixed point: new states send new
  * messages, and a cheaper way to a state (`spending.ts`) allows it more timers and requests.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { grouped } from "../../../base/text.ts";
 import type { Node } from "../../../model/instance.ts";
 import { forgeriesBy } from "../../../semantics/adversary/signing.ts";
@@ -263,7 +262,7 @@ export class LocalExploration {
     this.#grow(VALUE_SIZE);
     this.calls.charge(RULE_COST);
     for (const signed of learning.from(this.traitors, [envelope]))
-      getOrCreate(this.revealing, signed, () => []).push(envelope);
+      this.revealing.getOrInsertComputed(signed, () => []).push(envelope);
     if (graph === undefined) return;
 
     if (envelopes.type(envelope).votes === null) addTrigger(graph, messageEvent(envelope), 0);

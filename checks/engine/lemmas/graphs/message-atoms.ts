@@ -2,7 +2,7 @@
  * Numbers the atoms of explored graphs. Messages that are only ever sent together, as in a
  * broadcast, are one atom. Forged messages and batches of votes are gates over those atoms.
  */
-import { cached, getOrCreate, groupedBy } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import {
   type Certificate,
   contentsIn,
@@ -48,8 +48,8 @@ export class MessageAtoms {
       const uses = new Map<number, number[]>();
       for (const output of outputs)
         for (const sent of new Set(calls.outputs[output]!.sends))
-          getOrCreate(uses, swap?.envelopeOf(sent) ?? sent, () => []).push(output);
-      for (const together of groupedBy(uses.keys(), (sent) => uses.get(sent)!.join()).values()) {
+          uses.getOrInsertComputed(swap?.envelopeOf(sent) ?? sent, () => []).push(output);
+      for (const together of Map.groupBy(uses.keys(), (sent) => uses.get(sent)!.join()).values()) {
         const atom = addAtom();
         this.messages.set(atom, together);
         for (const sent of together) this.#ofMessage.set(sent, atom);
@@ -88,7 +88,7 @@ export class MessageAtoms {
    * so its atom is true once the traitors can present all the signatures in it.
    */
   readonly #atomOf = (envelope: number): AtomId =>
-    getOrCreate(this.#ofMessage, envelope, () => {
+    this.#ofMessage.getOrInsertComputed(envelope, () => {
       const { calls } = this.#explored;
       const { envelopes, instance } = calls.tables;
       const { shape } = envelopes.type(envelope);
@@ -103,7 +103,7 @@ export class MessageAtoms {
     const { calls, traitors } = this.#explored;
     const { signatures, indexOf } = calls.tables.instance;
     const key = signatures.keyOf(signed);
-    return getOrCreate(this.#ofSigned, key, () => {
+    return this.#ofSigned.getOrInsertComputed(key, () => {
       const revealed = (this.#revealing.get(key) ?? []).map(this.#atomOf);
       const certificate = signatures.certificates.find(({ schema }) => schema === signed.schema);
       if (certificate !== undefined)
@@ -145,7 +145,7 @@ export class MessageAtoms {
     if (count > 1 && count > among.length) return this.#any([]);
     if (among.length === 1) return among[0]!;
     const add = (): AtomId => this.sources.push({ kind: "gate", count, among }) - 1;
-    return getOrCreate(this.#gates, `${count} of ${among.join()}`, add);
+    return this.#gates.getOrInsertComputed(`${count} of ${among.join()}`, add);
   }
 }
 

@@ -2,7 +2,6 @@
  * Groups the rule calls of the local graphs by their effect. The graphs cover every run, so an
  * effect that no group has, such as sending some message, occurs in no run.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 
 /** The calls of one rule that have the same kind of effect. */
 export interface CallBranch {
@@ -42,11 +41,11 @@ export class RuleBranches {
     changesState: boolean,
   ): void {
     const isEnabled = output !== null;
-    const known = getOrCreate(this.#byEffect, rule, () => new Map<number, CallBranch>());
-    const { calls } = getOrCreate(known, 2 * (output ?? -1) + Number(changesState), () => {
+    const known = this.#byEffect.getOrInsertComputed(rule, () => new Map<number, CallBranch>());
+    const { calls } = known.getOrInsertComputed(2 * (output ?? -1) + Number(changesState), () => {
       const tags = isEnabled ? [...new Set(this.#tagsOf(output))].toSorted() : [];
       const key = [rule, isEnabled, changesState, ...tags].join();
-      return getOrCreate(this.#branches, key, () => ({ rule, isEnabled, tags, calls: [] }));
+      return this.#branches.getOrInsertComputed(key, () => ({ rule, isEnabled, tags, calls: [] }));
     });
     if (calls.length < MAX_CALLS) calls.push(call);
   }

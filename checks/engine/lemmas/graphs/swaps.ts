@@ -1,6 +1,5 @@
 /** Exchanges of two interchangeable nodes, applied to interned states, events and outputs. */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { groupedBy } from "../../../base/collections.ts";
 import type { Node } from "../../../model/instance.ts";
 import { textOf } from "../../../model/observed.ts";
 import { asymmetry } from "../../../model/reductions.ts";
@@ -41,7 +40,7 @@ export class NodeSwap extends Images {
   #inputsOf(node: Node): readonly number[] {
     const { instance } = this.#calls.tables;
     const { inputs } = instance.nodes[this.permutation[node.index]!]!;
-    const byKey = groupedBy(inputs.keys(), (at) => keyOf(inputs[at]!.tag, inputs[at]!.payload));
+    const byKey = Map.groupBy(inputs.keys(), (at) => keyOf(inputs[at]!.tag, inputs[at]!.payload));
     const unpaired = new Set(inputs.keys());
     return node.inputs.map(({ name, tag, shape, payload }) => {
       const key = keyOf(tag, this.renameNodes(shape, payload));

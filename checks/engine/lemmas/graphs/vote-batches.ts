@@ -2,7 +2,7 @@
  * The batches in which a node receives matching votes under `countsVotes`. A batch represents all
  * sets of votes with the same number of voters of each *kind*: a role, or the receiver itself.
  */
-import { getOrCreate, range } from "../../../base/collections.ts";
+import { range } from "../../../base/collections.ts";
 import { combinations } from "../../../base/combinatorics.ts";
 import type { Tables } from "../../states/tables.ts";
 
@@ -29,12 +29,12 @@ export class VoteBatches {
   add(envelope: number): readonly VoteBatch[] {
     const { voteGroups, envelopes, instance } = this.#tables;
     const vote = voteGroups.direct(envelope);
-    if (getOrCreate(this.carriers, vote, () => []).push(envelope) > 1) return [];
+    if (this.carriers.getOrInsertComputed(vote, () => []).push(envelope) > 1) return [];
 
     const voter = instance.nodes[envelopes.sender(vote)]!;
-    const kinds = getOrCreate(this.#groups, voteGroups.of(vote)!, () => new Map());
+    const kinds = this.#groups.getOrInsertComputed(voteGroups.of(vote)!, () => new Map());
     const kind = voter.index === envelopes.receiver(vote) ? null : voter.role;
-    const ofKind = getOrCreate(kinds, kind, () => []);
+    const ofKind = kinds.getOrInsertComputed(kind, () => []);
     ofKind.push(vote);
 
     const others = [...kinds.values()].filter((among) => among !== ofKind);

@@ -17,7 +17,6 @@ import {
   type Spread,
 } from "../../../model/functions/syntax/tree.ts";
 import { giveUp, giveUpAt } from "../../../model/functions/syntax/unsupported.ts";
-import { getOrCreate } from "../../../base/collections.ts";
 import { guardedField, requireVisible } from "./access.ts";
 import { ALWAYS } from "./bdd.ts";
 import { type LanguageCalls, languageFunctionOf } from "./language.ts";
@@ -157,7 +156,7 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
 
   #functionOf(callee: Definite): GuardedFunction | undefined {
     if (typeof callee !== "function") return callee instanceof GuardedFunction ? callee : undefined;
-    return getOrCreate(this.#functions, callee, () => {
+    return this.#functions.getOrInsertComputed(callee, () => {
       const builtIn = builtInOf(callee);
       if (builtIn !== undefined) return languageFunctionOf(this, builtIn);
       if (isMatchFunction(callee))

@@ -1,5 +1,4 @@
 /** Builds guarded collections from others, and picks their items. None of this mutates a list. */
-import { getOrCreate } from "../../../base/collections.ts";
 import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 import { compareRanks, derivedList, entriesInOrder, guardedEntries } from "./access.ts";
 import { ALWAYS, type Bdd, NEVER } from "./bdd.ts";
@@ -247,8 +246,8 @@ export const itemAt = (run: GuardedRun, array: GuardedList, index: number): Guar
     );
   }
 
-  const picks = getOrCreate(run.picks, entries, () => new Map());
-  return getOrCreate(picks, index, () => {
+  const picks = run.picks.getOrInsertComputed(entries, () => new Map());
+  return picks.getOrInsertComputed(index, () => {
     const isLongEnough = index === 0 ? ALWAYS : bdd.atLeast(index + 1, guardsOf(entries));
     const mayBeThere = ({ sortedAs: own }: GuardedItem): Bdd => {
       if (precedes === null) return isLongEnough;

@@ -2,7 +2,6 @@
  * Executes statements and patterns on guarded values. A statement leaves in `run.path` the inputs for
  * which the next one runs.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import {
   type Declaration,
   type Expression,
@@ -65,7 +64,7 @@ export class GuardedStatements {
   ): Guarded {
     const { run } = this.#expressions;
     const { params, body } = node;
-    const names = getOrCreate(BLOCK_SCOPED, params, () =>
+    const names = BLOCK_SCOPED.getOrInsertComputed(params, () =>
       params.flatMap(identifiersIn).map(({ name }) => name),
     );
     const scope = outer.child(names);
@@ -205,7 +204,7 @@ export class GuardedStatements {
   /** Returns the scope of a block, with its functions declared. */
   #enter(block: object, body: readonly StatementNode[], outer: GuardedScope): GuardedScope {
     const scope = outer.child(
-      getOrCreate(BLOCK_SCOPED, block, () => namesDeclaredBy(body, "let", "const")),
+      BLOCK_SCOPED.getOrInsertComputed(block, () => namesDeclaredBy(body, "let", "const")),
     );
     for (const node of body)
       if (node.type === "FunctionDeclaration")

@@ -1,5 +1,5 @@
 /** Records for which inputs each expression has had each of its values, so that trials can aim at them. */
-import { areEqual, getOrCreate } from "../../../base/collections.ts";
+import { areEqual } from "../../../base/collections.ts";
 import { fmix32 } from "../../../base/random.ts";
 import type { SyntaxNode } from "../../../model/functions/syntax/tree.ts";
 import type { Bdd } from "./bdd.ts";
@@ -43,14 +43,15 @@ export class ValueLog {
       );
     if (!call.given.every(isScalar)) return;
 
-    const known = getOrCreate(this.#calls, call.callee, () => []);
+    const known = this.#calls.getOrInsertComputed(call.callee, () => []);
     const isNew = known.every(({ given }) => !areEqual(given, call.given));
     if (isNew && known.length < MAX_HELPER_CALLS) known.push(call);
   }
 
   add(node: SyntaxNode, outer: Bdd, path: Bdd, value: Guarded): void {
     const sample =
-      this.#samples.get(node) ?? getOrCreate(this.#samples, node, () => ({ count: 0, kept: [] }));
+      this.#samples.get(node) ??
+      this.#samples.getOrInsertComputed(node, () => ({ count: 0, kept: [] }));
     const count = ++sample.count;
     const at = count <= MAX_EVALUATIONS ? count - 1 : fmix32(count) % count;
     if (at < MAX_EVALUATIONS) sample.kept[at] = { outer, path, value };

@@ -2,7 +2,7 @@
  * A node's *share* of a solution is the true atoms that this node would have to emit. This module
  * asks the node's graph whether it can, and translates atoms through the node's `renaming`.
  */
-import { getOrCreate, range } from "../../../base/collections.ts";
+import { range } from "../../../base/collections.ts";
 import {
   type AtomId,
   type LocalGraph,
@@ -50,7 +50,7 @@ export const prepareNodes = (
   };
   const analyses = new Map<LocalGraph, ReturnType<typeof analyse>>();
   return nodes.map((node, index) => {
-    const { bundles, lemmas, order } = getOrCreate(analyses, node.graph, () =>
+    const { bundles, lemmas, order } = analyses.getOrInsertComputed(node.graph, () =>
       analyse(node, index),
     );
     for (const { premises, conclusions, reason } of lemmas)

@@ -9,7 +9,7 @@
  *
  * Invariant: in every run, the real event and the real state of each step are available before it.
  */
-import { cached, getOrCreate, groupedBy } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import { PairMap } from "../../../base/memory/pair-map.ts";
 import type { Fields } from "../../../base/values.ts";
 import type { SignedValue } from "../../../model/byzantine/signatures.ts";
@@ -65,7 +65,7 @@ export class SharedGates {
 
   /** Whether all signatures in a value of a block exist. */
   signaturesIn(block: ValueBlock, index: number): Wire {
-    const wires = getOrCreate(this.#ofBlocks, block, () => []);
+    const wires = this.#ofBlocks.getOrInsertComputed(block, () => []);
     return (wires[index] ??= this.circuit.all(
       block.signaturesOf(block.values[index]).map((signed) => this.#exists(signed)),
     ));
@@ -74,10 +74,9 @@ export class SharedGates {
   /** Splits a guard by the block at its root, or by a single bit if that belongs to no block. */
   branchesOf(layout: NodeLayout, guard: Bdd): readonly BlockBranch[] {
     const { bdd } = this;
-    return getOrCreate(
-      getOrCreate(this.#branches, layout, () => new Map()),
-      guard,
-      () => {
+    return this.#branches
+      .getOrInsertComputed(layout, () => new Map())
+      .getOrInsertComputed(guard, () => {
         const block = layout.blockAt.get(bdd.level(guard));
         if (block === undefined)
           return [0, 1]
@@ -92,24 +91,23 @@ export class SharedGates {
             rest = bdd.child(rest, (code >> bit) & 1);
           return rest;
         };
-        const groups = groupedBy([ABSENT_VALUE, ...block.codes.keys()], (index) =>
+        const groups = Map.groupBy([ABSENT_VALUE, ...block.codes.keys()], (index) =>
           restAfter(block.codes[index] ?? 0),
         );
         return [...groups]
           .filter(([rest]) => rest !== NEVER)
           .map(([rest, indices]) => ({
             rest,
-            indices: getOrCreate(this.#lists, indices.join(), () => indices),
+            indices: this.#lists.getOrInsertComputed(indices.join(), () => indices),
           }));
-      },
-    );
+      });
   }
 
   #exists(signed: SignedValue): Wire {
     const { circuit, instance } = this;
     const { signatures, nodes, indexOf, traitors } = instance;
     const key = signatures.keyOf(signed);
-    return getOrCreate(this.#signatures, key, () => {
+    return this.#signatures.getOrInsertComputed(key, () => {
       const certificate = signatures.certificates.find(({ schema }) => schema === signed.schema);
       if (certificate === undefined) {
         const signer = indexOf.get((signed.value as Fields)["by"] as string)!;
@@ -153,9 +151,9 @@ export class NodeGates {
         vote.places.map(([guard, place]) => ({ step, vote, guard, ...place })),
       ),
     );
-    const bySlot = groupedBy(all, ({ slot }) => slot);
+    const bySlot = Map.groupBy(all, ({ slot }) => slot);
     this.#additions = cached((slot: VoteSlot) =>
-      groupedBy(bySlot.get(slot) ?? [], ({ index }) => index),
+      Map.groupBy(bySlot.get(slot) ?? [], ({ index }) => index),
     );
   }
 
@@ -234,29 +232,26 @@ export class NodeGates {
   #whereStoring({ enabled, next }: SymbolicStep, vote: NewVote, state: number): Bdd {
     const graph = this.#graph;
     const scope = graph.scopeOf(vote.collection);
-    return getOrCreate(
-      getOrCreate(this.#storing, vote, () => new Map()),
-      this.#scopeId(scope, state),
-      () => {
+    return this.#storing
+      .getOrInsertComputed(vote, () => new Map())
+      .getOrInsertComputed(this.#scopeId(scope, state), () => {
         const parts = graph.partsOf(state);
         return this.#shared.bdd.all([
           ...scope.map((part) => next.guardsOf(graph.layout.state.kept[part]!)[parts[part]!]!),
           enabled,
           vote.guard,
         ]);
-      },
-    );
+      });
   }
 
   #anyAvailable(block: ValueBlock, indices: readonly number[], state: number): Wire {
     if (indices[0] === ABSENT_VALUE) return TRUE_WIRE;
-    const byScope = getOrCreate(this.#disjunctions, block, () => new Map());
-    const known = getOrCreate(
-      byScope,
+    const byScope = this.#disjunctions.getOrInsertComputed(block, () => new Map());
+    const known = byScope.getOrInsertComputed(
       this.#scopeId(this.#scopeOfBlock(block), state),
       () => new Map(),
     );
-    return getOrCreate(known, indices, () =>
+    return known.getOrInsertComputed(indices, () =>
       this.#shared.circuit.any(indices.map((index) => this.availabilityOf(block, index, state))),
     );
   }
@@ -273,7 +268,7 @@ export class NodeGates {
     const { bdd } = this.#shared;
     return (
       this.#partsRead.get(guard) ??
-      getOrCreate(this.#partsRead, guard, () => {
+      this.#partsRead.getOrInsertComputed(guard, () => {
         const lists = new Set(
           [
             this.#scopeOfBlock(this.#graph.layout.blockAt.get(bdd.level(guard))),
@@ -283,7 +278,7 @@ export class NodeGates {
         );
         if (lists.size < 2) return lists.values().next().value ?? NO_PARTS;
         const parts = [...new Set([...lists].flat())].toSorted((a, b) => a - b);
-        return getOrCreate(this.#partLists, parts.join(), () => parts);
+        return this.#partLists.getOrInsertComputed(parts.join(), () => parts);
       })
     );
   }
@@ -291,11 +286,11 @@ export class NodeGates {
   /** Returns a number that two states share only if they agree in some parts. */
   #scopeId(parts: readonly number[], state: number): number {
     if (parts.length === 0 || state === BEFORE_START) return 0;
-    return (getOrCreate(this.#scopeIdOf, parts, () => [])[state] ??= getOrCreate(
-      this.#scopeIds,
-      parts.map((part) => `${part}=${this.#graph.partsOf(state)[part]}`).join(),
-      () => this.#scopeIds.size + 1,
-    ));
+    return (this.#scopeIdOf.getOrInsertComputed(parts, () => [])[state] ??=
+      this.#scopeIds.getOrInsertComputed(
+        parts.map((part) => `${part}=${this.#graph.partsOf(state)[part]}`).join(),
+        () => this.#scopeIds.size + 1,
+      ));
   }
 }
 

@@ -2,7 +2,6 @@
  * A monotone circuit of threshold gates, which all coalitions share. Its inputs are the atoms that
  * nodes emit, and for each node whether it is a traitor.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 
 /** The number of an input or a gate, or one of the two constants. */
@@ -24,8 +23,7 @@ export class GateCircuit {
 
   /** Returns the input for something that a node does, and adds it if it is new. */
   emitted(node: number, name: string): Wire {
-    return getOrCreate(
-      this.#inputs,
+    return this.#inputs.getOrInsertComputed(
       `${node} ${name}`,
       () => this.sources.push({ kind: "emitted", node, name }) - 1,
     );
@@ -37,8 +35,7 @@ export class GateCircuit {
   }
 
   traitor(node: number): Wire {
-    return getOrCreate(
-      this.#inputs,
+    return this.#inputs.getOrInsertComputed(
       `${node}`,
       () => this.sources.push({ kind: "traitor", node }) - 1,
     );

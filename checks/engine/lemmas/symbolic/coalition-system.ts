@@ -2,7 +2,6 @@
  * States the symbolic graphs for one coalition of traitors as a `LocalSystem`. It has only the edges
  * whose gates can become true at all: a least fixed point, which ignores that a node follows one path.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { grouped } from "../../../base/text.ts";
 import type { ObserveFunction } from "../../../model/observed.ts";
 import type { DescribedNode, GraphsOfNodes } from "../graphs/built-system.ts";
@@ -62,7 +61,7 @@ export function* systemOfCoalition(
     for (const edge of edges) {
       const gate = gates.gateOf(edge.guard, state);
       if (truth.isTrue(gate)) take(node, edge);
-      else if (gate !== FALSE_WIRE) getOrCreate(waiting, gate, () => []).push([node, edge]);
+      else if (gate !== FALSE_WIRE) waiting.getOrInsertComputed(gate, () => []).push([node, edge]);
     }
     for (let next; (next = ready.pop());) take(...next);
 
@@ -173,8 +172,7 @@ const packGraph = ({ of: { graph, gates }, vertexOf }: Reached, atoms: AtomTable
       columns.emits.push(
         emits.length === 0
           ? 0
-          : getOrCreate(
-              emissionIds,
+          : emissionIds.getOrInsertComputed(
               emits,
               () => emissions.push(emits.map((wire) => atoms.atomOf(wire))) - 1,
             ),

@@ -1,5 +1,4 @@
 /** Finds the kept digits of the state after a step, and the votes that the step adds and keeps. */
-import { getOrCreate, groupedBy } from "../../../base/collections.ts";
 import { structFields } from "../../../model/schema/shape.ts";
 import { guardedField } from "../guarded/access.ts";
 import { ALWAYS, type Bdd, NEVER } from "../guarded/bdd.ts";
@@ -69,7 +68,7 @@ export class NextState implements DigitSink {
 
   put(digit: Digit, index: number, guard: Bdd): void {
     if (guard === NEVER || digit.width === 0 || !isKeptDigit(digit)) return;
-    const guards = getOrCreate(this.#guards, digit, () => []);
+    const guards = this.#guards.getOrInsertComputed(digit, () => []);
     guards[index] = this.run.bdd.or(guards[index] ?? NEVER, guard);
   }
 
@@ -97,7 +96,7 @@ export class NextState implements DigitSink {
         guard,
         places: places.filter(([, place]) => !place.slot.isKept),
       });
-      for (const [into, cases] of groupedBy(places, ([, place]) => place.slot))
+      for (const [into, cases] of Map.groupBy(places, ([, place]) => place.slot))
         this.#occupy({
           slot: into,
           guard: bdd.and(guard, bdd.any(cases.map(([is]) => is))),
@@ -114,12 +113,12 @@ export class NextState implements DigitSink {
    */
   verify(guesses: Guesses, possible: Bdd): void {
     const { bdd } = this.run;
-    for (const [collection, occupants] of groupedBy(
+    for (const [collection, occupants] of Map.groupBy(
       this.#occupants,
       ({ slot }) => slot.collection,
     )) {
       if (!this.added.some((vote) => vote.collection === collection)) continue;
-      const slots = [...groupedBy(occupants, ({ slot }) => slot).values()];
+      const slots = [...Map.groupBy(occupants, ({ slot }) => slot).values()];
       if (!collection.isMap && collection.voter !== null)
         this.#verifyKey(guesses, collection, slots, possible);
 

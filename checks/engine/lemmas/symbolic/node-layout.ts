@@ -1,5 +1,4 @@
 /** The encodings of all that a node's rules get. The nodes of a role mostly share them. */
-import { groupedBy } from "../../../base/collections.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
 import type { Diagrams } from "../guarded/bdd.ts";
 import { GuardedRun } from "../guarded/run.ts";
@@ -34,7 +33,7 @@ export const layOutNode = (
   const blocks = new BlockEncoder(instance, new GuardedRun(bdd, FIRST_LEVELS.choice));
   const state = layOutState(blocks, node, guesses);
   const digits = new DigitAllocator(bdd, FIRST_LEVELS.event, FIRST_LEVELS.forgotten);
-  const inputs = groupedBy(node.inputs, ({ tag }) => tag);
+  const inputs = Map.groupBy(node.inputs, ({ tag }) => tag);
   const payloads = new Map(
     Array.from(inputs, ([tag, { length }]) => [tag, digits.allocate(length)]),
   );

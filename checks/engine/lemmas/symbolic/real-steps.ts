@@ -1,5 +1,4 @@
 /** Says which atoms a real run has emitted, and which gates are true after it. */
-import { groupedBy } from "../../../base/collections.ts";
 import type { Fields } from "../../../base/values.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { EnvelopeTable } from "../../../semantics/network/envelopes.ts";
@@ -82,7 +81,7 @@ export const wiresOfRealStep = (
     return { receiver, message, head: headKeyOf(message, envelopes.event(sent)) };
   });
   const ofSends = [
-    ...groupedBy(messages, ({ message, head }) => `${message.type.name} ${head}`).values(),
+    ...Map.groupBy(messages, ({ message, head }) => `${message.type.name} ${head}`).values(),
   ].flatMap((same) =>
     audiences
       .of(node.index, same[0]!.message, same[0]!.head)

@@ -1,6 +1,5 @@
 /** Runs each rule of a node once, on all its states and events. */
 import type { Outcome } from "../../../../models/language/protocol.ts";
-import { groupedBy } from "../../../base/collections.ts";
 import { withoutUndefined } from "../../../base/values.ts";
 import type { AnyRule } from "../../../model/apply.ts";
 import type { Sources } from "../../../model/functions/syntax/sources.ts";
@@ -67,7 +66,7 @@ export const following = <T>(subject: string, run: GuardedRun | undefined, follo
 };
 
 export const triggersOf = ({ node, layout, starts }: CallSetting): readonly RuleTrigger[] => {
-  const inputs = groupedBy([...node.inputs.keys()], (at) =>
+  const inputs = Map.groupBy([...node.inputs.keys()], (at) =>
     node.inputs[at]!.kind === "restart" ? null : node.inputs[at]!.tag,
   );
   return [

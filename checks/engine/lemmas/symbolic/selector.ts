@@ -1,5 +1,4 @@
 /** Evaluates guards for one local state, whose kept bits are known. */
-import { getOrCreate } from "../../../base/collections.ts";
 import { type Bdd, type Diagrams, NEVER } from "../guarded/bdd.ts";
 import type { GuardedCase } from "../guarded/values.ts";
 import { FIRST_LEVELS } from "./digits.ts";
@@ -43,7 +42,9 @@ export class Selector<T> {
   /** Lists the cases that are possible in a local state, with what remains of their guards. */
   casesIn(bits: Uint8Array): readonly GuardedCase<T>[] {
     const root = restrictToState(this.#bdd, this.root, bits);
-    return this.#known.get(root) ?? getOrCreate(this.#known, root, () => this.#split(root, 0, 0));
+    return (
+      this.#known.get(root) ?? this.#known.getOrInsertComputed(root, () => this.#split(root, 0, 0))
+    );
   }
 
   #split(guard: Bdd, bit: number, code: number): readonly GuardedCase<T>[] {

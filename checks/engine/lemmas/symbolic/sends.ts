@@ -1,5 +1,4 @@
 /** Validates the messages of a step, as `envelopesOf` does, and emits an atom for each envelope. */
-import { getOrCreate, groupedBy } from "../../../base/collections.ts";
 import { orNull } from "../../../base/values.ts";
 import type { Node } from "../../../model/instance.ts";
 import { structFields } from "../../../model/schema/shape.ts";
@@ -26,10 +25,9 @@ export class Audiences {
   /** Returns the name of the atom. */
   add(sender: number, message: MessageLayout, head: string, receivers: readonly number[]): string {
     const name = `sends ${message.type.name} ${head} to ${receivers.join()}`;
-    getOrCreate(this.#known, `${sender} ${message.type.name} ${head}`, () => new Map()).set(
-      name,
-      receivers,
-    );
+    this.#known
+      .getOrInsertComputed(`${sender} ${message.type.name} ${head}`, () => new Map())
+      .set(name, receivers);
     return name;
   }
 
@@ -79,7 +77,7 @@ const receiversIn = (
     guardedCases(value).map(([is, id]): GuardedCase => [bdd.and(has, is), id]),
   );
   return Array.from(
-    groupedBy(receivers, ([guard]) => guard),
+    Map.groupBy(receivers, ([guard]) => guard),
     ([guard, cases]) => [guard, cases.map(([, id]) => id)],
   );
 };
@@ -99,7 +97,7 @@ const followSend = (
   );
   const isDeclared = instance.nodes.some(({ role }) => setting.messageAt(role, tag) !== undefined);
 
-  for (const [role, group] of groupedBy(receivers, (receiver) => receiver?.role)) {
+  for (const [role, group] of Map.groupBy(receivers, (receiver) => receiver?.role)) {
     const message = role === undefined ? undefined : setting.messageAt(role, tag);
     if (message === undefined) {
       const isDropped = role !== undefined && isDeclared && instance.traitors > 0;

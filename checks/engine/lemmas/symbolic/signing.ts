@@ -5,7 +5,6 @@
  * Invariant: each signature of a loyal node in any state or message has its atom. So does each of the
  * signatures of some quorum behind a certificate.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import type { Fields } from "../../../base/values.ts";
 import type { SignedValue } from "../../../model/byzantine/signatures.ts";
 import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
@@ -252,7 +251,7 @@ const followCertificate = (
     );
     followSignatures(setting, vote, value, isUsed);
     for (const [is, voter] of guardedCases(voterIn(run, value)))
-      getOrCreate(votesOf, voter, () => []).push(bdd.and(has, is));
+      votesOf.getOrInsertComputed(voter, () => []).push(bdd.and(has, is));
   }
   const voters = [...votesOf.values()];
   const hasQuorum = bdd.atLeast(

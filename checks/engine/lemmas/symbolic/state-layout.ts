@@ -5,7 +5,6 @@
  *
  * A collection has one *slot* for each value of its key, such as each pair of a view and a voter.
  */
-import { groupedBy } from "../../../base/collections.ts";
 import { type Fields, orNull } from "../../../base/values.ts";
 import { giveUp, UnsupportedOperation } from "../../../model/functions/syntax/unsupported.ts";
 import type { Node } from "../../../model/instance.ts";
@@ -206,7 +205,7 @@ const layOutCollection = (
           ...keyRankOf(Object.fromEntries(key!.map((name) => [name, (value as Fields)[name]]))),
         )
       : textOf(value);
-  const groups = [...groupedBy(smallDomainOf(vote, ids, MAX_BLOCK_VALUES), slotKeyOf)];
+  const groups = [...Map.groupBy(smallDomainOf(vote, ids, MAX_BLOCK_VALUES), slotKeyOf)];
   if (keyRankOf) groups.sort(([a], [b]) => (a < b ? -1 : 1));
 
   const slots: VoteSlot[] = [];

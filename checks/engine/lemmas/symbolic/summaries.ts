@@ -6,7 +6,6 @@
  * as in predicate abstraction. A step is then possible only with forgotten values that fit it.
  */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../base/collections.ts";
 import { attempt, catchError, InvalidModel } from "../../../base/errors.ts";
 import { giveUp, UnsupportedOperation } from "../../../model/functions/syntax/unsupported.ts";
 import type { Node } from "../../../model/instance.ts";
@@ -67,7 +66,7 @@ export class StateSummary {
   indexOf(observe: () => unknown): number | undefined {
     const seen = attempt(() => runObservationWithKey(observe, { rule: "observation" }));
     if (seen instanceof InvalidModel) return undefined;
-    return getOrCreate(this.#indices, seen.text, () => this.values.push(seen.value) - 1);
+    return this.#indices.getOrInsertComputed(seen.text, () => this.values.push(seen.value) - 1);
   }
 
   /**

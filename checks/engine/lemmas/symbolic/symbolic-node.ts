@@ -2,7 +2,6 @@
  * The graph of one node over the kept part of its state, built on demand. An edge has a *guard*: a
  * diagram over the event and the forgotten part, of which some available value must satisfy it.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
 import type { Node } from "../../../model/instance.ts";
@@ -76,7 +75,7 @@ export class SymbolicNode {
    */
   scopeOf(collection: VoteCollection): readonly number[] {
     const bdd = this.#bdd;
-    return getOrCreate(this.#scopes, collection, () => {
+    return this.#scopes.getOrInsertComputed(collection, () => {
       const survivals = this.steps.map(({ enabled, next }) =>
         bdd.and(enabled, next.survivals.get(collection) ?? NEVER),
       );
@@ -143,7 +142,7 @@ export class SymbolicNode {
 
   /** Lists the edges from a state, except those that change and emit nothing. */
   edgesOf(state: number): readonly SymbolicEdge[] {
-    return getOrCreate(this.#edges, state, () => {
+    return this.#edges.getOrInsertComputed(state, () => {
       if (state === FAILED) return [];
       const bits = this.bitsOf(state);
       const edges: SymbolicEdge[] = [];

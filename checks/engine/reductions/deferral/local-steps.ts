@@ -6,7 +6,6 @@
  * step is *shared*, such as a send to another node or a change of the history variable. A search
  * can defer a node's local steps until its next shared step; `deferred-steps.ts` says why.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { PairMap } from "../../../base/memory/pair-map.ts";
 import { hasDetectors } from "../../../model/instance.ts";
 import { NotReducible } from "../../../model/reductions.ts";
@@ -375,7 +374,7 @@ export class LocalSteps {
     for (const member of closure)
       for (const move of this.movesOf(member)) {
         if (move.isLocal) continue;
-        const candidates = getOrCreate(bySends, move.sends, () => []);
+        const candidates = bySends.getOrInsertComputed(move.sends, () => []);
         const group = candidates.find(([first]) => haveSameEffect(first!, move));
         if (group !== undefined) group.push(move);
         else candidates.push(groups[groups.push([move]) - 1]!);

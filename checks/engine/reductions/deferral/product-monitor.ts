@@ -9,7 +9,7 @@
  *   end. Cycles of local steps are detected here, and other cycles in `termination.ts`. If either
  *   condition fails, the full search must decide.
  */
-import { chunks, groupedBy } from "../../../base/collections.ts";
+import { chunks } from "../../../base/collections.ts";
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
 import type { Action } from "../../../semantics/actions.ts";
@@ -85,7 +85,7 @@ export class ProductMonitor extends PropertyMonitor {
     this.#local = local;
     this.#groups = [stateProperties, stepProperties]
       .flatMap((subset) => [
-        ...groupedBy(subset, ({ definition }) => definition.observation).values(),
+        ...Map.groupBy(subset, ({ definition }) => definition.observation).values(),
       ])
       .flatMap((sameObservation) => chunks(sameObservation, MAX_PREDICATES))
       .map((subset) => new PropertyGroup(tables, subset));

@@ -3,7 +3,7 @@
  * according to its local state graph. An example is "yes" and "no" from a node that votes once. The
  * verification of `countsVotes` uses this to avoid combining votes from different runs.
  */
-import { cached, getOrCreate } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import type { Tables } from "../../states/tables.ts";
 import type { Starts } from "../../states/start-table.ts";
 
@@ -35,7 +35,7 @@ export const findExclusiveVotes = (tables: Tables, starts: Starts): Exclusion =>
   /** For each message, the edges of its sender's local state graph that send it. */
   const edgesSending = new Map<number, Edge[]>();
   for (const edge of graphs.flatMap((edges) => [...edges.values()].flat()))
-    for (const vote of edge.sends) getOrCreate(edgesSending, vote, () => []).push(edge);
+    for (const vote of edge.sends) edgesSending.getOrInsertComputed(vote, () => []).push(edge);
 
   /** All messages that the sender of a vote may send in the same step or later. */
   const sentWithOrAfter = cached((vote: number): ReadonlySet<number> => {
@@ -67,8 +67,7 @@ export const findExclusiveVotes = (tables: Tables, starts: Starts): Exclusion =>
 const localGraphsOf = ({ instance: { nodes }, steps, lists }: Tables) => {
   const graphs = nodes.map(() => new Map<number, Edge[]>());
   const add = (node: number, before: number, after: number, sends: readonly number[]): void => {
-    const edges = getOrCreate(
-      graphs[node]!,
+    const edges = graphs[node]!.getOrInsertComputed(
       lists.votes.withoutOthersVotes(nodes[node]!, before),
       () => [],
     );

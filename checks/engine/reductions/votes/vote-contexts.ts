@@ -3,7 +3,7 @@
  * state of one node, the votes that had been sent to the node and the other events that the search
  * tried there.
  */
-import { cached, getOrCreate, range } from "../../../base/collections.ts";
+import { cached, range } from "../../../base/collections.ts";
 import type { Tables } from "../../states/tables.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { RejectionCache } from "../../../model/functions/rejection-cache.ts";
@@ -86,7 +86,7 @@ export class VoteContexts {
     }
 
     for (const [local, event] of steps.inputs(node.index))
-      getOrCreate(this.#tried, local, () => []).push(event);
+      this.#tried.getOrInsertComputed(local, () => []).push(event);
     this.#mayBecomeObsolete = range(envelopes.size).filter(
       (envelope) =>
         envelopes.receiver(envelope) === node.index &&

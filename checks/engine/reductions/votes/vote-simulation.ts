@@ -7,7 +7,7 @@
  * reduced step. The third vote is matched by the reduced step that counts all three.
  * `counted-votes.ts` explores the pairs.
  */
-import { cached, getOrCreate } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import type { Node } from "../../../model/instance.ts";
@@ -384,7 +384,7 @@ export class VoteSimulation {
           if (sequence.sends.length + steps.sends(next.step).length > steps.sends(step).length)
             continue;
           sequence.extensions ??= new Map();
-          const longer = getOrCreate(sequence.extensions, next, () =>
+          const longer = sequence.extensions.getOrInsertComputed(next, () =>
             this.#extend(sequence, next.step, next.local),
           );
           if (!seen.has(longer.key)) queue.push(longer);

@@ -4,7 +4,7 @@
  * a listing may show 5, or 6 (the next offset to consume), or an older offset if the node lags. A
  * later commit of 3 may also overwrite the 5.
  */
-import { groupedBy, runningBest } from "../../../base/collections.ts";
+import { runningBest } from "../../../base/collections.ts";
 import { historyCaveat } from "../../../results/history-caveats.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import { isCommit, type KnownLog, type OffsetCall, offsetText } from "./partitions.ts";
@@ -99,9 +99,9 @@ const missedCommits = (commits: readonly OffsetCall[]) => {
       ({ operation }) => operation.start,
     );
   const latest = latestOf(commits);
-  const byNode = groupedBy(commits, ({ operation }) => operation.node ?? "");
+  const byNode = Map.groupBy(commits, ({ operation }) => operation.node ?? "");
   const latestAt = new Map(Array.from(byNode, ([node, group]) => [node, latestOf(group)]));
-  const byOffset = groupedBy(commits, ({ offset }) => offset);
+  const byOffset = Map.groupBy(commits, ({ offset }) => offset);
 
   return ({ operation: { node, start, end }, offset }: OffsetCall, isListed: boolean) => {
     /**
@@ -152,7 +152,7 @@ const overwritesIn = (all: readonly OffsetCall[]): ((listing: OffsetCall) => boo
   const sourceOf = (commit: OffsetCall): string =>
     commit.operation.end === null ? "" : sessionOf(commit);
   const earliest = new Map<number, readonly OffsetCall[]>();
-  for (const [offset, commits] of groupedBy(all, (commit) => commit.offset)) {
+  for (const [offset, commits] of Map.groupBy(all, (commit) => commit.offset)) {
     // A read of this offset is explained if a session (client and node) other than the reader's had
     // invoked a commit of the offset by then. Only the earliest such commit matters, so two
     // candidates serve all readers: the very first commit, and the first commit of any other

@@ -1,5 +1,4 @@
 /** Reconstructs a log from the offsets that sends and polls report, which must all agree. */
-import { groupedBy } from "../../../base/collections.ts";
 import type { Json } from "../../../results/trace.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import { mapKey, sortedJson } from "../../linearizability/values.ts";
@@ -47,8 +46,8 @@ export const contentsOf = ({ partition, findings }: Pick<KnownLog, "partition" |
  */
 export const checkOrigins = (log: KnownLog, failedSend: FailedWriteOf): void => {
   const { partition, entries, findings } = log;
-  const sendsOf = groupedBy(partition.sends, ({ call }) => sortedJson(call["value"]!));
-  for (const [text, copies] of groupedBy(entries, ({ value }) => sortedJson(value))) {
+  const sendsOf = Map.groupBy(partition.sends, ({ call }) => sortedJson(call["value"]!));
+  for (const [text, copies] of Map.groupBy(entries, ({ value }) => sortedJson(value))) {
     const sends = sendsOf.get(text) ?? [];
     if (sends.length > 0 && copies.length > sends.length) {
       const excess = copies.slice(0, sends.length + 1);

@@ -1,5 +1,4 @@
 /** Splits the history of Kafka-style logs by key: one call may poll or commit several keys. */
-import { getOrCreate } from "../../../base/collections.ts";
 import type { Json } from "../../../results/trace.ts";
 import { byInvocation, type Operation } from "../../linearizability/history.ts";
 import { type CheckerFindings, valueExcerpt } from "../findings.ts";
@@ -79,7 +78,7 @@ const mapOf = <T>(record: Json | undefined): ReadonlyMap<string, T> =>
 export const logPartitions = (operations: readonly Operation[]): Iterable<LogPartition> => {
   const partitions = new Map<string, LogPartition>();
   const partition = (key: string): LogPartition =>
-    getOrCreate(partitions, key, () => ({ key, sends: [], polls: [], offsets: [] }));
+    partitions.getOrInsertComputed(key, () => ({ key, sends: [], polls: [], offsets: [] }));
 
   for (const operation of byInvocation(operations)) {
     const { key, call, answer } = operation;

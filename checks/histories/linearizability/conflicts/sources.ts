@@ -3,7 +3,6 @@
  * linearizability can include them. Otherwise a stale read could be shown alone, as if no client
  * had ever written its value.
  */
-import { getOrCreate, groupedBy } from "../../../base/collections.ts";
 import type { Json } from "../../../results/trace.ts";
 import type { HistorySpec, Operation } from "../history.ts";
 import { type Footprint, accessKey } from "../multi-register.ts";
@@ -89,7 +88,7 @@ export const closureOf = (operations: Iterable<Operation>, groupsOf: GroupsOf): 
 const acquiresIn = (part: readonly Operation[], isOwned: boolean): GroupsOf => {
   const ownerOf = ({ client }: Operation): string => (isOwned ? client : "");
   const acquires = part.filter(({ call }) => call.do === "acquire");
-  const byOwner = groupedBy(acquires, ownerOf);
+  const byOwner = Map.groupBy(acquires, ownerOf);
   return (operation) =>
     operation.call.do === "release" ? [byOwner.get(ownerOf(operation)) ?? []] : [];
 };
@@ -102,7 +101,7 @@ const transactionsReadBy = (all: readonly Operation[], exempt?: string): GroupsO
   const writers = new Map<string, Operation[]>();
   for (const writer of all)
     for (const write of (writer.call as Footprint).writes)
-      getOrCreate(writers, accessKey(write), () => []).push(writer);
+      writers.getOrInsertComputed(accessKey(write), () => []).push(writer);
   return ({ call }) =>
     (call as Footprint).reads
       .filter(([, value]) => value !== exempt)
@@ -118,7 +117,7 @@ export const writesIn = (part: readonly Operation[]): ((value: Json) => Alternat
   const writes = part.filter(
     (operation) => writtenBy(operation) !== undefined && !isReadOnly(operation),
   );
-  const byValue = groupedBy(writes, (write) => sortedJson(writtenBy(write)!));
+  const byValue = Map.groupBy(writes, (write) => sortedJson(writtenBy(write)!));
   const writesOfSubstrings = writes.some(({ call }) => call.do === "append")
     ? substringWrites(writes)
     : null;
@@ -131,7 +130,7 @@ export const writesIn = (part: readonly Operation[]): ((value: Json) => Alternat
 /** Returns a function that finds, in one pass over a string, the writes of its substrings. */
 const substringWrites = (writes: readonly Operation[]): ((text: string) => Alternatives) => {
   const textWrites = writes.filter((write) => typeof writtenBy(write) === "string");
-  const byText = groupedBy(textWrites, (write) => writtenBy(write) as string);
+  const byText = Map.groupBy(textWrites, (write) => writtenBy(write) as string);
   const lengths = [...new Set([...byText.keys()].map(({ length }) => length))].filter(Boolean);
   const longest = Math.max(0, ...lengths);
   const known = new Map<string, Alternatives>([["", []]]);
@@ -206,7 +205,7 @@ const registerSupport = (
 const queueSupport = (part: readonly Operation[]): GroupsOf => {
   const elementOf = (operation: Operation): Json =>
     writtenBy(operation) ?? operation.answer ?? null;
-  const elements = groupedBy(part, (operation) => sortedJson(elementOf(operation)));
+  const elements = Map.groupBy(part, (operation) => sortedJson(elementOf(operation)));
   const pendingDequeues = part.filter(isPendingDequeue);
   return (operation) =>
     elementOf(operation) === null
@@ -220,7 +219,7 @@ const queueSupport = (part: readonly Operation[]): GroupsOf => {
  * only what it has acquired itself.
  */
 const lockSupport = (part: readonly Operation[]): GroupsOf => {
-  const byClient = groupedBy(part, ({ client }) => client);
+  const byClient = Map.groupBy(part, ({ client }) => client);
   return ({ client }) => [byClient.get(client)!];
 };
 

@@ -1,7 +1,6 @@
 /** The margin that marks each line that has slips. A mark and its click both stand for the first of them. */
 import { RangeSet, StateField, type Text } from "@codemirror/state";
 import { gutter, GutterMarker } from "@codemirror/view";
-import { groupedBy } from "../../../base/collections.ts";
 import type { MutantView } from "../../../reports/explore/document.ts";
 import { sentenceOfSlip, symbolOfSlip } from "./slip-text.ts";
 
@@ -14,7 +13,7 @@ export interface MarginSetup {
 
 export const mutantMargin = ({ source, mutants, onPick }: MarginSetup) => {
   if (mutants.length === 0) return [];
-  const byLine = [...groupedBy(mutants, ({ line }) => line)];
+  const byLine = [...Map.groupBy(mutants, ({ line }) => line)];
   const markersOf = (doc: Text) =>
     RangeSet.of(
       doc.toString() === source

@@ -2,7 +2,6 @@
  * The notes below a step's symbol, which say what the step changes in its nodes. They are not limited
  * to the fields that the property observes, since the cause often lies in another: a forgotten vote.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { isRecord } from "../../../base/values.ts";
 import { isWitnessKind } from "../../../model/kinds.ts";
 import { print } from "../../../model/schema/print.ts";
@@ -54,7 +53,7 @@ export const stateNotesOf = (view: TraceView): readonly (readonly StateNote[])[]
           (tally) => tally.node === node && tally.field === change.name,
         );
         if (isTally && kind === "plain") continue;
-        const texts = getOrCreate(textsByKind, kind, (): string[] => []);
+        const texts = textsByKind.getOrInsertComputed(kind, (): string[] => []);
         // A long note is cut at its end, which must not hide a field that the property reads.
         texts.splice(
           isFault && isObserved ? 0 : texts.length,

@@ -4,7 +4,6 @@
  * height that is reserved for it. Symbols lie only on lanes, so no arrow meets a bystander's symbol.
  * An arrow that ends in a folded row has no label, and slants straight from its send to its receipt.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { listed } from "../../../base/text.ts";
 import { shortMessageText } from "../../../reports/trace/message-text.ts";
 import type { TraceView } from "../../../reports/trace/page-data.ts";
@@ -126,7 +125,7 @@ const assignTracks = (routes: readonly Route[]): ReadonlyMap<string, number> => 
   for (const route of [...longest.values()].toSorted(byEnd)) {
     const { sent } = route.flight;
     if (sent === null) continue;
-    const ends = getOrCreate(endsBySide, [route.lane, route.side].join(), () => []);
+    const ends = endsBySide.getOrInsertComputed([route.lane, route.side].join(), () => []);
     const free = ends.findIndex((end) => end < sent);
     const track = free === -1 ? ends.length : free;
     ends[track] = route.row;

@@ -4,7 +4,6 @@
  * label has a band to itself, so it covers no other label and no arrowhead, however long it is.
  * A folded row has only the symbols of its steps, side by side.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { LOOP_HEADING } from "../../../reports/trace/message-text.ts";
 import type { TraceView } from "../../../reports/trace/page-data.ts";
 import type { Step } from "../../../results/trace.ts";
@@ -217,7 +216,7 @@ const groupByLabel = (routes: readonly Route[]): readonly (readonly Route[])[] =
   const groups = new Map<string | Route, Route[]>();
   for (const route of routes) {
     const key = route.flight.ended === null ? `${route.lane} ${route.text}` : route;
-    getOrCreate(groups, route.isVote ? "votes" : key, () => []).push(route);
+    groups.getOrInsertComputed(route.isVote ? "votes" : key, () => []).push(route);
   }
   return [...groups.values()];
 };

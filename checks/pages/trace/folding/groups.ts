@@ -2,7 +2,6 @@
  * Groups the deliveries of a broadcast or a quorum. They need not be adjacent in the trace: a
  * delivery moves up past the steps of other nodes, with which it commutes.
  */
-import { groupedBy } from "../../../base/collections.ts";
 import type { TraceView } from "../../../reports/trace/page-data.ts";
 import type { Step } from "../../../results/trace.ts";
 import { beginsSection } from "./blocks.ts";
@@ -14,7 +13,7 @@ const MAX_MOVE = 4;
 /** Partitions the step numbers. The faulty step is alone, and the last step is in the last group. */
 export const groupsOf = (view: TraceView): readonly (readonly number[])[] => {
   const { steps } = view.trace;
-  const arrivals = groupedBy(view.flights, ({ ended }) => ended);
+  const arrivals = Map.groupBy(view.flights, ({ ended }) => ended);
   const voteTags = new Set(
     steps.flatMap(({ message }, index) => (view.steps[index]?.quorum ? [message?.tag] : [])),
   );

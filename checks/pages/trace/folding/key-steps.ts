@@ -1,5 +1,4 @@
 /** Finds the steps and the messages that explain the outcome of a trace. */
-import { groupedBy } from "../../../base/collections.ts";
 import { isCompound, isRecord } from "../../../base/values.ts";
 import { sameJson } from "../../../model/schema/to-json.ts";
 import type { TraceView } from "../../../reports/trace/page-data.ts";
@@ -85,7 +84,7 @@ export const delayedFlightsOf = (view: TraceView): ReadonlySet<Flight> => {
   if (isRecorded(view) || steps[0]?.round !== null) return new Set();
 
   const delivered = view.flights.filter(({ fate }) => fate === "delivered");
-  const arrivals = groupedBy(delivered, ({ ended }) => ended);
+  const arrivals = Map.groupBy(delivered, ({ ended }) => ended);
   const isDelayed = ({ from, to, tag, sent, ended }: Flight): boolean => {
     if (sent === null || ended === null) return false;
     const overtakes = (other: Flight): boolean =>

@@ -1,5 +1,4 @@
 /** Words the folded rows of a sequence diagram, whose arrows have no labels. */
-import { groupedBy } from "../../../base/collections.ts";
 import { listed, nonEmptyTexts } from "../../../base/text.ts";
 import { nodeRanges } from "../../../reports/render/node-ranges.ts";
 import { messageText, OBSOLETE_REMARK, truthText } from "../../../reports/trace/message-text.ts";
@@ -40,7 +39,7 @@ export const summariser = (view: TraceView) => {
     const latest = new Map(notes.map((note) => [`${note.node} ${note.text.split(":")[0]}`, note]));
 
     return Array.from(
-      groupedBy(latest.values(), ({ text }) => text),
+      Map.groupBy(latest.values(), ({ text }) => text),
       ([text, same]) => {
         const nodes = same.map(({ node }) => node);
         const isOfAll = actors.every((actor) => actor !== null && nodes.includes(actor));
@@ -121,7 +120,7 @@ const groupText = (steps: readonly Step[]): string => {
   // One phrase would say that each of its receivers has heard from each of its senders.
   const sendersOf = (node: string | null): string =>
     String(steps.flatMap((step) => (step.node === node ? [step.from ?? ""] : [])).toSorted());
-  const parts = groupedBy(steps, ({ node }) => sendersOf(node));
+  const parts = Map.groupBy(steps, ({ node }) => sendersOf(node));
   const lies = steps[0]?.lie ? " (lies)" : "";
   const action = Array.from(parts.values(), receiptText).join("; ") + lies;
   return nonEmptyTexts([action, sendsText(steps)]).join(", ");
@@ -130,7 +129,7 @@ const groupText = (steps: readonly Step[]): string => {
 const receiptText = (steps: readonly Step[]): string => {
   const receivers = receiversOf(steps);
   const messages = Array.from(
-    groupedBy(steps, ({ message }) => (message ? messageText(message) : "")),
+    Map.groupBy(steps, ({ message }) => (message ? messageText(message) : "")),
     ([message, same]) => {
       const senders = same.flatMap(({ from, counted = [] }) => [from ?? "nobody", ...counted]);
       return `${message} from ${nodeRanges(distinct(senders).toSorted())}`;
@@ -147,7 +146,7 @@ const sendsText = (steps: readonly Step[]): string => {
     const sends = steps.flatMap((step) => (step.node === node ? step.sends : []));
     return sends.length === 0 ? "" : listed(distinct(sends.map(({ tag }) => tag)));
   };
-  return [...groupedBy(nodes, tagsOf)]
+  return [...Map.groupBy(nodes, tagsOf)]
     .filter(([tags]) => tags !== "")
     .map(([tags, senders]) => {
       const phrase = `${senders.length > 1 ? "send" : "sends"} ${tags}`;

@@ -1,5 +1,5 @@
 /** Describes the automaton of flows for `possible-steps.ts`. */
-import { cached, getOrCreate, groupedBy } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import { plus, type Term } from "../../../base/linear.ts";
 import {
   type FlowAutomaton,
@@ -22,12 +22,12 @@ export const stepsOfFlows = (automaton: FlowAutomaton): StepSystem => {
   const counted = new Map<string, readonly FlowOutput[]>();
 
   const variableOf = (outputs: readonly FlowOutput[]): string => {
-    const name = `emitters_${outputs.map((output) => getOrCreate(ids, output, () => ids.size)).join("_")}`;
+    const name = `emitters_${outputs.map((output) => ids.getOrInsertComputed(output, () => ids.size)).join("_")}`;
     counted.set(name, outputs);
     return name;
   };
   const emittersOf = (outputs: readonly FlowOutput[]): Term =>
-    plus(...Array.from(groupedBy(new Set(outputs), ({ party }) => party).values(), variableOf));
+    plus(...Array.from(Map.groupBy(new Set(outputs), ({ party }) => party).values(), variableOf));
   const supplyOf = (outputs: readonly FlowOutput[]): Term => {
     const found = new Set(outputs.flatMap((output) => [...emitters(output)]));
     const isAll = found.has("all") || (family.countsStake && found.size > 0);

@@ -8,7 +8,6 @@
  *
  * Invariant: every step of a run is possible. A possible step need not be in any run.
  */
-import { getOrCreate, groupedBy } from "../../../base/collections.ts";
 import { plus, type Term } from "../../../base/linear.ts";
 import { and, type Formula, ge, isTrue, or, type Solution } from "../../solver/formula.ts";
 import type { Solver } from "../../solver/solver.ts";
@@ -54,7 +53,7 @@ export const findPossibleSteps = async (
   condition: Formula,
   solver: Solver,
 ): Promise<readonly ActiveStep[]> => {
-  const outgoing = new Map(groupedBy(steps, ({ from }) => from));
+  const outgoing = new Map(Map.groupBy(steps, ({ from }) => from));
   const pending = new Set(outgoing.get(null));
   const guardsByStep = new Map<ActiveStep, readonly Formula[]>();
   const satisfied = new Set<Formula>();
@@ -64,7 +63,7 @@ export const findPossibleSteps = async (
   for (;;) {
     const blocking = new Set<Formula>();
     for (const step of pending) {
-      const guards = getOrCreate(guardsByStep, step, step.guards);
+      const guards = guardsByStep.getOrInsertComputed(step, step.guards);
       const unmet = guards.filter((guard) => !satisfied.has(guard));
       for (const guard of unmet) blocking.add(guard);
       if (unmet.length > 0) continue;

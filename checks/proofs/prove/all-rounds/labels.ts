@@ -5,7 +5,6 @@
  * Invariant: a step's labels do not depend on how rounds are divided into classes, since the
  * induction chooses that division by the first forbidden label.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { print } from "../../../model/schema/print.ts";
 import { contentKey } from "../flows/extraction/alphabet.ts";
 import { isRoundClass, mapFields, movedTo, ROUND_D, type RoundClass } from "./rounds/classes.ts";
@@ -38,8 +37,7 @@ export class LabelKinds {
 
   of({ sort, role, verb, noun, subject: data }: LabelWords): LabelKind {
     const subject = movedTo(ROUND_D, data ?? null);
-    return getOrCreate(
-      this.#kinds,
+    return this.#kinds.getOrInsertComputed(
       JSON.stringify([sort, role, verb, noun, contentKey(subject)]),
       () => {
         const values: [string, string][] = [];

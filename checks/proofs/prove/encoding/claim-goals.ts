@@ -1,6 +1,6 @@
 /** Turns a claim about facts into a condition on the numbers of nodes that have held each fact. */
 import type { Claim, Observed } from "../../../../models/language/protocol.ts";
-import { cached, groupedBy } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import { attempt } from "../../../base/errors.ts";
 import type { Term } from "../../../base/linear.ts";
 import { breachesAmong } from "../../../model/facts/breaches.ts";
@@ -41,7 +41,7 @@ export const claimGoalOf = <Location>(
   const held = seen.flatMap(({ location, role, value }) =>
     asFacts(value, role.name).map((fact) => ({ location, fact: deepFreeze(fact) })),
   );
-  const facts = [...groupedBy(held, ({ fact }) => textOf(fact)).values()].map((group) => ({
+  const facts = [...Map.groupBy(held, ({ fact }) => textOf(fact)).values()].map((group) => ({
     fact: group[0]!.fact,
     region: new Set(group.map(({ location }) => location)),
   }));

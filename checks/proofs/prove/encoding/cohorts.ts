@@ -10,7 +10,7 @@
  * Invariant: every solution is a run of the model, so `sat` gives a counterexample. Not every run
  * has this form, so `unsat` proves nothing.
  */
-import { getOrCreate, groupedBy, range } from "../../../base/collections.ts";
+import { range } from "../../../base/collections.ts";
 import { minus, plus, type Term, valueOfTerm } from "../../../base/linear.ts";
 import type { FaultSize } from "../../../results/prove-report.ts";
 import {
@@ -263,7 +263,7 @@ export class Cohorts {
   }
 
   #equals(variable: string, value: number): Formula {
-    return getOrCreate(this.#comparisons, `${variable} ${value}`, () => eq(variable, value));
+    return this.#comparisons.getOrInsertComputed(`${variable} ${value}`, () => eq(variable, value));
   }
 
   #isAt(cohort: Cohort, stage: Moment, { index }: Location): Formula {
@@ -287,7 +287,7 @@ export class Cohorts {
     if (inside.length === 0) return 0;
 
     const key = [cohort.size, stage, up, ...inside.map(({ index }) => index)].join();
-    return getOrCreate(this.#amounts, key, () => {
+    return this.#amounts.getOrInsertComputed(key, () => {
       const name = cohort.variable("amount", this.#amounts.size);
       const isIn = (locations: readonly Location[]) =>
         or(locations.map((candidate) => this.#isAt(cohort, stage, candidate)));
@@ -312,7 +312,7 @@ export class Cohorts {
     const parts = among
       .filter(({ branch }) => branch !== undefined)
       .flatMap((part) => this.#cohorts.map((cohort) => this.#amountOnBranch(cohort, part)));
-    const amounts = [...groupedBy(whole, ({ up }) => up)].flatMap(([up, occupants]) => {
+    const amounts = [...Map.groupBy(whole, ({ up }) => up)].flatMap(([up, occupants]) => {
       const isCounted = (candidate: Location): boolean =>
         occupants.some(({ location }) => location === candidate);
       return this.#cohorts.map((cohort) =>
@@ -371,7 +371,7 @@ export class Cohorts {
         this.#amount(cohort, when, (senderLocation) => hasSentOn(senderLocation, channel)),
       );
       if (bounds.includes(0)) return 0;
-      return getOrCreate(this.#amounts, JSON.stringify(bounds), () => {
+      return this.#amounts.getOrInsertComputed(JSON.stringify(bounds), () => {
         const name = cohort.variable("amount", this.#amounts.size);
         return { name, definition: and(bounds.map((bound) => ge(bound, name))) };
       }).name;
@@ -414,7 +414,7 @@ export class Cohorts {
    * members, or follows the threshold automaton throughout the run.
    */
   #behaviour(cohort: Cohort, needsQuiescence: boolean): Formula {
-    const groups = [...groupedBy(cohort.channels, lieGroupOf).values()];
+    const groups = [...Map.groupBy(cohort.channels, lieGroupOf).values()];
     const stages = range(this.#lastStage + 1).map((stage) =>
       and(
         cohort.channels.map((channel) =>
@@ -508,8 +508,7 @@ export class Cohorts {
   }
 
   #takes(cohort: Cohort, stage: number, channel: Channel | null): Formula {
-    return getOrCreate(
-      this.#comparisons,
+    return this.#comparisons.getOrInsertComputed(
       cohort.variable("takes", stage, cohort.channels.indexOf(channel!)),
       () =>
         and(

@@ -12,7 +12,7 @@
  * Invariant: the last state of every run is a solution, so `unsat` is a proof. A solution need not
  * be reachable, since the counts forget which votes each node has received.
  */
-import { cached, getOrCreate, groupedBy } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import { minus, plus, type Term } from "../../../base/linear.ts";
 import { and, eq, FALSE, type Formula, ge, gt, or, TRUE } from "../../solver/formula.ts";
 import {
@@ -95,7 +95,7 @@ export class Configurations {
     const { family, locations, channels, moves } = automaton;
     const { inRounds } = family.instance;
     this.#automaton = automaton;
-    this.#incoming = groupedBy(moves, ({ to }) => to);
+    this.#incoming = Map.groupBy(moves, ({ to }) => to);
     this.#isCyclic = depthOf(automaton) === Infinity;
 
     const distinct = new Map<string, SenderSet>();
@@ -104,7 +104,7 @@ export class Configurations {
       const create = () => ({ name: `sent_${distinct.size}`, locations: senderLocations });
       this.#senderSets.set(
         channel,
-        getOrCreate(distinct, senderLocations.map(({ index }) => index).join(), create),
+        distinct.getOrInsertComputed(senderLocations.map(({ index }) => index).join(), create),
       );
     }
 
@@ -187,7 +187,7 @@ export class Configurations {
 
   #population(when: string): Formula {
     const { family, locations } = this.#automaton;
-    const loyal = groupedBy(locations, ({ role }) => role);
+    const loyal = Map.groupBy(locations, ({ role }) => role);
     return and(
       family.roles.map((role) => eq(role.size, plus(role.traitors, allIn(loyal.get(role)!, when)))),
       this.#crashed.map(({ location }) => ge(this.#count([{ location, up: true }], when), 0)),
@@ -217,8 +217,8 @@ export class Configurations {
     const within = (location: Location, steps: number): Formula => {
       if (location.start !== null) return TRUE;
       if (steps === 0) return FALSE;
-      return getOrCreate(known, `${location.index} ${steps}`, () => {
-        const bySource = groupedBy(this.#incoming.get(location) ?? [], ({ from }) => from);
+      return known.getOrInsertComputed(`${location.index} ${steps}`, () => {
+        const bySource = Map.groupBy(this.#incoming.get(location) ?? [], ({ from }) => from);
         return or(
           [...bySource].map(([from, moves]) => and(within(from, steps - 1), or(moves.map(guard)))),
         );
@@ -276,7 +276,7 @@ export class Configurations {
   }
 
   #quiescence(): Formula {
-    const byCondition = groupedBy(this.#automaton.locations, (location) =>
+    const byCondition = Map.groupBy(this.#automaton.locations, (location) =>
       this.#guards.quiescentAt(location),
     );
     return and(

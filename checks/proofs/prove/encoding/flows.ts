@@ -7,7 +7,6 @@
  * the first use of a guard needs enough messages from moves whose guards were first used earlier.
  * So the nodes that relay a message after t + 1 copies cannot count towards those t + 1 themselves.
  */
-import { groupedBy } from "../../../base/collections.ts";
 import { minus, plus, type Term } from "../../../base/linear.ts";
 import { and, eq, type Formula, ge, gt, or } from "../../solver/formula.ts";
 import { type Automaton, type Channel, type Location, type Move, hasSentOn } from "../automaton.ts";
@@ -37,9 +36,11 @@ export const flowsOf = (
     guards.given(move, (channel) =>
       minus(`before_${name}_${senderSetOf.get(channel)}`, Number(hasSentOn(move.from, channel))),
     );
-  const movesByGuard = [...groupedBy(moves, (move) => JSON.stringify(guardOf(move, ""))).values()];
+  const movesByGuard = [
+    ...Map.groupBy(moves, (move) => JSON.stringify(guardOf(move, ""))).values(),
+  ];
   const flows = movesByGuard.flatMap((sameGuard, guard) =>
-    [...groupedBy(sameGuard, ({ from, to }) => `flow_${from.index}_${to.index}_${guard}`)].map(
+    [...Map.groupBy(sameGuard, ({ from, to }) => `flow_${from.index}_${to.index}_${guard}`)].map(
       ([name, [move]]) => ({ ...move!, name, guard }),
     ),
   );
@@ -62,7 +63,7 @@ export const flowsOf = (
     const sending = flows.filter(
       ({ from, to }) => hasSentOn(to, channel) && !hasSentOn(from, channel),
     );
-    const parts = [...groupedBy(sending, (flow) => flow.guard)].map(([other, otherFlows]) => {
+    const parts = [...Map.groupBy(sending, (flow) => flow.guard)].map(([other, otherFlows]) => {
       const part = `part_${guard}_${senderSet}_${other}`;
       const isEarlier = gt(`used_${guard}`, `used_${other}`);
       const total = sum((flow) => otherFlows.includes(flow));

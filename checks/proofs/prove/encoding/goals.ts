@@ -8,7 +8,7 @@
  * an acyclic automaton every fair run ends in such a state.
  */
 import type { Property } from "../../../../models/language/protocol.ts";
-import { distinctBy, groupedBy } from "../../../base/collections.ts";
+import { distinctBy } from "../../../base/collections.ts";
 import type { Deadline } from "../../../base/deadline.ts";
 import { plus, type Term } from "../../../base/linear.ts";
 import { isLiveness } from "../../../model/kinds.ts";
@@ -146,7 +146,7 @@ export const goalOf = (
     refuse("its observation counts votes; let a rule keep the result in the state");
 
   const classes = [
-    ...groupedBy(
+    ...Map.groupBy(
       seen,
       ({ location, text, hasThresholds }) => `${location.role.name} ${hasThresholds} ${text}`,
     ).values(),

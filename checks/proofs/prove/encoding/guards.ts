@@ -3,7 +3,6 @@
  * each message. These conditions are necessary but not sufficient, as the over-approximation in
  * `configurations.ts` requires. Traitors are assumed to send whatever helps.
  */
-import { groupedBy } from "../../../base/collections.ts";
 import { minus, plus, type Term } from "../../../base/linear.ts";
 import { and, FALSE, type Formula, ge, gt, or, TRUE } from "../../solver/formula.ts";
 import { createFormulaSharer } from "../../solver/shared-formulas.ts";
@@ -268,7 +267,7 @@ export class Guards {
     prefix: string,
   ): readonly Formula[] {
     const channels = [...new Set([...view.channels, ...(arrives ? [arrives] : [])])];
-    return [...groupedBy(channels, lieGroupOf).values()].flatMap((group) => {
+    return [...Map.groupBy(channels, lieGroupOf).values()].flatMap((group) => {
       const traitors = traitorsOn(group[0]!);
       const liesOn = (channel: Channel): Term =>
         group.length > 1 ? `${prefix}lies_${channels.indexOf(channel)}` : traitors;

@@ -7,7 +7,6 @@
  * and 9 show b", the counts (1, 1) lead to (5, 1) and (6, 1), and these to (6, 8) and (6, 9).
  */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../base/collections.ts";
 import { valueOfTerm } from "../../../base/linear.ts";
 import { freeVariablesOf, valueWithQuotients } from "../../../base/quotients.ts";
 import { textOf } from "../../../model/observed.ts";
@@ -58,7 +57,7 @@ export class PredicateTrials {
       this.#compare(row, input, result);
 
       for (const question of questions) {
-        const names = getOrCreate(flipped, question, () => new Set<string>());
+        const names = flipped.getOrInsertComputed(question, () => new Set<string>());
         const reachesQuestion = (other: TrialInput) =>
           follow(tree, other).questions.includes(question);
         for (const name of new Set(freeVariablesOf(question.term, question)).difference(names)) {

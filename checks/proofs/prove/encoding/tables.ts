@@ -4,7 +4,7 @@
  * stop at a *cap*, which means "this many or more", so a finite table covers all sizes.
  */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { getOrCreate, range } from "../../../base/collections.ts";
+import { range } from "../../../base/collections.ts";
 import { combinations } from "../../../base/combinatorics.ts";
 import { type Linear, minus, plus, type Term, times, variablesOf } from "../../../base/linear.ts";
 import { type Quotient, quotientOf, valueWithQuotients } from "../../../base/quotients.ts";
@@ -129,14 +129,16 @@ export const decisionDiagramOf = (
   counts: readonly Term[],
 ): Formula => {
   const ids = new Map<Formula, number>();
-  const idOf = (part: Formula): number => getOrCreate(ids, part, () => ids.size);
+  const idOf = (part: Formula): number => ids.getOrInsertComputed(part, () => ids.size);
   const shared = new Map<string, Formula>();
 
   const build = (column: number, first: number, rows: number): Formula | null => {
     if (column === caps.length) {
       const decision = results[first] ?? null;
       if (decision === null) return null;
-      return getOrCreate(shared, JSON.stringify(decision), () => formulaOf(decision, counts));
+      return shared.getOrInsertComputed(JSON.stringify(decision), () =>
+        formulaOf(decision, counts),
+      );
     }
 
     const cap = caps[column]!;
@@ -147,7 +149,7 @@ export const decisionDiagramOf = (
     if (others.length === 0) return firstPart;
 
     const cases = parts.map((part) => part ?? firstPart!);
-    return getOrCreate(shared, [column, ...cases.map(idOf)].join(), () =>
+    return shared.getOrInsertComputed([column, ...cases.map(idOf)].join(), () =>
       or(
         cases.map((part, nodes) =>
           and(ge(count, nodes), nodes === cap ? [] : ge(nodes, count), part),

@@ -5,7 +5,6 @@
  * That is sound only if the rule treats the senders equally and, in synchronous models, the order
  * of messages within a round does not matter. Models that break these conditions are rejected.
  */
-import { groupedBy } from "../../../base/collections.ts";
 import {
   type RuleBranch,
   type Channel,
@@ -57,11 +56,11 @@ export const connectChannels = (
 ) => {
   const channels: Channel[] = [];
   const reactions: (readonly [Location, RuleReaction])[] = [];
-  for (const ofType of groupedBy(allResponses, ({ event }) => event.message.type).values())
+  for (const ofType of Map.groupBy(allResponses, ({ event }) => event.message.type).values())
     for (const { senders, responses } of senderGroups(ofType)) {
       const isExclusive = checkFirstVoteOnly(responses);
       const round = family.instance.inRounds ? roundOf(responses, senders, locations) : 0;
-      for (const [message, ofMessage] of groupedBy(responses, ({ event }) => event.message)) {
+      for (const [message, ofMessage] of Map.groupBy(responses, ({ event }) => event.message)) {
         const channel = { message, senders, isExclusive, round };
         channels.push(channel);
         for (const { location, branches } of ofMessage.filter(isFresh))
@@ -86,11 +85,11 @@ export const connectChannels = (
  * always ignores are left out.
  */
 const senderGroups = (ofType: readonly Response[]) => {
-  const bySender = [...groupedBy(ofType, ({ event }) => event.sender)].filter(
+  const bySender = [...Map.groupBy(ofType, ({ event }) => event.sender)].filter(
     ([, responses]) => !responses.every(isIgnored),
   );
   const groups = [
-    ...groupedBy(bySender, ([, responses]) => responses.map(textOf).join("\n\n")).values(),
+    ...Map.groupBy(bySender, ([, responses]) => responses.map(textOf).join("\n\n")).values(),
   ];
   const { message } = ofType[0]!.event;
   if (groups.length > 1 && message.field !== null)
@@ -107,7 +106,7 @@ const checkFirstVoteOnly = (responses: readonly Response[]): boolean => {
   const seconds = responses.filter((response) => !isFresh(response) && !isRepeat(response));
   if (seconds.every(isIgnored)) return true;
 
-  const firsts = groupedBy(responses.filter(isFresh), ({ location }) => location);
+  const firsts = Map.groupBy(responses.filter(isFresh), ({ location }) => location);
   for (const second of seconds) {
     const { message } = second.event;
     const first = firsts.get(second.location)!.find(({ event }) => event.message === message)!;
@@ -126,7 +125,7 @@ const refuseSecondVotes = (channels: readonly Channel[], locations: readonly Loc
   const exclusive = channels.filter(
     ({ isExclusive, message }) => isExclusive && message.field !== null,
   );
-  for (const rivals of groupedBy(exclusive, ({ message }) => message.type).values())
+  for (const rivals of Map.groupBy(exclusive, ({ message }) => message.type).values())
     for (const location of locations) {
       const [first, second] = rivals.filter((channel) => hasSentOn(location, channel));
       if (first && second)
@@ -183,7 +182,7 @@ const roundOf = (
  * their inbox in the order of the senders' ids, which the threshold automaton does not know.
  */
 const refuseOrderDependence = (channels: readonly Channel[]): void => {
-  const byTurn = groupedBy(channels, ({ message, round }) => `${message.receiver.name} ${round}`);
+  const byTurn = Map.groupBy(channels, ({ message, round }) => `${message.receiver.name} ${round}`);
   for (const turnChannels of byTurn.values()) {
     const nonVote = turnChannels.find(({ message }) => message.field === null);
     const senders = new Set(turnChannels.flatMap((channel) => channel.senders));

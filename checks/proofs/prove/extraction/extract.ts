@@ -14,7 +14,6 @@
  * Invariant: whatever step a node can take at any size is a branch of the automaton. A model for
  * which that cannot be ensured is rejected with `OutsideFragment`.
  */
-import { getOrCreate, groupedBy } from "../../../base/collections.ts";
 import { subsetsOf } from "../../../base/combinatorics.ts";
 import { MAX_ROUNDS } from "../../../semantics/rounds/run.ts";
 import type { Solver } from "../../solver/solver.ts";
@@ -53,7 +52,7 @@ export const extractAutomaton = async (
   const isFeasible = createFeasibilityTest(family, model.sizes, solver);
   const found = new Map<string, OpenLocation>();
   const internLocation = (control: LocalControl, start: number | null = null): OpenLocation =>
-    getOrCreate(found, `${model.keyOf(control)} ${control.round} ${control.turn}`, () => ({
+    found.getOrInsertComputed(`${model.keyOf(control)} ${control.round} ${control.turn}`, () => ({
       ...control,
       index: found.size,
       start,
@@ -110,7 +109,7 @@ export const extractAutomaton = async (
  * automaton, a node reads such a message only once.
  */
 const refuseOwnDuplicates = (model: SymbolicModel, moves: readonly Move[]): void => {
-  const outgoing = groupedBy(moves, ({ from }) => from);
+  const outgoing = Map.groupBy(moves, ({ from }) => from);
   for (const message of model.messages) {
     const event = { kind: "own", message } as const;
     const reading = moves.filter(
@@ -138,7 +137,7 @@ const refuseOwnDuplicates = (model: SymbolicModel, moves: readonly Move[]): void
 const eventsAt = (model: SymbolicModel, location: LocalControl): readonly LocalEvent[] => {
   const { role, unread, cleared } = location;
   const messages = model.messages.filter(({ receiver }) => receiver === role);
-  const byField = groupedBy(messages, ({ field }) => field);
+  const byField = Map.groupBy(messages, ({ field }) => field);
   // A rule may ask whether the sender has voted before. So try a vote with every set of earlier
   // votes that its `field` could hold from that sender. There are none if the message is no vote,
   // or if the node has emptied the field.

@@ -12,7 +12,7 @@ import {
   empty,
   equal,
 } from "../../../../models/language/protocol.ts";
-import { getOrCreate, groupedBy, range } from "../../../base/collections.ts";
+import { range } from "../../../base/collections.ts";
 import { InvalidModel } from "../../../base/errors.ts";
 import { throwLocation } from "../../../base/host/host.ts";
 import { variablesOf } from "../../../base/linear.ts";
@@ -153,7 +153,7 @@ export class OpaqueRunner {
     const votesOf = (role: FamilyRole) =>
       messages.filter(({ receiver, field }) => receiver === role && field !== null);
     this.#fields = new Map(
-      family.roles.map((role) => [role, groupedBy(votesOf(role), ({ field }) => field)]),
+      family.roles.map((role) => [role, Map.groupBy(votesOf(role), ({ field }) => field)]),
     );
   }
 
@@ -273,7 +273,7 @@ export class OpaqueRunner {
   }
 
   #contextOf(role: FamilyRole): Context {
-    return getOrCreate(this.#contexts, role, () => {
+    return this.#contexts.getOrInsertComputed(role, () => {
       const ids = this.#nodes.get(role)!;
       const self = ids.at(this.#positions.self % ids.length)!;
       const listOf = (
@@ -359,7 +359,7 @@ export class OpaqueRunner {
   #broadcasts(sender: FamilyRole, sends: Outcome<object>["sends"]) {
     const receivers = new Map<ConcreteMessage, Set<NodeId>>();
     for (const { to, tag, payload } of sends)
-      for (const [role, ids] of groupedBy(to, (id) => this.#roleOf.get(id))) {
+      for (const [role, ids] of Map.groupBy(to, (id) => this.#roleOf.get(id))) {
         const type = role?.node.receives.find((candidate) => candidate.tag === tag);
         if (type === undefined) this.#refuse(`it sends ${tag} to a node that does not receive it`);
         const message = this.#messages.find(
@@ -367,7 +367,7 @@ export class OpaqueRunner {
         );
         if (message === undefined) return this.#refuse(`it sends a ${tag} outside its schema`);
 
-        const recipients = getOrCreate(receivers, message, () => new Set());
+        const recipients = receivers.getOrInsertComputed(message, () => new Set());
         for (const id of ids) {
           if (recipients.has(id)) this.#refuse(`it sends ${message.name} twice`);
           recipients.add(id);

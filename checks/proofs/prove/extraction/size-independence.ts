@@ -6,7 +6,7 @@
  * same result, the result holds at all sizes. If symbolic execution meets an unsupported operation,
  * the function is only compared at many sample sizes, and the verdict says so.
  */
-import { cached, getOrCreate, increase } from "../../../base/collections.ts";
+import { cached, increase } from "../../../base/collections.ts";
 import { catchError } from "../../../base/errors.ts";
 import { variablesOf } from "../../../base/linear.ts";
 import type { Fields } from "../../../base/values.ts";
@@ -301,7 +301,7 @@ export class SizeIndependence {
 
   readonly #execute: Invoker = ({ kind, role, named, callee, given }) => {
     const create = () => new RuleCalls(this.#family, this.#symbolic, role, named);
-    const calls = getOrCreate(this.#calls, named.join(), create);
+    const calls = this.#calls.getOrInsertComputed(named.join(), create);
     try {
       const result = calls.execute(this.sources, callee, given, this.#trialSizes.noteExpression);
       if (kind === "observation") return calls.revealObserved(result);

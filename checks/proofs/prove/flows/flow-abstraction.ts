@@ -1,5 +1,4 @@
 /** Decides invariants by counting messages on the moves of the automaton in `automaton.ts`. */
-import { getOrCreate } from "../../../base/collections.ts";
 import { catchError } from "../../../base/errors.ts";
 import { type Formula, or, TRUE } from "../../solver/formula.ts";
 import type { ProofAbstraction, AbstractionTools } from "../abstraction.ts";
@@ -64,8 +63,7 @@ export const openFlowAbstraction = async (
   const runs = new RunFinder(automaton, tools, requested ?? family);
   const formulas = new Map<string, Formula>();
   const formulaOf = (name: string, precision: number): Formula =>
-    getOrCreate(
-      formulas,
+    formulas.getOrInsertComputed(
       `${precision} ${name}`,
       () => encodeFlows(automaton, goals.get(name) as FlowGoal, precision > 0).formula,
     );

@@ -4,7 +4,6 @@
  * suggests about 100 nodes. The numbers only guide samples, so scopes are ignored, and finding too
  * many cannot make a proof unsound.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { globalScope, locateRules } from "../../../base/host/host.ts";
 import { type Fields, orNull } from "../../../base/values.ts";
 import { isObject } from "./opaque.ts";
@@ -57,7 +56,7 @@ export const constantsIn = (
   };
 
   const visitFunction = (callee: object, shapes: readonly SizeShape[]): void => {
-    const known = getOrCreate(calls, callee, () => new Set());
+    const known = calls.getOrInsertComputed(callee, () => new Set());
     if (known.has(JSON.stringify(shapes))) return;
     known.add(JSON.stringify(shapes));
 

@@ -7,7 +7,6 @@
  * depends on the size unless it is known not to. Scopes are ignored, so all definitions of a name
  * are merged.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { type Fields, orNull } from "../../../base/values.ts";
 import { MUTATING_METHODS } from "../../../model/functions/syntax/natives.ts";
 import { isObject } from "./opaque.ts";
@@ -218,7 +217,8 @@ export class SizeFlow {
   }
 
   #bind(pattern: PatternNode, find: () => SizeShape): void {
-    if (pattern.type === "Identifier") getOrCreate(this.#shapes, pattern.name, () => []).push(find);
+    if (pattern.type === "Identifier")
+      this.#shapes.getOrInsertComputed(pattern.name, () => []).push(find);
     if (pattern.type === "AssignmentPattern") this.#bind(pattern.left, () => "sized");
     if (pattern.type === "RestElement") this.#bind(pattern.argument, () => "sized");
     if (pattern.type === "ArrayPattern")
@@ -237,7 +237,7 @@ export class SizeFlow {
   }
 
   #defer(name: string, definition: object): void {
-    getOrCreate(this.#definitions, name, () => []).push(definition as SyntaxNode);
+    this.#definitions.getOrInsertComputed(name, () => []).push(definition as SyntaxNode);
   }
 }
 

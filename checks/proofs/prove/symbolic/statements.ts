@@ -3,7 +3,6 @@
  * `evaluator.ts` evaluates expressions. The semantics are JavaScript's, except that an exception
  * aborts the execution, and a loop over a symbolic list must not depend on the list's order.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { type Execution, termOf } from "./execution.ts";
 import { itemsOf, requireFields, requireNoSpread } from "./natives.ts";
 import {
@@ -81,8 +80,7 @@ const BLOCK_SCOPED = new WeakMap<object, readonly [all: readonly string[], reado
 
 /** Returns a new scope, in which the variables of some declarations cannot be used yet. */
 const scopeFor = (owner: object, nodes: readonly SyntaxNode[], outer: Scope): Scope => {
-  const [names, constants] = getOrCreate(
-    BLOCK_SCOPED,
+  const [names, constants] = BLOCK_SCOPED.getOrInsertComputed(
     owner,
     () => [namesDeclaredBy(nodes, "let", "const"), namesDeclaredBy(nodes, "const")] as const,
   );
@@ -124,14 +122,14 @@ export class Statements {
 
   /** Runs a function in the new scope of its call, and returns its result. */
   runFunction({ params, body }: FunctionNode, given: readonly unknown[], scope: Scope): unknown {
-    const names = getOrCreate(PARAMETERS, params, () => params.flatMap(identifiersIn));
+    const names = PARAMETERS.getOrInsertComputed(params, () => params.flatMap(identifiersIn));
     for (const { name } of names) scope.declare(name, UNINITIALISED);
     this.#bindItems(params, given, scope, true);
     if (body.type !== "BlockStatement") return this.#expressions.evaluate(body, scope);
 
     // The defaults of parameters cannot see the variables of the body.
     const inner = scope.child();
-    const hoisted = getOrCreate(HOISTED, body, () =>
+    const hoisted = HOISTED.getOrInsertComputed(body, () =>
       namesDeclaredBy(
         descendantsOf(body, (node) => !isFunctionNode(node)),
         "var",

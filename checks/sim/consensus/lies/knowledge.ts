@@ -1,6 +1,5 @@
 /** What the Byzantine nodes of a run have seen: the fields of the messages that they send and receive. */
 import { isDeepStrictEqual } from "node:util";
-import { getOrCreate } from "../../../base/collections.ts";
 import { isInteger } from "./changes.ts";
 import { binaryLengthOf, visitFields } from "./message-parts.ts";
 
@@ -57,12 +56,13 @@ export class LiarKnowledge {
   #read(): void {
     for (const message of this.#unread.splice(0))
       visitFields(message, (name, value, _, parent) => {
-        const values = getOrCreate(this.#values, name, () => []);
+        const values = this.#values.getOrInsertComputed(name, () => []);
         if (values.at(-1) !== value) values.push(value);
-        getOrCreate(this.#children, parent, () => new Set()).add(name);
+        this.#children.getOrInsertComputed(parent, () => new Set()).add(name);
         this.#hasSeenInteger ||= isInteger(value);
         const length = binaryLengthOf(value);
-        if (length !== null) getOrCreate(this.#binaryLengths, name, () => new Set()).add(length);
+        if (length !== null)
+          this.#binaryLengths.getOrInsertComputed(name, () => new Set()).add(length);
       });
   }
 }

@@ -6,7 +6,6 @@
  * The lies travel in the packet of the true message, and arrive in its step. So they add no delay or
  * step that a later choice would count, and shrinking can remove them without shifting the faults.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import type { Random } from "../../../base/random.ts";
 import type { ChoicePoint } from "../../kernel/choices.ts";
 import type { Run } from "../../kernel/interfaces.ts";
@@ -79,7 +78,7 @@ export class Liars {
     this.#truth = truth;
     const point = this.#pointOf(from, to);
     const period = `${point.name} ${Math.floor(now / this.#timeout)}`;
-    const told = getOrCreate(this.#told, period, () => ({ count: 0 }));
+    const told = this.#told.getOrInsertComputed(period, () => ({ count: 0 }));
     const lies: unknown[] = [];
     for (let slot = 0; slot < LIES_PER_MESSAGE; slot++) {
       const value = told.count < LIES_PER_TIMEOUT ? choices.choose(point) : choices.skip(point);

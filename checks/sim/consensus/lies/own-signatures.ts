@@ -9,7 +9,6 @@
  */
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
-import { getOrCreate, groupedBy } from "../../../base/collections.ts";
 import { signingHostsOf } from "../../builtins/crypto.ts";
 import type { Run } from "../../kernel/interfaces.ts";
 import { tally } from "../../kernel/marks.ts";
@@ -103,21 +102,21 @@ export class OwnSignatures {
   #tallyPrivateFields(leaves: readonly RandomLeaf[]): void {
     const firstSenders = new Map<string, string>();
     for (const { sender, field, text } of leaves) {
-      const first = getOrCreate(firstSenders, `${field} ${text}`, () => sender);
+      const first = firstSenders.getOrInsertComputed(`${field} ${text}`, () => sender);
       tally(this.#run, `${first === sender ? RANDOM_FIELD : SHARED_FIELD} ${field}`);
     }
   }
 
   /** Others quote a digest under any name. They relay a signature too, but deeper, in a certificate. */
   #tallyKeyedFields(leaves: readonly RandomLeaf[]): void {
-    const byText = groupedBy(leaves, ({ text }) => text);
+    const byText = Map.groupBy(leaves, ({ text }) => text);
     const firstSenders = new Map<string, string>();
     for (const { sender, field, depth, text, rest } of leaves) {
       const isQuoted = byText
         .get(text)!
         .some((other) => other.sender !== sender && other.depth <= Math.max(depth, MAX_DEPTH));
       if (isQuoted) tally(this.#run, `${QUOTED_FIELD} ${field}`);
-      else if (getOrCreate(firstSenders, `${field} ${rest}`, () => sender) !== sender)
+      else if (firstSenders.getOrInsertComputed(`${field} ${rest}`, () => sender) !== sender)
         tally(this.#run, `${KEYED_FIELD} ${field}`);
     }
   }

@@ -6,7 +6,6 @@
  * so does a flag that the first run has set. Therefore the lines of some runs are also given to a
  * new process, the *control*, which must answer the same.
  */
-import { getOrCreate } from "../../../base/collections.ts";
 import { assertPlatformRuns } from "../../../base/host/platform-support.ts";
 import { stepLimit } from "../../guards/watchdog.ts";
 import { within } from "../../kernel/context.ts";
@@ -76,7 +75,7 @@ export class SteppedProgram {
 
   /** Returns the program of a run's search, and has it reset before the run's first step. */
   static join(run: Run, executable: Executable, isShown: boolean): SteppedProgram {
-    const program = getOrCreate(this.#bySearch, run.search, () => {
+    const program = this.#bySearch.getOrInsertComputed(run.search, () => {
       const created = new SteppedProgram(executable);
       stopWithServers(run.search, created);
       return created;

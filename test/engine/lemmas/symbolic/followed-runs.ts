@@ -4,7 +4,6 @@ import { RunFollower } from "../../../../checks/analyses/check/lemmas/symbolic/f
 import { Dice } from "../../../../checks/analyses/simulate/bulk/dice.ts";
 import { BulkSearch } from "../../../../checks/analyses/simulate/bulk/search.ts";
 import { BulkStage } from "../../../../checks/analyses/simulate/bulk/stage.ts";
-import { getOrCreate } from "../../../../checks/base/collections.ts";
 import { attempt, InvalidModel, unlessThrows } from "../../../../checks/base/errors.ts";
 import { OutsideLocalGraphs } from "../../../../checks/engine/lemmas/graphs/support.ts";
 import { systemOfCoalition } from "../../../../checks/engine/lemmas/symbolic/coalition-system.ts";
@@ -50,7 +49,7 @@ export const followRuns = (given: Instance, { runs, steps, keepsOwnVotes = false
     const result = attempt(() => search.play());
     const run = search.run!;
     const { traitors } = run;
-    const { built, follower } = getOrCreate(coalitions, [...traitors].join(), () =>
+    const { built, follower } = coalitions.getOrInsertComputed([...traitors].join(), () =>
       graphsFor(traitors),
     );
     resultOf(follower.follow(run));

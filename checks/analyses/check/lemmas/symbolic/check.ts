@@ -8,7 +8,7 @@
  * Nothing is proved unless Node agrees with the graphs, both on trial inputs (`engine/lemmas/trials`) and
  * along random runs (`followed-runs.ts`). After a disagreement, only random runs are left.
  */
-import { getOrCreate, increase } from "../../../../base/collections.ts";
+import { increase } from "../../../../base/collections.ts";
 import { OutsideLocalGraphs } from "../../../../engine/lemmas/graphs/support.ts";
 import { systemOfCoalition } from "../../../../engine/lemmas/symbolic/coalition-system.ts";
 import {
@@ -158,7 +158,7 @@ export class SymbolicLemmaCheck {
       const { graph } = model.nodes[node.index]!;
       const states = built.states[at]!.filter((state) => state >= 0);
       const stateAt = (index: number): object => graph.realOf(states[index]!);
-      getOrCreate(this.#states, node.index, () => ({ node, count: states.length, stateAt }));
+      this.#states.getOrInsertComputed(node.index, () => ({ node, count: states.length, stateAt }));
     }
     const { withGoals, system, prover, observed } = await session.prepareProof(
       runs.stage.instance,

@@ -1,5 +1,4 @@
 /** The real runs beside symbolic graphs. They meet witnesses, use budgets, and violate properties. */
-import { getOrCreate } from "../../../../base/collections.ts";
 import { InvalidModel } from "../../../../base/errors.ts";
 import {
   type CheckedProperty,
@@ -83,7 +82,10 @@ export class BulkRuns {
 
   /** Returns some of the random runs so far that have these traitors. */
   finishedWith(traitors: ReadonlySet<number>): FinishedRun[] {
-    return getOrCreate(this.#finished, [...traitors].toSorted((a, b) => a - b).join(), () => []);
+    return this.#finished.getOrInsertComputed(
+      [...traitors].toSorted((a, b) => a - b).join(),
+      () => [],
+    );
   }
 
   /** Takes random runs until a condition holds, or none is left. */

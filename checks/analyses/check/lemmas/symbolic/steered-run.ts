@@ -5,7 +5,7 @@
  *
  * The run itself verifies every step, so a false candidate only gets stuck. It then goes back some steps.
  */
-import { cached, getOrCreate } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import { OutsideSchema, unlessThrows } from "../../../../base/errors.ts";
 import { charge, RULE_COST } from "../../../../engine/memos/work-meter.ts";
 import type { Wire } from "../../../../engine/lemmas/symbolic/circuit.ts";
@@ -319,7 +319,7 @@ export class SteeredRun {
 
   #abstract({ node }: BulkActor, { position }: BulkPoint = this.#run.point): AbstractedState {
     const { graph } = this.#steering.model.nodes[node.index]!;
-    const abstract = getOrCreate(this.#abstracted, node.index, () =>
+    const abstract = this.#abstracted.getOrInsertComputed(node.index, () =>
       cached((local: InternedState) => graph.abstract(local.value)),
     );
     return abstract(position.locals[node.index]!);

@@ -1,6 +1,6 @@
 /** Gives the opaque values of an execution path concrete values, at one sample of its rounds. */
 import { type Context, equal, type NodeId } from "../../../../../models/language/protocol.ts";
-import { distinctBy, getOrCreate, range } from "../../../../base/collections.ts";
+import { distinctBy, range } from "../../../../base/collections.ts";
 import type { Term } from "../../../../base/linear.ts";
 import type { Party } from "../../flows/automaton.ts";
 import type { Cast, UnnamedLeader } from "../../flows/extraction/cast.ts";
@@ -100,8 +100,8 @@ export class ConcretePath extends PathValues {
     for (const { party, round, leader } of leaders)
       key += ` ${party.name} ${this.#integerOf(round)} ${leader}`;
 
-    const known = getOrCreate(CONTEXTS, cast, () => new Map<string, Context>());
-    return getOrCreate(known, key, () =>
+    const known = CONTEXTS.getOrInsertComputed(cast, () => new Map<string, Context>());
+    return known.getOrInsertComputed(key, () =>
       nativeContextOf(cast, (party) => this.#idsOf(party), {
         ...constants,
         ...Object.fromEntries(Array.from(sized, (name) => [name, this.#values.get(name)])),

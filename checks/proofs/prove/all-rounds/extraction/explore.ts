@@ -1,5 +1,5 @@
 /** Finds all locations and edges of the automaton that has round classes in place of rounds. */
-import { cached, distinctBy, getOrCreate } from "../../../../base/collections.ts";
+import { cached, distinctBy } from "../../../../base/collections.ts";
 import { combinations } from "../../../../base/combinatorics.ts";
 import type { Input } from "../../../../model/instance/inputs.ts";
 import { payloadsOf } from "../../../../model/schema/domain.ts";
@@ -53,7 +53,7 @@ export const exploreFolded = async (
       ownVotes.map((value) => tracked.indexOf(value)),
       ...Object.values(texts),
     ].join("\n");
-    const to = getOrCreate(locations, key, () => ({
+    const to = locations.getOrInsertComputed(key, () => ({
       index: locations.size,
       party,
       state: { ...before.state, ...step.writes.state },

@@ -2,7 +2,7 @@
  * Calls a model's functions on opaque rounds, along every path. A result is reused in all locations
  * that agree on the fields which the function has read. JavaScript repeats each path (`native-calls.ts`).
  */
-import { cached, getOrCreate } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import { catchError } from "../../../../base/errors.ts";
 import { type Linear, variablesOf } from "../../../../base/linear.ts";
 import type { Fields } from "../../../../base/values.ts";
@@ -181,7 +181,9 @@ export class FoldedCalls {
     if (result instanceof UnsupportedOperation) throw result;
 
     const shared = oracle.rounds.chooser.share(() => ({ isCompared: false }));
-    getOrCreate(this.#calls, oracle, () => []).push({ rule, given, context, result, shared });
+    this.#calls
+      .getOrInsertComputed(oracle, () => [])
+      .push({ rule, given, context, result, shared });
     return result;
   }
 
@@ -225,7 +227,7 @@ export class FoldedCalls {
   }
 
   #memoise<T>(owner: object, location: FoldedLocation, compute: (lazyState: () => Fields) => T): T {
-    const memos = getOrCreate(this.#memos, owner, () => new Map<string, Memo>());
+    const memos = this.#memos.getOrInsertComputed(owner, () => new Map<string, Memo>());
     const keyOf = (fields: readonly string[]) =>
       fields.map((field) => location.texts[field]).join("\n");
     for (const { fields, results } of memos.values()) {
@@ -236,10 +238,9 @@ export class FoldedCalls {
     const reads = new Set<string>();
     const result = compute(() => this.#lazyStateOf(location, reads));
     const fields = [...reads].toSorted();
-    getOrCreate(memos, fields.join(), () => ({ fields, results: new Map() })).results.set(
-      keyOf(fields),
-      result,
-    );
+    memos
+      .getOrInsertComputed(fields.join(), () => ({ fields, results: new Map() }))
+      .results.set(keyOf(fields), result);
     return result;
   }
 

@@ -1,5 +1,5 @@
 /** A data-flow analysis of the votes that a node may hold in each location, over round classes. */
-import { cached, groupedBy } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import {
   type FlowEvent,
   type FlowOutput,
@@ -69,7 +69,7 @@ export const withHoldings = (model: FoldedModel, all: readonly FoldedEdge[]): Fo
     nodes: new Map<VoteValue, bigint>(),
     traitors: new Map<VoteValue, bigint>(),
   };
-  for (const [{ added }, taken] of groupedBy(edges, ({ step }) => step)) {
+  for (const [{ added }, taken] of Map.groupBy(edges, ({ step }) => step)) {
     const present = union([
       ...taken.map(({ from }) => held.get(from)!),
       ...added.map(({ vote }) => bitOf(vote)),

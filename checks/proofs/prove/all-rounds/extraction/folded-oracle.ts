@@ -7,7 +7,6 @@
  */
 import { add } from "../../../../../models/language/protocol.ts";
 import { selectsVote } from "../../../../../models/language/votes.ts";
-import { groupedBy } from "../../../../base/collections.ts";
 import { type Linear, type Term, variablesOf } from "../../../../base/linear.ts";
 import type { BuiltIn } from "../../../../model/functions/syntax/built-ins.ts";
 import {
@@ -372,7 +371,7 @@ export class FoldedOracle implements Oracle {
         results.map((result) => ({ ...result, value })),
       );
       return [
-        ...groupedBy(
+        ...Map.groupBy(
           pairs.filter(({ item }) => item !== null),
           ({ key }) => key,
         ).values(),

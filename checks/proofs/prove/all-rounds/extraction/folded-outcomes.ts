@@ -1,6 +1,6 @@
 /** Translates the outcome of a rule's call on symbolic rounds to a step over round classes. */
 import { empty, equal } from "../../../../../models/language/protocol.ts";
-import { cached, getOrCreate } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import { type Fields, orNull } from "../../../../base/values.ts";
 import { type Codec, codecOf } from "../../../../model/schema/codec.ts";
 import {
@@ -153,7 +153,7 @@ class OutcomeFolder {
       oracle,
     } = this.#path;
     const shape: Shape = { kind: "struct", fields: [field] };
-    const codec = getOrCreate(FIELD_CODECS, field, () => codecOf(shape, []));
+    const codec = FIELD_CODECS.getOrInsertComputed(field, () => codecOf(shape, []));
     const folded = oracle.rounds.fold({ [field.name]: value }, "stores");
     const canonical =
       orNull(() => codec.decode(codec.encode(folded)) as Fields) ??
@@ -248,12 +248,11 @@ class OutcomeFolder {
       isExactData(value.contents) || opaque === vote.contents
         ? ""
         : this.#copyingOf(vote.contents, opaque);
-    const known = getOrCreate(
-      getOrCreate(SOURCED_VOTES, value, () => new Map()),
+    const known = SOURCED_VOTES.getOrInsertComputed(value, () => new Map()).getOrInsertComputed(
       source,
       () => new Map(),
     );
-    return getOrCreate(known, copying, () => ({
+    return known.getOrInsertComputed(copying, () => ({
       value,
       source,
       isCounted: hasExactRound(folded),
@@ -317,7 +316,7 @@ class OutcomeFolder {
   #emit(subject: { readonly name: string }, opaque: unknown): void {
     const { model, oracle } = this.#path;
     const output = model.alphabet.outputOf(this.#party, subject);
-    const first = getOrCreate(this.#outputs, output, () => opaque);
+    const first = this.#outputs.getOrInsertComputed(output, () => opaque);
     if (orNull(() => oracle.areSurelyEqual(first, opaque)) !== true) this.#repeated.push(output);
   }
 

@@ -3,7 +3,7 @@
  * classes. Outputs are counted only in the two exact rounds, so a guard about other rounds is
  * always true.
  */
-import { cached, getOrCreate, groupedBy } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import { plus, type Term, times } from "../../../../base/linear.ts";
 import { and, type Formula, ge, not, or, TRUE } from "../../../solver/formula.ts";
 import {
@@ -51,7 +51,7 @@ export class FoldedGuards {
     this.#automaton = automaton;
     for (const { step } of automaton.edges) {
       for (const output of step.outputs)
-        getOrCreate(this.#emitted, output, () => this.#emitted.size);
+        this.#emitted.getOrInsertComputed(output, () => this.#emitted.size);
       for (const output of step.repeated) this.#repeated.add(output);
     }
   }
@@ -66,11 +66,9 @@ export class FoldedGuards {
       const votes = this.#automaton.votesIn(from, count);
       const { set, known, threshold, missed, countsVoters } = count;
       const key = JSON.stringify([threshold, missed, countsVoters, set ? null : known]);
-      return getOrCreate(
-        getOrCreate(this.#ofVotes, votes, () => new Map()),
-        key,
-        () => this.#intern(this.#met(count, votes)),
-      );
+      return this.#ofVotes
+        .getOrInsertComputed(votes, () => new Map())
+        .getOrInsertComputed(key, () => this.#intern(this.#met(count, votes)));
     });
     return [...this.#arrival(step.event), ...ofCounts];
   }
@@ -123,8 +121,7 @@ export class FoldedGuards {
 
     // The variable counts the votes that have failed to reach `missed`. All guards can share it,
     // since its largest value suits each of them.
-    const further = getOrCreate(
-      this.#belowThresholds,
+    const further = this.#belowThresholds.getOrInsertComputed(
       JSON.stringify(missed),
       () => `below_${this.#belowThresholds.size}`,
     );
@@ -151,7 +148,7 @@ export class FoldedGuards {
     // A set holds a node's vote for one round only once. But if a vote's round class has many
     // rounds, the set may hold one such vote for each of them.
     const inexact = votes.filter(({ value }) => !isExactData(value.contents));
-    const exact = groupedBy(
+    const exact = Map.groupBy(
       votes.filter((vote) => !inexact.includes(vote)),
       ({ value }) => value,
     );
@@ -175,7 +172,11 @@ export class FoldedGuards {
       ...outputs.map((output) => this.#emitted.get(output)!).toSorted((a, b) => a - b),
     ].join();
     return valueOf(
-      getOrCreate(this.#counters, key, () => ({ index: this.#counters.size, outputs, unit })),
+      this.#counters.getOrInsertComputed(key, () => ({
+        index: this.#counters.size,
+        outputs,
+        unit,
+      })),
     );
   }
 
@@ -187,7 +188,7 @@ export class FoldedGuards {
     });
     if (formula === TRUE) return [];
     return [
-      getOrCreate(this.#conditions, JSON.stringify(formula), () => ({
+      this.#conditions.getOrInsertComputed(JSON.stringify(formula), () => ({
         index: this.#conditions.size,
         counters,
         formulaWith,

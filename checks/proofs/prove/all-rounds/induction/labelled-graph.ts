@@ -1,5 +1,5 @@
 /** Keeps of each edge of the automaton only what the queries read: its guard, counters and labels. */
-import { cached, distinctBy, getOrCreate } from "../../../../base/collections.ts";
+import { cached, distinctBy } from "../../../../base/collections.ts";
 import type { FlowEvent } from "../../flows/automaton.ts";
 import { firstStepsOf } from "../../flows/encoding/graph.ts";
 import type {
@@ -86,7 +86,7 @@ export const labelledGraphOf = (
 
     const indices = [guard, raises, casts].map((list) => list.map(({ index }) => index));
     const key = [...indices, labels.map(({ kind, round }) => kind.index + round), leads].join(";");
-    const action = getOrCreate(actions, key, () => ({
+    const action = actions.getOrInsertComputed(key, () => ({
       index: actions.size,
       guard,
       raises,

@@ -1,5 +1,4 @@
 /** Words a lemma with the names of the model. */
-import { groupedBy } from "../../../../base/collections.ts";
 import { ROUND_NAMES } from "../../extent.ts";
 import type { FoldedModel } from "../folded-automaton.ts";
 import { type LabelKind, labelSubjectText } from "../labels.ts";
@@ -17,7 +16,7 @@ export const roundLemmaText = (
 ): string => {
   const isAboutLater = forbidden.later.size > 0;
   const all = isAboutLater ? forbidden.later : forbidden.same;
-  const bySort = groupedBy(all, ({ sort }) => sort);
+  const bySort = Map.groupBy(all, ({ sort }) => sort);
   // A lemma forbids changes and messages only if quorums were not enough.
   const shown = bySort.get("change") ??
     bySort.get("message") ??
@@ -27,7 +26,7 @@ export const roundLemmaText = (
   const openingOf = ({ role, verb }: LabelKind): string => `no ${loyal}${role} ${verb}`;
 
   const phrases = Array.from(
-    groupedBy(shown, (kind) => `${openingOf(kind)} ${kind.noun}`).values(),
+    Map.groupBy(shown, (kind) => `${openingOf(kind)} ${kind.noun}`).values(),
     (kinds) => ({
       opening: openingOf(kinds[0]!),
       noun: kinds[0]!.noun,
@@ -35,7 +34,7 @@ export const roundLemmaText = (
     }),
   );
   const clauses = Array.from(
-    groupedBy(phrases, ({ opening, subjects }) => `${opening} ${subjects}`).values(),
+    Map.groupBy(phrases, ({ opening, subjects }) => `${opening} ${subjects}`).values(),
     (group) =>
       `${group[0]!.opening} ${eitherOf(group.map(({ noun }) => noun))} for ${group[0]!.subjects}`,
   );

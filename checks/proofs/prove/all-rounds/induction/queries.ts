@@ -6,7 +6,7 @@
  *
  * Invariant: every run that a formula describes is a solution, so `unsat` is a proof.
  */
-import { cached, getOrCreate, groupedBy, range } from "../../../../base/collections.ts";
+import { cached, range } from "../../../../base/collections.ts";
 import { plus, type Term } from "../../../../base/linear.ts";
 import { and, FALSE, type Formula, ge, or, TRUE } from "../../../solver/formula.ts";
 import { entrancesOf } from "../../flows/encoding/graph.ts";
@@ -139,7 +139,7 @@ const guardsOver = (span: Span) => {
   );
   const known = new Map<string, Omit<FlowAction, "raises">>();
   return ({ guard }: LabelledAction) =>
-    getOrCreate(known, guard.map(({ index }) => index).join(), () => ({
+    known.getOrInsertComputed(guard.map(({ index }) => index).join(), () => ({
       guard: and(guard.map(formulaOf)),
       reads: guard.flatMap(({ counters }) => namesOf(span, counters)),
     }));
@@ -163,7 +163,7 @@ const flowsThrough = (
     range(parties.length),
     [...wanted, ...unique],
   );
-  const parallel = groupedBy(
+  const parallel = Map.groupBy(
     reduced,
     ({ from, to, action }) => `${from} ${to} ${action.raises.join()}`,
   );
@@ -187,7 +187,7 @@ const flowsThrough = (
   const raising = (name: string): Term =>
     sumOf(edges.filter(({ raises }) => raises.includes(name)));
   const moving = edges.filter(({ from, to }) => from !== to);
-  const incoming = groupedBy(moving, ({ to }) => to);
+  const incoming = Map.groupBy(moving, ({ to }) => to);
   const inflowOf = (vertex: number): Term =>
     parties[vertex] ? loyalIn(parties[vertex]) : sumOf(incoming.get(vertex));
   // A node that takes a loop again counts again only in a counter of emissions.
@@ -206,7 +206,7 @@ const flowsThrough = (
     dividesTraitors(family, parties),
     parties.map((party) => ge(loyalIn(party), 0)),
     Array.from(
-      groupedBy(moving, ({ from }) => from),
+      Map.groupBy(moving, ({ from }) => from),
       ([vertex, leaving]) => ge(inflowOf(vertex), sumOf(leaving)),
     ),
     loops.map(({ to, flow }) => ge(inflowOf(to), flow)),

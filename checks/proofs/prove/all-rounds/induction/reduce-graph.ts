@@ -2,13 +2,7 @@
  * Shrinks a graph with cycles for the solver. Each path from a start remains a path with the same
  * guards, up to the last edge that raises a variable on which the goal depends.
  */
-import {
-  cached,
-  distinctBy,
-  getOrCreate,
-  groupedBy,
-  reachableFrom,
-} from "../../../../base/collections.ts";
+import { cached, distinctBy, reachableFrom } from "../../../../base/collections.ts";
 import type { Formula } from "../../../solver/formula.ts";
 import type { ActionEdge } from "./labelled-graph.ts";
 
@@ -32,7 +26,7 @@ export const reduceFlowGraph = (
   starts: readonly number[],
   wanted: readonly string[],
 ): readonly Edge[] => {
-  const outgoing = groupedBy(all, ({ from }) => from);
+  const outgoing = Map.groupBy(all, ({ from }) => from);
   const reached = reachableFrom(starts, (vertex) =>
     (outgoing.get(vertex) ?? []).map(({ to }) => to),
   );
@@ -42,7 +36,7 @@ export const reduceFlowGraph = (
 
 /** Keeps the edges and variables that can influence the wanted variables. */
 const sliceFor = (edges: readonly Edge[], wanted: readonly string[]): readonly Edge[] => {
-  const incoming = groupedBy(edges, ({ to }) => to);
+  const incoming = Map.groupBy(edges, ({ to }) => to);
   const needed = new Set(wanted);
   for (;;) {
     const sliced = cached((action: FlowAction) => ({
@@ -67,11 +61,11 @@ const sliceFor = (edges: readonly Edge[], wanted: readonly string[]): readonly E
 /** Merges bisimilar vertices by partition refinement. Any merge is sound, as it only adds paths. */
 const mergeBisimilar = (edges: readonly Edge[], starts: readonly number[]): readonly Edge[] => {
   const ids = new Map<unknown, number>();
-  const idOf = (key: unknown): number => getOrCreate(ids, key, () => ids.size);
+  const idOf = (key: unknown): number => ids.getOrInsertComputed(key, () => ids.size);
   const idOfAction = cached(({ guard, raises }: FlowAction) =>
     idOf(`${idOf(guard)} ${raises.join()}`),
   );
-  const outgoing = groupedBy(edges, ({ from }) => from);
+  const outgoing = Map.groupBy(edges, ({ from }) => from);
   const vertices = new Set(edges.map(({ to }) => to));
 
   let blocks = new Map<number, number>();
@@ -81,7 +75,7 @@ const mergeBisimilar = (edges: readonly Edge[], starts: readonly number[]): read
       const moves = (outgoing.get(vertex) ?? []).map(
         ({ to, action }) => `${idOfAction(action)} ${blocks.get(to)}`,
       );
-      return getOrCreate(futures, [...new Set(moves)].toSorted().join(), () => vertex);
+      return futures.getOrInsertComputed([...new Set(moves)].toSorted().join(), () => vertex);
     };
     blocks = new Map(Array.from(vertices, (vertex) => [vertex, blockOf(vertex)]));
     if (futures.size === count) break;

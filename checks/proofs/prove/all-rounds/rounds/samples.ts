@@ -3,7 +3,6 @@
  * ones, and those beside the constants of the rule. For example, a path that needs `round >= 4` in a
  * rule with the constants 4 and 9 is sampled at the rounds 4, 5, 8, 9, 10, 1000 and 1001.
  */
-import { getOrCreate } from "../../../../base/collections.ts";
 import { plus, type Term, valueOfTerm, variablesOf } from "../../../../base/linear.ts";
 import { ROUND_MARK } from "../../symbolic/opaque.ts";
 import {
@@ -94,7 +93,7 @@ export const samplesOf = (
   const samples: RoundSample[] = [];
   const tried = new Map<string, boolean>();
   const meetsConditions = (list: readonly number[]): boolean =>
-    getOrCreate(tried, list.join(), () => {
+    tried.getOrInsertComputed(list.join(), () => {
       const values = new Map<string, number>();
       for (let at = 0; at < names.length; at++) values.set(names[at]!, list[at + 1]!);
       const isMet = conditions.every(({ term, passes }) => passes(valueIn(values, term)));

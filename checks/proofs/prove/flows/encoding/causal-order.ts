@@ -10,7 +10,7 @@
  * Invariant: a run is a solution if each moment is 1 plus the number of steps after which its
  * prerequisite first holds, or 0 if no step of the run needs the prerequisite.
  */
-import { cached, getOrCreate, groupedBy, reachableFrom } from "../../../../base/collections.ts";
+import { cached, reachableFrom } from "../../../../base/collections.ts";
 import type { Comparison } from "../../../../base/arithmetic.ts";
 import { minus, plus, type Term, times, variablesOf } from "../../../../base/linear.ts";
 import {
@@ -55,7 +55,7 @@ export class CausalOrder {
   /** Returns a placeholder that says in a step's guard that `before` held before the step. */
   earlier(before: Formula, after = before): Formula {
     if (before === TRUE || after === FALSE) return after;
-    return getOrCreate(this.#placeholders(before), after, () => {
+    return this.#placeholders(before).getOrInsertComputed(after, () => {
       const moment = `moment_${this.#prerequisites.size}`;
       const placeholder = ge(moment, 1);
       this.#prerequisites.set(placeholder, { moment, before, after });
@@ -110,7 +110,7 @@ export class CausalOrder {
     for (const edge of edges)
       for (const condition of edge.guards[0]!)
         if (edge.guards.every((guard) => guard.includes(condition)))
-          getOrCreate(needing, condition, () => []).push(edge);
+          needing.getOrInsertComputed(condition, () => []).push(edge);
 
     const { taken } = groupsBefore(edges, [...needing.values()], "every");
     return cached((location: FlowEdge["from"]) =>
@@ -144,7 +144,9 @@ export class CausalOrder {
   #earlyEdges(prerequisite: Prerequisite, sumOf: SumOf) {
     const limits: Formula[] = [];
     const earlySumOf: SumOf = (edges) => {
-      const groups = groupedBy(edges, (edge) => JSON.stringify(this.#isEarly(prerequisite, edge)));
+      const groups = Map.groupBy(edges, (edge) =>
+        JSON.stringify(this.#isEarly(prerequisite, edge)),
+      );
       const parts = Array.from(groups.values(), (group) => {
         const isEarly = this.#isEarly(prerequisite, group[0]!);
         if (isEarly === TRUE) return sumOf(group);

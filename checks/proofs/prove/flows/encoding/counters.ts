@@ -1,5 +1,4 @@
 /** The numbers of loyal nodes on which guards and goals depend, such as the senders of a message. */
-import { getOrCreate, groupedBy } from "../../../../base/collections.ts";
 import { plus, type Term } from "../../../../base/linear.ts";
 import type { FlowAutomaton, FlowStep, FlowOutput, Party } from "../automaton.ts";
 
@@ -18,7 +17,8 @@ export class Counters {
 
   constructor({ steps }: FlowAutomaton) {
     for (const step of steps)
-      for (const output of step.outputs) getOrCreate(this.#stepsOf, output, () => []).push(step);
+      for (const output of step.outputs)
+        this.#stepsOf.getOrInsertComputed(output, () => []).push(step);
   }
 
   /**
@@ -26,7 +26,7 @@ export class Counters {
    * bounds it only from above, so a formula may only require it to be large.
    */
   takersOf(steps: readonly FlowStep[]): Term {
-    const names = [...groupedBy(steps, ({ to }) => to.party)].map(([party, ofParty]) => {
+    const names = [...Map.groupBy(steps, ({ to }) => to.party)].map(([party, ofParty]) => {
       const name = `count_${this.all.length}`;
       this.all.push({ name, party, steps: ofParty });
       return name;
@@ -37,8 +37,10 @@ export class Counters {
   /** Like `takersOf`, for the loyal nodes that have emitted any of the outputs. */
   emittersOf(outputs: readonly FlowOutput[]): Term {
     const emitted = [...new Set(outputs)].filter((output) => this.#stepsOf.has(output));
-    const ids = emitted.map((output) => getOrCreate(this.#ids, output, () => this.#ids.size));
-    return getOrCreate(this.#terms, ids.toSorted((a, b) => a - b).join(), () =>
+    const ids = emitted.map((output) =>
+      this.#ids.getOrInsertComputed(output, () => this.#ids.size),
+    );
+    return this.#terms.getOrInsertComputed(ids.toSorted((a, b) => a - b).join(), () =>
       this.takersOf(emitted.flatMap((output) => this.#stepsOf.get(output)!)),
     );
   }

@@ -11,7 +11,6 @@
  *
  * Invariant: every run is a solution, so `unsat` is a proof. A solution need not be a run.
  */
-import { groupedBy } from "../../../../base/collections.ts";
 import { minus, plus, type Term } from "../../../../base/linear.ts";
 import { and, eq, type Formula, ge, not, or } from "../../../solver/formula.ts";
 import { createFormulaSharer } from "../../../solver/shared-formulas.ts";
@@ -84,8 +83,8 @@ export const encodeFlows = (
   const labelled = (bit: number): Term => sumOf(withBit(edges, bit));
   const loops = edges.filter(({ from, to }) => from === to);
   const moving = edges.filter(({ from, to }) => from !== to);
-  const incoming = groupedBy(moving, ({ to }) => to);
-  const outgoing = groupedBy(moving, ({ from }) => from);
+  const incoming = Map.groupBy(moving, ({ to }) => to);
+  const outgoing = Map.groupBy(moving, ({ from }) => from);
   const vertices = [...incoming.keys()];
   const endingIn = (vertex: FlowLocation): Term =>
     minus(sumOf(incoming.get(vertex)), sumOf(outgoing.get(vertex)));

@@ -1,7 +1,6 @@
 /** Turns an invariant or a witness into a condition on the flows through the automaton. */
 import { equal, type Observed } from "../../../../../models/language/protocol.ts";
 import { restatementOf } from "../../../../../models/language/restated-properties.ts";
-import { groupedBy } from "../../../../base/collections.ts";
 import type { Deadline } from "../../../../base/deadline.ts";
 import type { Term } from "../../../../base/linear.ts";
 import { asFacts } from "../../../../model/facts/held-facts.ts";
@@ -96,7 +95,7 @@ export const flowGoalOf = (
     };
   }
 
-  const classes = [...groupedBy(seen, ({ role, text }) => `${role.name} ${text}`).values()];
+  const classes = [...Map.groupBy(seen, ({ role, text }) => `${role.name} ${text}`).values()];
   const columns = classes.map(([first]) => first!);
   if (rowCountOf(capsOf(columns, 1)) > MAX_ROWS)
     refuse(`it observes ${columns.length} different values; observe less`);

@@ -3,7 +3,7 @@
  * counters that it raises, and locations with the same future become one vertex (bisimulation).
  * Every path of a node through the automaton remains a path through the graph.
  */
-import { getOrCreate, groupedBy, reachableFrom } from "../../../../base/collections.ts";
+import { reachableFrom } from "../../../../base/collections.ts";
 import { FALSE, type Formula } from "../../../solver/formula.ts";
 import type { FlowLocation } from "../automaton.ts";
 
@@ -44,8 +44,8 @@ export const firstStepsOf = <Step extends Arrow>(
 export const entrancesOf = <Vertex, Edge extends { readonly from: Vertex; readonly to: Vertex }>(
   edges: readonly Edge[],
 ): ((counted: readonly Edge[]) => readonly Edge[] | null) => {
-  const outgoing = groupedBy(edges, ({ from }) => from);
-  const incoming = groupedBy(edges, ({ to }) => to);
+  const outgoing = Map.groupBy(edges, ({ from }) => from);
+  const incoming = Map.groupBy(edges, ({ to }) => to);
   return (counted) => {
     const after = reachableFrom<Vertex>(
       counted.map(({ to }) => to),
@@ -107,7 +107,7 @@ export const minimiseGraph = (
   const textOf = ({ to, label, guards }: FlowEdge): string => {
     const texts = guards.map((guard) =>
       guard
-        .map((condition) => getOrCreate(ids, condition, () => ids.size))
+        .map((condition) => ids.getOrInsertComputed(condition, () => ids.size))
         .toSorted((a, b) => a - b)
         .join(),
     );
@@ -116,9 +116,9 @@ export const minimiseGraph = (
 
   // Each pass merges the locations that have equal edges, which can make their predecessors equal.
   for (let edges = mergeParallel(reachableEdges(all)); ;) {
-    const outgoing = groupedBy(edges, ({ from }) => from);
+    const outgoing = Map.groupBy(edges, ({ from }) => from);
     const vertices = new Set(edges.map(({ to }) => to));
-    const classes = groupedBy(vertices, (vertex) =>
+    const classes = Map.groupBy(vertices, (vertex) =>
       [colourOf(vertex), ...(outgoing.get(vertex) ?? []).map(textOf).toSorted()].join("\n"),
     );
     if (classes.size === vertices.size) return edges;
@@ -138,7 +138,7 @@ export const minimiseGraph = (
 
 const reachableEdges = (edges: readonly FlowEdge[]): readonly FlowEdge[] => {
   const possible = edges.filter(({ guards }) => guards.some((guard) => !guard.includes(FALSE)));
-  const outgoing = groupedBy(possible, ({ from }) => from);
+  const outgoing = Map.groupBy(possible, ({ from }) => from);
   const reached = reachableFrom<FlowLocation | null>([null], (vertex) =>
     (outgoing.get(vertex) ?? []).map(({ to }) => to),
   );
@@ -148,7 +148,7 @@ const reachableEdges = (edges: readonly FlowEdge[]): readonly FlowEdge[] => {
 /** Joins the edges that differ only in their guards, and drops loops without an effect. */
 const mergeParallel = (edges: readonly FlowEdge[]): readonly FlowEdge[] => {
   const effective = edges.filter(({ from, to, label }) => from !== to || label !== 0n);
-  const parallel = groupedBy(
+  const parallel = Map.groupBy(
     effective,
     ({ from, to, label }) => `${from?.index} ${to.index} ${label}`,
   );

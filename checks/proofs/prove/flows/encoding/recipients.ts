@@ -5,7 +5,7 @@
  *
  * Invariant: whenever a node takes a step, one of the step's cases describes it.
  */
-import { cached, groupedBy } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import { plus, type Term } from "../../../../base/linear.ts";
 import type {
   FlowAutomaton,
@@ -57,7 +57,7 @@ export class Recipients {
   constructor(automaton: FlowAutomaton) {
     const { steps, outputOf } = automaton;
     this.#automaton = automaton;
-    this.#sends = groupedBy(
+    this.#sends = Map.groupBy(
       steps.flatMap((step) => step.sends.map((send) => ({ ...send, step }))),
       ({ step, message }) => outputOf(step.to.party, message),
     );
@@ -156,7 +156,7 @@ export const leadersCasesOf = (cases: readonly StepCase[]): readonly (readonly S
       })),
     ),
   );
-  return [...groupedBy(led, ({ key }) => key).values()].map((group) =>
+  return [...Map.groupBy(led, ({ key }) => key).values()].map((group) =>
     group.map(({ stepCase }) => stepCase),
   );
 };

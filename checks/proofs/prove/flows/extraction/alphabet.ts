@@ -4,7 +4,7 @@
  * schemas that hold ids anywhere but in votes, or that grow with the number of nodes.
  */
 import { empty, type Observed } from "../../../../../models/language/protocol.ts";
-import { cached, getOrCreate } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import { combinations } from "../../../../base/combinatorics.ts";
 import { catchError } from "../../../../base/errors.ts";
 import { type Fields, isCompound, orNull } from "../../../../base/values.ts";
@@ -140,18 +140,18 @@ export class Alphabet {
   );
 
   readonly outputOf = (party: Party, subject: { readonly name: string }): FlowOutput =>
-    getOrCreate(
-      getOrCreate(this.#outputs, subject, () => new Map()),
-      party,
-      () => ({ party, name: subject.name }),
-    );
+    this.#outputs
+      .getOrInsertComputed(subject, () => new Map())
+      .getOrInsertComputed(party, () => ({ party, name: subject.name }));
 
   statementOf(kind: symbol, contents: object): SignedStatement {
-    return getOrCreate(
-      getOrCreate(this.#statements, kind, () => new Map()),
-      contentKey(contents),
-      () => ({ name: `a signature on ${print(contents)}`, kind, contents }),
-    );
+    return this.#statements
+      .getOrInsertComputed(kind, () => new Map())
+      .getOrInsertComputed(contentKey(contents), () => ({
+        name: `a signature on ${print(contents)}`,
+        kind,
+        contents,
+      }));
   }
 
   /** Lists a statement, and the others for which a planted bug accepts the same signature. */

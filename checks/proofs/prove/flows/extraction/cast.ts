@@ -2,7 +2,7 @@
  * The nodes and the context that a rule sees in one symbolic call: the few nodes that it can name,
  * and any number of others.
  */
-import { getOrCreate, range } from "../../../../base/collections.ts";
+import { range } from "../../../../base/collections.ts";
 import type { Fields } from "../../../../base/values.ts";
 import type { Family } from "../../family.ts";
 import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
@@ -74,7 +74,9 @@ export class Cast {
 
   /** @throws UnsupportedOperation unless the number is a threshold plus a constant. */
   thresholdOf(value: OpaqueNumber): Threshold {
-    return getOrCreate(this.#thresholds, value, () => shiftedThresholdOf(this.family, value));
+    return this.#thresholds.getOrInsertComputed(value, () =>
+      shiftedThresholdOf(this.family, value),
+    );
   }
 
   /** Returns the party whose nodes are exactly a symbolic list of the context. */
@@ -134,7 +136,7 @@ export class Casts {
     const others = event.kind === "message" ? [event.from, event.by ?? event.from] : [];
     const nodes = [{ node: "self", party: receiver } as const, ...others];
     const key = nodes.map(({ node, party }) => `${node} ${party.name}`).join();
-    return getOrCreate(this.#known, key, () => {
+    return this.#known.getOrInsertComputed(key, () => {
       const named = new Map(nodes.map(({ node, party }) => [node, party]));
       return new Cast(this.#family, this.#parties, named);
     });

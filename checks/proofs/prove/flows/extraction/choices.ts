@@ -1,5 +1,4 @@
 /** Enumerates the execution paths of a function, by calling it once for each sequence of choices. */
-import { getOrCreate } from "../../../../base/collections.ts";
 import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
 
 const MAX_PATHS = 2_000;
@@ -26,7 +25,7 @@ export const mapPaths = <Result>(follow: (chooser: Chooser) => Result): readonly
       return options[taken.at(-1)!]!;
     };
     const share = <T>(compute: () => T) =>
-      getOrCreate(shared, `${shares++} ${taken.join()}`, compute) as T;
+      shared.getOrInsertComputed(`${shares++} ${taken.join()}`, compute) as T;
     results.push(follow({ choose, share }));
   }
   return results;

@@ -3,7 +3,7 @@
  * one field of the state. Rules are pure, so it then declines the message in every location that
  * has the same value in that field, and need not run there.
  */
-import { cached, getOrCreate } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import { FieldReads } from "../../../../model/functions/field-reads.ts";
 import { isPlainObject } from "../../../../model/schema/shape.ts";
 import type { FlowEvent, FlowLocation } from "../automaton.ts";
@@ -30,7 +30,7 @@ export class DeclinedEvents {
     if (!isPlainObject(location.state)) return findSteps((state) => state);
     const texts = this.#fieldTextsOf(location);
     const textOf = (fields: readonly string[]) => fields.map((field) => texts.get(field)).join();
-    const known = getOrCreate(this.#declines, event, () => new Map());
+    const known = this.#declines.getOrInsertComputed(event, () => new Map());
     for (const { fields, values } of known.values()) if (values.has(textOf(fields))) return [];
 
     const reads = new FieldReads();
@@ -38,10 +38,12 @@ export class DeclinedEvents {
     if (steps.length > 0 || reads.isWhole) return steps;
 
     const fields = reads.names;
-    getOrCreate(known, fields.join(), () => ({
-      fields,
-      values: new Set<string>(),
-    })).values.add(textOf(fields));
+    known
+      .getOrInsertComputed(fields.join(), () => ({
+        fields,
+        values: new Set<string>(),
+      }))
+      .values.add(textOf(fields));
     return steps;
   }
 

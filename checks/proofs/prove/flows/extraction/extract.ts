@@ -7,7 +7,6 @@
  *   PBFT's checkpoints are an example, in a scenario that ends before the first.
  * - No rule looks for the node's own vote in a certain set, so that locations can forget that vote.
  */
-import { getOrCreate } from "../../../../base/collections.ts";
 import { hasFiles } from "../../../../model/faults/restarts.ts";
 import { and, type Formula } from "../../../solver/formula.ts";
 import type { Solver } from "../../../solver/solver.ts";
@@ -241,7 +240,7 @@ class Exploration {
       (values) => new Set(values.map(({ contents }) => contents)),
     );
     const key = `${party.name} ${party.node.state.encode(state).join()} ${contentKey(own)}`;
-    return getOrCreate(this.#locations, key, () => ({
+    return this.#locations.getOrInsertComputed(key, () => ({
       index: this.#locations.size,
       party,
       state,

@@ -5,7 +5,7 @@
  *
  * The same fixpoint removes the steps that need a message or a vote that cannot be there.
  */
-import { cached, getOrCreate } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import {
   type FlowAutomaton,
   type FlowLocation,
@@ -26,11 +26,9 @@ export const analyseHoldings = (
   const bits = new Map<VoteValue, Map<FlowOutput, bigint>>();
   let count = 0n;
   for (const { value, source } of all.flatMap(({ added }) => added))
-    getOrCreate(
-      getOrCreate(bits, value, () => new Map()),
-      source,
-      () => 1n << count++,
-    );
+    bits
+      .getOrInsertComputed(value, () => new Map())
+      .getOrInsertComputed(source, () => 1n << count++);
   const maskOfValue = cached((value: VoteValue) => union(bits.get(value)?.values() ?? []));
   const maskOf = cached((values: readonly VoteValue[]) => union(values.map(maskOfValue)));
 
@@ -71,7 +69,7 @@ export const analyseHoldings = (
           (held.get(from)! & maskOfValue(other)) !== 0n ||
           added.some((vote) => vote.value === other)
         )
-          getOrCreate(companions, value, () => new Set()).add(other);
+          companions.getOrInsertComputed(value, () => new Set()).add(other);
 
   return {
     locations: [...held.keys()].filter((location) => location !== null),

@@ -1,5 +1,4 @@
 /** Asks the solver whether the thresholds that a rule has tested give a certificate enough signers. */
-import { getOrCreate } from "../../../../base/collections.ts";
 import { and, type Formula, not } from "../../../solver/formula.ts";
 import type { Solver } from "../../../solver/solver.ts";
 import type { Family } from "../../family.ts";
@@ -16,7 +15,7 @@ export const createImplicationTest = (family: Family, scope: Formula, solver: So
 
   return (met: readonly Threshold[], needed: Threshold): Promise<boolean> => {
     const title = `votes that reach ${met.map(thresholdText).join(", ") || 0}, but not ${thresholdText(needed)}`;
-    return getOrCreate(results, title, async () => {
+    return results.getOrInsertComputed(title, async () => {
       const fallsShort = and(scope, met.map(isReached), not(isReached(needed)));
       return (await solver.solve(fallsShort, title)) === null;
     });

@@ -8,7 +8,7 @@
  * of a small system would notice. Here JavaScript applies `isValid` to each possible vote.
  */
 import type { Context, NodeId } from "../../../../../models/language/protocol.ts";
-import { getOrCreate, range } from "../../../../base/collections.ts";
+import { range } from "../../../../base/collections.ts";
 import { type Term, valueOfTerm } from "../../../../base/linear.ts";
 import type { Fields } from "../../../../base/values.ts";
 import type { LeaderLookup, Party } from "../automaton.ts";
@@ -75,8 +75,8 @@ const contextOf = ({ cast, oracle }: FinishedPath, size: number): Context => {
 
   const { leaders } = oracle;
   const schedule = leaders.map(({ party, round, leader }) => [party.name, round, leader]);
-  const known = getOrCreate(CONTEXTS, cast, () => new Map<string, Context>());
-  return getOrCreate(known, JSON.stringify([schedule, thresholds, size]), () => {
+  const known = CONTEXTS.getOrInsertComputed(cast, () => new Map<string, Context>());
+  return known.getOrInsertComputed(JSON.stringify([schedule, thresholds, size]), () => {
     const { constants, sized } = cast.family;
     const unreached = Array.from(sized, (name, at) => [name, (at + 1) * UNREACHED] as const);
     const parameters = { ...constants, ...Object.fromEntries(unreached), ...thresholds };

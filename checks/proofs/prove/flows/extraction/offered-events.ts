@@ -1,5 +1,4 @@
 /** The events for which an extraction runs the rules. Each list grows as more messages are sent. */
-import { getOrCreate } from "../../../../base/collections.ts";
 import type { Input } from "../../../../model/instance/inputs.ts";
 import type { FlowMessage, FlowSend, MessageEvent, Party } from "../automaton.ts";
 import { mayBetray } from "../parties.ts";
@@ -41,7 +40,7 @@ export class OfferedEvents {
   /** Adds the events in which a message arrives from a sender, with each possible signer. */
   #offer(message: FlowMessage, sender: Party | "self"): void {
     const { receiver, signed } = message;
-    const senders = getOrCreate(this.#senders, message, () => new Set());
+    const senders = this.#senders.getOrInsertComputed(message, () => new Set());
     if (senders.has(sender) || (sender === receiver && receiver.id !== null)) return;
     senders.add(sender);
 

@@ -1,6 +1,5 @@
 /** Translates the outcome of a rule's symbolic call to a step of the automaton. */
 import { empty, equal } from "../../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../../base/collections.ts";
 import type { Fields } from "../../../../base/values.ts";
 import { checkedState } from "../../../../model/instance.ts";
 import { isSignedShape, structFields } from "../../../../model/schema/shape.ts";
@@ -176,8 +175,10 @@ class OutcomeReader {
       const messages = new Map<Party, FlowMessage>();
       for (const node of valuesOfList(nodes)) {
         const { party, to } = this.#path.cast.recipientOf(node);
-        const message = getOrCreate(messages, party, () => this.#messageOf(party, tag, payload));
-        getOrCreate(recipients, message, () => new Set()).add(to);
+        const message = messages.getOrInsertComputed(party, () =>
+          this.#messageOf(party, tag, payload),
+        );
+        recipients.getOrInsertComputed(message, () => new Set()).add(to);
       }
     }
     return Array.from(recipients, ([message, to]) => ({ message, to: [...to] }));

@@ -8,7 +8,7 @@
 import { UNCOUNTABLE } from "../../../../../models/language/merged-votes.ts";
 import { add, equal, leaderOf, type NodeId } from "../../../../../models/language/protocol.ts";
 import { refuseAmbiguousSelector, selectsVote } from "../../../../../models/language/votes.ts";
-import { areEqual, getOrCreate, groupedBy } from "../../../../base/collections.ts";
+import { areEqual } from "../../../../base/collections.ts";
 import type { Linear } from "../../../../base/linear.ts";
 import type { Oracle } from "../../symbolic/execution.ts";
 import type { Apply } from "../../symbolic/lists.ts";
@@ -280,7 +280,7 @@ export class PathOracle implements Oracle {
   #atLeastVoters(votes: SymbolicVotes, selection: Selection, threshold: Threshold): boolean {
     if (votes.isAnonymous) giveUp("it looks for the voters of a certificate; use atLeast");
     if (isOneVote(threshold)) return this.#atLeast(votes, selection, threshold);
-    const known = [...groupedBy(selection.known, ({ by }) => by).values()].map((all) => all[0]!);
+    const known = [...Map.groupBy(selection.known, ({ by }) => by).values()].map((all) => all[0]!);
     return this.#atLeast(votes, { ...selection, known, countsVoters: true }, threshold);
   }
 
@@ -302,7 +302,7 @@ export class PathOracle implements Oracle {
   }
 
   #record(votes: SymbolicVotes, selection: Selection, threshold: Threshold, isMet: boolean): void {
-    const view = getOrCreate(this.#views, votes, () => this.#views.size);
+    const view = this.#views.getOrInsertComputed(votes, () => this.#views.size);
     this.#tests.push({ set: votes.set, view, ...selection, threshold, isMet });
     if (!isMet && isOneVote(threshold))
       for (const value of selection.values) this.#absent.add(value);
@@ -333,7 +333,7 @@ export class PathOracle implements Oracle {
       const item = call(report, [vote.contents]) ?? null;
       if (item === null) return [];
       const key = contentKey(item);
-      const height = getOrCreate(heights, key, () => call(rank, [item]));
+      const height = heights.getOrInsertComputed(key, () => call(rank, [item]));
       if (!Number.isFinite(height)) giveUp("it ranks votes by a value that is no finite number");
       return [{ vote, item, key, height: height as number }];
     };
@@ -343,7 +343,7 @@ export class PathOracle implements Oracle {
 
     const unknown = this.#chooser.share(() => this.possibleIn(votes.kept).flatMap(rate));
     const candidates = [...known, ...unknown].filter(({ height }) => height >= floor);
-    const items = [...groupedBy(candidates, ({ key }) => key).values()].map(([first]) => first!);
+    const items = [...Map.groupBy(candidates, ({ key }) => key).values()].map(([first]) => first!);
     const hasReport = this.tests.some(
       (test) =>
         test.isMet &&

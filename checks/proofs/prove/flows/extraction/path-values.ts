@@ -11,7 +11,6 @@ import {
   OpaqueVotesId,
   type Outcome,
 } from "../../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../../base/collections.ts";
 import type { Term } from "../../../../base/linear.ts";
 import { type Fields, isCompound } from "../../../../base/values.ts";
 import { isPlainObject } from "../../../../model/schema/shape.ts";
@@ -185,7 +184,7 @@ export abstract class PathValues {
   }
 
   #standInOf(votes: PathVotes): ReadonlySet<unknown> {
-    return getOrCreate(this.#standIns, votes, () => {
+    return this.#standIns.getOrInsertComputed(votes, () => {
       const methods = new StandInMethods(votes, this.#answer);
       const has = (node: unknown): boolean => methods.hasVoted(node);
       // The member keeps the stand-in from being equal to `empty`.

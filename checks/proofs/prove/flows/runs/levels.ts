@@ -3,7 +3,7 @@
  * longest path to it, so a node makes at most one move on each level, and the first levels hold the
  * first rounds of a protocol.
  */
-import { cached, getOrCreate, groupedBy } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import {
   type AddedVote,
   type FlowLocation,
@@ -74,11 +74,11 @@ const onlyStores = (step: FlowStep): boolean =>
 
 export const unfold = (steps: readonly FlowStep[], party: Party): Unfolding => {
   const direct = steps.filter((step) => step.to.party === party && isDirect(step));
-  const moves = groupedBy(
+  const moves = Map.groupBy(
     direct.filter((step) => step.from === null || isMove(step)),
     ({ from }) => from,
   );
-  const stores = groupedBy(direct.filter(onlyStores), ({ from }) => from);
+  const stores = Map.groupBy(direct.filter(onlyStores), ({ from }) => from);
 
   // A restart always begins a new lap, so that the order of the locations is that of the protocol.
   const restarts = direct.filter(isRestartStep);
@@ -108,7 +108,7 @@ export const unfold = (steps: readonly FlowStep[], party: Party): Unfolding => {
   const depths = new Map(vertices.map((vertex) => [vertex, 0]));
   for (const { from, to } of vertices.flatMap((vertex) => arcsFrom(vertex)))
     depths.set(to, Math.max(depths.get(to)!, depths.get(from)! + 1));
-  const byDepth = groupedBy(vertices, (vertex) => depths.get(vertex)!);
+  const byDepth = Map.groupBy(vertices, (vertex) => depths.get(vertex)!);
 
   const storesAt = (from: Vertex): readonly Arc[] => {
     const asked = arcsFrom(from).flatMap(({ step }) => [...step.tests, ...step.lookups]);
@@ -152,7 +152,7 @@ const reversePostorder = <T>(root: T, successorsOf: (vertex: T) => T[]): readonl
 
 const newBundler = (): ((arcs: readonly Arc[]) => readonly Bundle[]) => {
   const ids = new Map<object | null, number>();
-  const idOf = (part: object | null): number => getOrCreate(ids, part, () => ids.size);
+  const idOf = (part: object | null): number => ids.getOrInsertComputed(part, () => ids.size);
   const keyOf = ({ step, to }: Arc): string =>
     JSON.stringify([
       idOf(step.event),
@@ -175,5 +175,5 @@ const newBundler = (): ((arcs: readonly Arc[]) => readonly Bundle[]) => {
       step.sends.map((send) => [idOf(send.message), send.to]),
     ]);
   return (all) =>
-    Array.from(groupedBy(all, keyOf).values(), (arcs) => ({ step: arcs[0]!.step, arcs }));
+    Array.from(Map.groupBy(all, keyOf).values(), (arcs) => ({ step: arcs[0]!.step, arcs }));
 };

@@ -3,7 +3,7 @@
  * (bounded model checking). Unlike flows, a solution says who leads, who hears whom, and in which
  * order.
  */
-import { cached, getOrCreate, range } from "../../../../base/collections.ts";
+import { cached, range } from "../../../../base/collections.ts";
 import { type Linear, minus, plus, type Term, variablesOf } from "../../../../base/linear.ts";
 import {
   and,
@@ -168,7 +168,7 @@ export class RunFormula {
       for (const vertex of level.vertices) exits.set(vertex, turn.happens);
       for (const { arcs, isTaken } of turn.moves)
         for (const { from, to } of arcs)
-          getOrCreate(entries, to, () => []).push(and(visits(from), isTaken));
+          entries.getOrInsertComputed(to, () => []).push(and(visits(from), isTaken));
       turns.push(turn);
     }
     const ends = [...entries.keys()].map(
@@ -181,9 +181,9 @@ export class RunFormula {
     const restartsByPool = new Map<number, Share[]>();
     for (const [{ party, size }, { turns }] of this.#paths)
       for (const pool of [party.node.faults.crash, party.node.faults.restart])
-        getOrCreate(restartsByPool, pool, () => []).push(
-          ...turns.map((turn): Share => [turn.takes(isRestartStep), size]),
-        );
+        restartsByPool
+          .getOrInsertComputed(pool, () => [])
+          .push(...turns.map((turn): Share => [turn.takes(isRestartStep), size]));
 
     for (const [pool, restarts] of restartsByPool) {
       const count = this.seating.sum(restarts);

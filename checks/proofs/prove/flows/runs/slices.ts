@@ -6,7 +6,7 @@
  *
  * Invariant: slices only suggest runs. A run may lie in none of them, so they prove nothing.
  */
-import { cached, groupedBy } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import { plus, valueOfTerm } from "../../../../base/linear.ts";
 import { and, type Formula, ge, isTrue, or, type Solution } from "../../../solver/formula.ts";
 import {
@@ -124,7 +124,7 @@ const withoutUnsignedReports = (
  */
 const withoutFutureCertificates = ({ steps, outputOf }: FlowAutomaton): readonly FlowStep[] => {
   const moves = steps.filter((step) => step.from === null || isMove(step));
-  const emissions = groupedBy(
+  const emissions = Map.groupBy(
     moves.flatMap((step) => step.outputs.map((output) => ({ step, output }))),
     ({ output }) => output,
   );

@@ -3,7 +3,7 @@
  * node in an earlier turn, or traitors can make it from the signatures that were sent to them.
  */
 import { equal } from "../../../../../models/language/protocol.ts";
-import { cached, groupedBy } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import { and, eq, FALSE, type Formula, gt, or, TRUE } from "../../../solver/formula.ts";
 import type { Family } from "../../family.ts";
 import type {
@@ -48,8 +48,8 @@ export class Traffic {
     const consumed = turns
       .flatMap(({ receipts }) => receipts)
       .filter(({ message }) => message.type.network !== "set");
-    for (const [{ seat }, ofPeer] of groupedBy(consumed, ({ peer }) => peer))
-      for (const same of groupedBy(ofPeer, ({ message }) => message).values())
+    for (const [{ seat }, ofPeer] of Map.groupBy(consumed, ({ peer }) => peer))
+      for (const same of Map.groupBy(ofPeer, ({ message }) => message).values())
         if (seat.isLoyal !== FALSE) circuit.requireAtMostOne(same.map(({ happens }) => happens));
   }
 
@@ -98,7 +98,7 @@ export class Traffic {
   );
 
   readonly #sendsIn = cached(({ moves }: SeatTurn) =>
-    groupedBy(
+    Map.groupBy(
       moves.flatMap(({ step, isTaken }) => step.sends.map((send) => ({ step, isTaken, send }))),
       ({ send }) => send.message,
     ),

@@ -6,7 +6,7 @@
  * the last of the turn's votes.
  */
 import { equal } from "../../../../../models/language/protocol.ts";
-import { cached, getOrCreate, groupedBy } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import { plus, type Term } from "../../../../base/linear.ts";
 import { and, eq, FALSE, type Formula, ge, or, TRUE } from "../../../solver/formula.ts";
 import type { Family } from "../../family.ts";
@@ -81,7 +81,7 @@ export class SeatTurn {
     this.happens = this.takes(() => true);
     for (const { step } of this.moves) this.#declareChoices(step);
     this.receipts = this.#declareReceipts([...this.moves, ...stores]);
-    this.#receiptsOf = groupedBy(this.receipts, ({ value }) => value);
+    this.#receiptsOf = Map.groupBy(this.receipts, ({ value }) => value);
 
     circuit.requireAtMostOne(this.moves.map(({ isTaken }) => isTaken));
     circuit.requireAtMostOne([...this.#senders.values()]);
@@ -149,10 +149,11 @@ export class SeatTurn {
 
   #declareChoices(step: FlowStep): void {
     const newFlag = () => this.#circuit.newFlag();
-    for (const peer of this.#sendersOf(step)) getOrCreate(this.#senders, peer, newFlag);
+    for (const peer of this.#sendersOf(step)) this.#senders.getOrInsertComputed(peer, newFlag);
     for (const { set, values, isMet } of step.tests)
       if (set?.needed && isMet)
-        for (const value of values) getOrCreate(this.members, value, () => this.#newMember(value));
+        for (const value of values)
+          this.members.getOrInsertComputed(value, () => this.#newMember(value));
   }
 
   #newMember(value: VoteValue): Formula {
@@ -168,7 +169,7 @@ export class SeatTurn {
       if (step.event.kind !== "message") continue;
       const { message } = step.event;
       const value = arrivingVoteOf(step)?.value;
-      const known = getOrCreate(byMessage, message, () => []);
+      const known = byMessage.getOrInsertComputed(message, () => []);
       for (const peer of this.#sendersOf(step))
         if (!known.some((other) => other.peer === peer && other.value === value))
           known.push({ peer, message, value, happens: this.#circuit.newFlag() });
@@ -292,8 +293,7 @@ export class SeatTurn {
 
     const own = knownOwnValues(step, values, known);
     const names = [values, own].map((some) => some.map(({ name }) => name));
-    return getOrCreate(
-      this.#counts,
+    return this.#counts.getOrInsertComputed(
       JSON.stringify([names, known.length + extra, threshold, when]),
       () => {
         const shares = this.#sharesOf(values, own, when);
