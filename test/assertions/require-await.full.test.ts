@@ -9,7 +9,7 @@ const run = (code: string) => {
   const script = `import { requireAwait } from "./checks/assertions/require-await.ts";
     const check = () => requireAwait("assertHolds", new Promise((end) => setTimeout(end, 1)));
     ${code}`;
-  return runNode(["--import", "tsx", "--input-type=module", "--eval", script], { cwd: root });
+  return runNode(["--input-type=module", "--eval", script], { cwd: root });
 };
 
 it("a process that exits before an assertion has ended fails", async () => {

@@ -22,7 +22,7 @@ const APPLICATIONS = ["docs/gallery.html", "playground.html", "three-generals.ht
 const folder = mkdtempSync(join(tmpdir(), "strategos-site-"));
 const out = join(folder, "site");
 const build = (...args: readonly string[]) =>
-  runNode(["--import", "tsx", "tools/site/build.ts", ...args], { cwd: root });
+  runNode(["tools/site/build.ts", ...args], { cwd: root });
 
 let host: StaticHost;
 beforeAll(async () => {

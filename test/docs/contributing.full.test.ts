@@ -15,6 +15,7 @@ const FILES = [
   "docs/generated/options.md",
   "dist/pages/index.html",
 ];
+const VITEST = "node_modules/vitest/vitest.mjs";
 const copy = temporaryFolder();
 const read = (name: string): string => readFileSync(join(copy, name), "utf8");
 const write = (name: string, text: string): void => {
@@ -24,8 +25,7 @@ const write = (name: string, text: string): void => {
 
 /** Runs a program in the repository copy and returns its output. Rejects if it fails. */
 const run = async (program: string, ...args: readonly string[]): Promise<string> => {
-  const command = [join("node_modules", program), ...args];
-  const { status, out, err } = await runNode(command, { cwd: copy });
+  const { status, out, err } = await runNode([program, ...args], { cwd: copy });
   if (status !== 0) throw new Error(`${program} failed:\n${out}${err}`);
   return stripVTControlCharacters(out);
 };
@@ -66,7 +66,7 @@ describe("a protocol added by following CONTRIBUTING.md", () => {
     );
     const lines = ['import { run } from "./checks/cli/run.ts";', ...commands];
     write("commands.ts", [...lines, 'await import("./tools/scripts/docs.ts");'].join("\n"));
-    const printed = await run("tsx/dist/cli.mjs", "commands.ts");
+    const printed = await run("commands.ts");
     expect(printed).toMatch(/^ping +1 scenario +1 bug +CONTRIBUTING.md\n/m);
     expect(printed).toMatch(/^PASS.* ping > two-clients: .*as\s+expected$/m);
     expect(read("docs/protocols/README.md")).toContain("[ping](ping.md)");
@@ -75,7 +75,7 @@ describe("a protocol added by following CONTRIBUTING.md", () => {
 
   it("passes the tests shared by all protocols", async () => {
     const files = ["test/models/kit/catalogue", "test/impl/adapters.full.test.ts"];
-    const printed = await run("vitest/vitest.mjs", "run", ...files, "-t", "ping", "--maxWorkers=1");
+    const printed = await run(VITEST, "run", ...files, "-t", "ping", "--maxWorkers=1");
     expect(printed).toMatch(/Test Files +3 passed/);
   });
 
@@ -86,6 +86,6 @@ describe("a protocol added by following CONTRIBUTING.md", () => {
       files: ["models/index.ts", "impl/index.ts"],
     };
     write("tsconfig.added.json", JSON.stringify(settings));
-    await run("typescript/bin/tsc", "--noEmit", "-p", "tsconfig.added.json");
+    await run("node_modules/typescript/bin/tsc", "--noEmit", "-p", "tsconfig.added.json");
   });
 });

@@ -1,7 +1,6 @@
 /** Runs the examples that the README quotes, and that of the library. The doctest runner skips them. */
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { root, strategos } from "../cli/strategos.ts";
+import { strategos } from "../cli/strategos.ts";
 import { pageAt, textsOf } from "./page.ts";
 import { Project } from "./project.ts";
 
@@ -43,8 +42,7 @@ describe("docs/code/library.md", () => {
     const project = new Project();
     project.write("lock.ts", textsOf(pageAt("docs/start/example.md"), "ts")[0] ?? "");
     project.write("program.ts", textsOf(pageAt("docs/code/library.md"), "ts")[0] ?? "");
-    const loader = join(root, "node_modules/tsx/dist/loader.mjs");
-    const [printed] = await project.run([`node --import '${loader}' program.ts`]);
+    const [printed] = await project.run(["node program.ts"]);
     expect(printed?.text).toMatch(/^violated \[/);
   });
 });

@@ -13,13 +13,9 @@ const inModel = <T>(call: () => T): T => callModel(call, { rule: "test" });
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
 const emptyLike = (value: object): object => (Array.isArray(value) ? [] : {});
 
-interface Copies extends Map<object, object> {
-  getOrInsert(key: object, copy: object): object;
-  getOrInsertComputed(key: object, copy: () => object): object;
-}
-type Copy = (value: unknown, copies?: Copies) => unknown;
+type Copy = (value: unknown, copies?: Map<object, object>) => unknown;
 
-const parentFirst: Copy = (value, copies = new Map() as Copies) => {
+const parentFirst: Copy = (value, copies = new Map()) => {
   if (!isObject(value)) return value;
   if (copies.has(value)) return copies.get(value);
   const copy = emptyLike(value);
@@ -29,7 +25,7 @@ const parentFirst: Copy = (value, copies = new Map() as Copies) => {
   return copy;
 };
 
-const parentLast: Copy = (value, copies = new Map() as Copies) =>
+const parentLast: Copy = (value, copies = new Map()) =>
   isObject(value)
     ? copies.getOrInsertComputed(value, () => {
         const parts = Object.entries(value).map(([name, part]) => [name, parentLast(part, copies)]);
@@ -37,7 +33,7 @@ const parentLast: Copy = (value, copies = new Map() as Copies) =>
       })
     : value;
 
-const withWorklist: Copy = (root, copies = new Map() as Copies) => {
+const withWorklist: Copy = (root, copies = new Map()) => {
   if (!isObject(root)) return root;
   copies.set(root, emptyLike(root));
   for (const [value, copy] of copies)
@@ -46,7 +42,7 @@ const withWorklist: Copy = (root, copies = new Map() as Copies) => {
   return copies.get(root);
 };
 
-const withDrafts: Copy = (node, copies = new Map() as Copies) => ({
+const withDrafts: Copy = (node, copies = new Map()) => ({
   mirrors: (node as { mirrors: object[] }).mirrors.map((mirror) =>
     copies.getOrInsertComputed(mirror, () => ({ ...mirror })),
   ),
@@ -127,7 +123,7 @@ describe.each<[string, Copy]>([
 it("refuses a draft that is changed before an equal record asks for its own", () => {
   const records = deepFreeze([{ version: 0 }, { version: 0 }]);
   const edit = () => {
-    const drafts = new Map() as Copies;
+    const drafts = new Map();
     const draftOf = (record: object) => drafts.getOrInsertComputed(record, () => ({ ...record }));
     Reflect.set(draftOf(records[0]!), "version", 1);
     return records.map(draftOf);
@@ -153,7 +149,7 @@ describe("a model's own table compares by value", () => {
 
   it("if it lists the copies that it has made on demand", () => {
     const tally = inModel(() => {
-      const table = new Map() as Copies;
+      const table = new Map();
       for (const vote of votes) (table.getOrInsert(vote, { ...vote }) as typeof vote).count++;
       return [...table.values()];
     });
@@ -170,7 +166,7 @@ describe("a model's own table compares by value", () => {
   });
 
   it("if it interns records", () => {
-    const table = new Map() as Copies;
+    const table = new Map();
     const [first, second] = inModel(() =>
       votes.map((vote) => table.getOrInsert(vote, { ...vote })),
     );

@@ -18,7 +18,7 @@ it("kills all descendants when the parent process is killed", async () => {
     import { start } from ${JSON.stringify(new URL("processes.ts", import.meta.url))};
     start("sh", ${JSON.stringify(STUBBORN)}, { stdio: "inherit" });
     console.log("guarded");`;
-  const args = ["--import", "tsx", "--input-type=module", "--eval", script];
+  const args = ["--input-type=module", "--eval", script];
   const parent = start(process.execPath, args);
   const end = ended(parent);
   let printed = "";

@@ -1,6 +1,6 @@
 // Replaces `test/released/surface.txt`, the public surface that later commits must keep:
 //
-//     node --import tsx/esm tools/scripts/record-release.mjs [CHECKOUT]
+//     node tools/scripts/record-release.mjs [CHECKOUT]
 //
 // CHECKOUT must be built, and defaults to the current folder. The script prints each fact that the
 // snapshot loses, since such a change needs an upgrade step in the changelog.

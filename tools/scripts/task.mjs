@@ -9,7 +9,6 @@ import { fileURLToPath } from "node:url";
 import { NODE_FLAGS } from "../../test/support/node-flags.mjs";
 
 const VITEST = "node_modules/vitest/vitest.mjs run";
-const TSX = "node_modules/tsx/dist/cli.mjs";
 const NATIVE = NODE_FLAGS.join(" ");
 const TSC = "node_modules/typescript/bin/tsc";
 const OXFMT = "node_modules/oxfmt/bin/oxfmt";
@@ -20,7 +19,7 @@ const PROJECTS = [".", "checks/pages", "test/browser", "examples", "tools/site"]
 
 const READY = "tools/scripts/ready.mjs";
 const READY_FOR_ALL = `${READY} --examples --site`;
-const API_REFERENCE = [`${READY} --site`, `${TSX} tools/site/api/main.ts`];
+const API_REFERENCE = [`${READY} --site`, "tools/site/api/main.ts"];
 
 /**
  * The commands of each task, as arguments of Node. The user's arguments go to the last command.
@@ -30,8 +29,8 @@ const API_REFERENCE = [`${READY} --site`, `${TSX} tools/site/api/main.ts`];
 const TASKS = {
   start: [READY, "tools/scripts/start.mjs"],
 
-  test: [READY, "--import tsx tools/queue/test.ts"],
-  verify: [READY_FOR_ALL, "--import tsx tools/queue/verify.ts"],
+  test: [READY, "tools/queue/test.ts"],
+  verify: [READY_FOR_ALL, "tools/queue/verify.ts"],
   "test:full": [`${READY} --examples`, `${VITEST} --exclude=**/*.browser.ts`],
   "test:browser": [
     `${READY} --site`,
@@ -40,11 +39,11 @@ const TASKS = {
   ],
   fuzz: [READY, `${NATIVE} test/fuzz/main.ts`],
   laws: [READY, `${NATIVE} test/laws/main.ts`],
-  mutants: [READY, "--import tsx test/mutants/main.ts"],
+  mutants: [READY, "test/mutants/main.ts"],
   recheck: [READY, `${NATIVE} test/proofs/recheck/main.ts`],
-  histories: [READY, `${TSX} tools/scripts/public-histories.ts`],
-  logs: [READY, `${TSX} tools/scripts/public-logs.ts`],
-  bench: [READY, "--import tsx tools/bench/main.ts"],
+  histories: [READY, "tools/scripts/public-histories.ts"],
+  logs: [READY, "tools/scripts/public-logs.ts"],
+  bench: [READY, "tools/bench/main.ts"],
 
   typecheck: [READY_FOR_ALL, ...PROJECTS.map((project) => `${TSC} -p ${project} --checkers 1`)],
   lint: [READY_FOR_ALL, `node_modules/oxlint/bin/oxlint --type-aware --deny-warnings ${SOURCES}`],
@@ -60,9 +59,9 @@ const TASKS = {
   ],
   "try:package": [READY, "tools/scripts/try-package.mjs"],
 
-  docs: [...API_REFERENCE, `${TSX} tools/scripts/docs.ts`],
+  docs: [...API_REFERENCE, "tools/scripts/docs.ts"],
   "docs:api": API_REFERENCE,
-  site: [`${READY} --site`, `${TSX} tools/site/build.ts`],
+  site: [`${READY} --site`, "tools/site/build.ts"],
   pictures: [READY, "tools/scripts/pictures.mjs"],
 };
 

@@ -3,20 +3,12 @@
  * so no published type declaration may import this file.
  */
 import type { createRequire } from "node:module";
-import { pathToFileURL } from "node:url";
 import { type Transferable, Worker, type WorkerOptions } from "node:worker_threads";
-import { builtFile, moduleFile } from "./paths.ts";
+import { moduleFile } from "./paths.ts";
 
 /** Starts a thread on a module of this package, such as `checks/jobs/search-thread`. */
-export const startWorker = (module: string, options: WorkerOptions): Worker => {
-  const file = builtFile(`${module}.js`);
-  if (file !== null) return new Worker(file, { execArgv: [], ...options });
-
-  // Without a build, the worker needs its own TypeScript loader, since threads inherit none.
-  const source = JSON.stringify(pathToFileURL(moduleFile(module)));
-  const load = `require("node:module").createRequire(${source})("jiti").createJiti(${source})(${source})`;
-  return new Worker(load, { eval: true, execArgv: [], workerData: options.workerData });
-};
+export const startWorker = (module: string, options: WorkerOptions): Worker =>
+  new Worker(moduleFile(module), { execArgv: [], ...options });
 
 /**
  * Runs `main` on a new thread. The thread does not keep the process alive, and loads none of the

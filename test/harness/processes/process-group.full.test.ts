@@ -49,7 +49,7 @@ it.each([
     process.on("SIGUSR2", () => { throw new Error(); });
     const group = await startGroup(["sh", "-c", ${JSON.stringify(WRAPPER)}], ".");
     group.stdout.on("data", (ids) => (group.signal("SIGSTOP"), process.stdout.write(ids)));`;
-  const harness = start(process.execPath, ["--import", "tsx", "--input-type=module", "-e", code]);
+  const harness = start(process.execPath, ["--input-type=module", "-e", code]);
   const ids = await idsIn(harness.stdout!);
   expect(statesOf(ids)).toHaveLength(3);
   process.kill(target === "group" ? -harness.pid! : harness.pid!, signal);

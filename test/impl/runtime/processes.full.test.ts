@@ -8,7 +8,7 @@ import { toyCluster } from "./fixtures.ts";
 const writerOf = async () => {
   const cluster = await toyCluster();
   const script = join(import.meta.dirname, "writer.ts");
-  const args = ["--import", "tsx", script, cluster.folders[0]!, JSON.stringify(cluster.config)];
+  const args = [script, cluster.folders[0]!, JSON.stringify(cluster.config)];
   /** Checks the records that a restart finds against the writer's output. */
   const expectNoLoss = async (out: string) => {
     const node = await cluster.start();

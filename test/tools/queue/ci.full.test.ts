@@ -5,7 +5,7 @@ import { costliestFirst, readCosts } from "../../../tools/queue/costs.ts";
 import { allTestFiles } from "../../../tools/queue/test-files.ts";
 import { runNode } from "../../support/processes.ts";
 
-const run = (line: string) => runNode(["--import", "tsx", ...`tools/queue/${line}`.split(" ")]);
+const run = (line: string) => runNode(`tools/queue/${line}`.split(" "));
 
 const filesIn = (plan: string) => plan.match(/(?<=^ *\S+ {2})test\/\S+$/gm) ?? [];
 

@@ -12,7 +12,7 @@ const resultsOf = async (name: string, argumentsFor: (journal: string) => readon
   const journal = join(temporaryFolder(), "journal");
   const call = `${name}(...${JSON.stringify(argumentsFor(journal))})`;
   const script = `await (await import("./tools/queue/run-tests.ts")).${call};`;
-  const ended = await runNode(["--import=tsx", "--input-type=module", "-e", script], { cwd: root });
+  const ended = await runNode(["--input-type=module", "-e", script], { cwd: root });
   expect(ended).toMatchObject({ status: 0 });
   return (name: string) => readResults(journal).get(name === VITEST_FAILURE ? name : fixture(name));
 };
