@@ -22,7 +22,9 @@ const SHOWS: Readonly<Record<string, RegExp>> = {
   "outbox.ts default": /^(?![^]*warehouse\.ship)[^]*shop crashes/,
   "outbox.ts withoutDeduplication": /shop crashes[^]*id=1[^]*warehouse\.ship\(1\)/,
   "try-confirm-cancel.ts default": /timer of 500 ms[^]*POST \S+cancel[^]*free = free \+/,
-  "try-confirm-cancel.ts withoutFence": /timer of 500 ms[^]*UPDATE 0[^]*INSERT 1/,
+  // The cancel finds no row, since the try has not committed. The same database then freezes funds.
+  "try-confirm-cancel.ts withoutFence":
+    /timer of 500 ms[^]*^(\w+-db) → .* UPDATE 0$[^]*^\1 → .* UPDATE 1$/m,
 };
 
 const ROWS = tableIn(`${FOLDER}/README.md`).map((row, at, rows) => {
