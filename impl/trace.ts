@@ -69,7 +69,7 @@ export const traced = <T extends Types, C extends Core<T>>(
       return output;
     };
     const { name } = protocol;
-    const stored = unlessEmpty(boot.records.map((one) => protocol.codecs.record.encode(one)));
+    const stored = unlessEmpty(boot.records.map((entry) => protocol.codecs.record.encode(entry)));
     note({ kind: "start", version: 1, protocol: name, cluster, incarnation, peers, stored }, first);
     const take = core.take.bind(core);
     // The core is changed in place, since a copy would lack its private fields.
@@ -94,10 +94,10 @@ const encoded = <T extends Types>(
     ...(input.kind === "message" && { message: message.encode(input.message) }),
     ...(input.kind === "request" && { request: request.encode(input.request) }),
   },
-  records: unlessEmpty(records.map((one) => record.encode(one))),
-  later: unlessEmpty(later.map((one) => record.encode(one))),
+  records: unlessEmpty(records.map((entry) => record.encode(entry))),
+  later: unlessEmpty(later.map((entry) => record.encode(entry))),
   mark,
-  sends: unlessEmpty(messages.map((one) => ({ to: one.to, message: message.encode(one) }))),
+  sends: unlessEmpty(messages.map((sent) => ({ to: sent.to, message: message.encode(sent) }))),
   events: unlessEmpty(events),
 });
 

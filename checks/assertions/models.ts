@@ -459,7 +459,10 @@ const rerunCommand = ({ model, options, report }: CompletedCheck): string | null
   const fault = faultTextsOf(report.faults);
   // `witness` takes no `--fault`, and the flag can neither remove a role's budget nor give sides.
   const budgets = Object.values(options.faults ?? {});
-  if (fault.length > 0 && (seek !== undefined || budgets.some((one) => typeof one !== "number")))
+  if (
+    fault.length > 0 &&
+    (seek !== undefined || budgets.some((budget) => typeof budget !== "number"))
+  )
     return null;
   const chosen = { param, fault, ...withoutUndefined({ scenario, bug }) };
   // Without a counterexample, reproducing the result needs the same search limits, so print them.

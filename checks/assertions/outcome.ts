@@ -46,7 +46,11 @@ export const assertSelectsOnly = (
   property: string | undefined,
   { properties }: { readonly properties?: readonly string[] | undefined },
 ): void => {
-  if (property === undefined || [properties ?? []].flat().every((one) => one === property)) return;
+  if (
+    property === undefined ||
+    [properties ?? []].flat().every((selected) => selected === property)
+  )
+    return;
   throw new UsageError(`properties: ${name} checks only "${property}", so leave this option out`);
 };
 

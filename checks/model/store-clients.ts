@@ -119,7 +119,7 @@ const wrapModel = (model: Model): Model => {
   const roles = mapValues(vocabulary.roles, (role, name) => {
     // A late tag, such as `LateWrite`, is a write that the store sends to itself, to take effect
     // after the client got `Failed`. It has no reply, so it needs no restart count.
-    const store = stores.find((one) => one.name === name);
+    const store = stores.find((candidate) => candidate.name === name);
     if (store) return withRestartsInMessages(role, (tag) => !lateTagsOf(store).includes(tag));
     const client = withRestartsInMessages(role, (tag) => replies.includes(tag));
     return mayRestart(name) ? withRestartsInState(name, client) : client;

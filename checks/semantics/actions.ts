@@ -52,7 +52,7 @@ export interface Action {
 
 const OUTCOME_KINDS = STORE_FAULTS.map(({ kind }) => kind);
 const isOutcomeKind = (kind: string): kind is (typeof OUTCOME_KINDS)[number] =>
-  OUTCOME_KINDS.some((one) => one === kind);
+  OUTCOME_KINDS.some((outcomeKind) => outcomeKind === kind);
 
 /**
  * The kinds of integer-encoded actions: the kinds that traces show, plus `mid-step` (the node

@@ -13,7 +13,7 @@ const known = new Set();
 const pending = new Map();
 
 const learn = (messages, src) => {
-  for (const message of messages.filter((one) => !known.has(one))) {
+  for (const message of messages.filter((received) => !known.has(received))) {
     known.add(message);
     for (const [peer, unsent] of pending) if (peer !== src) unsent.add(message);
   }

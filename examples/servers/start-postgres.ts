@@ -11,7 +11,7 @@ const NOBODY = 65534;
 export const startPostgres = async () => {
   const versions = existsSync(DEBIAN) ? readdirSync(DEBIAN) : [];
   const bins = versions.map((version) => `${DEBIAN}/${version}/bin/`);
-  const bin = bins.findLast((one) => existsSync(`${one}initdb`)) ?? "";
+  const bin = bins.findLast((candidate) => existsSync(`${candidate}initdb`)) ?? "";
   // SIGQUIT is the immediate shutdown, which also ends the server's own children.
   const { folder, start, until, stop } = sandbox("SIGQUIT");
   // PostgreSQL refuses to run as root.

@@ -108,8 +108,8 @@ export const words = <const Core>(table: Record<string, Core>): Conversion<strin
 export const list = <Model, Core, P>(
   item: Conversion<Model, Core, P>,
 ): Conversion<readonly Model[], readonly Core[], P> => ({
-  toCore: (items, node) => items.map((one) => item.toCore(one, node)),
-  toModel: (items, node) => items.map((one) => item.toModel(one, node)),
+  toCore: (items, node) => items.map((element) => item.toCore(element, node)),
+  toModel: (items, node) => items.map((element) => item.toModel(element, node)),
 });
 
 /**
@@ -128,8 +128,9 @@ export const set = <Model, Core, P>(
   item: Conversion<Model, Core, P>,
   compare = (_one: Core, _other: Core): number => 0,
 ): Conversion<ReadonlySet<Model>, readonly Core[], P> => ({
-  toCore: (items, node) => [...items].map((one) => item.toCore(one, node)).toSorted(compare),
-  toModel: (items, node) => new Set(items.map((one) => item.toModel(one, node))),
+  toCore: (items, node) =>
+    [...items].map((element) => item.toCore(element, node)).toSorted(compare),
+  toModel: (items, node) => new Set(items.map((element) => item.toModel(element, node))),
 });
 
 /**
@@ -153,7 +154,8 @@ export const map = <Core, P>(
 ): Conversion<ReadonlyMap<unknown, Fields>, readonly Core[], P> => ({
   toCore: (items, node) =>
     [...items].map(([at, one]) => ({ [key]: at, ...item.toCore(one, node) })),
-  toModel: (items, node) => new Map(items.map((one) => [one[key], item.toModel(one, node)])),
+  toModel: (items, node) =>
+    new Map(items.map((element) => [element[key], item.toModel(element, node)])),
 });
 
 /**

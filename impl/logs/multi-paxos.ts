@@ -36,7 +36,7 @@ const write = ({ slot }: Entry): LogStep => ({ on: "Write", fields: { slot } });
 
 function* restart({ input, view }: Line, memory: Memory): Generator<LogStep> {
   const stored = (input.kind === "start" && input.stored) || [];
-  const proposals = stored.filter((one) => one.kind === "accepted");
+  const proposals = stored.filter((record) => record.kind === "accepted");
   const accepted = proposalsOf(proposals.filter(({ slot }) => slot > view.snapshot));
   // Chosen slots follow a gap if the snapshot before them was lost.
   const last = stored.reduce(
@@ -45,7 +45,9 @@ function* restart({ input, view }: Line, memory: Memory): Generator<LogStep> {
     view.commit,
   );
   yield { on: "Restart" };
-  yield* memory.writing.filter((one) => accepted.get(one.slot)?.ballot === one.ballot).map(write);
+  yield* memory.writing
+    .filter((proposal) => accepted.get(proposal.slot)?.ballot === proposal.ballot)
+    .map(write);
   yield { on: "Reload", fields: { slot: view.snapshot, last }, state: { accepted } };
   memory.writing = [];
   memory.chosen = new Map();
@@ -101,7 +103,9 @@ function* send({ node, input, sends = [] }: Line, memory: Memory): Generator<Log
     if (message.kind === "accept") yield { on: "Propose", fields: entryOf(message) };
     else if (message.kind === "accepted") {
       const { ballot, slot } = message;
-      const entry = offered.find((one) => one !== null && "batch" in one && one.slot === slot);
+      const entry = offered.find(
+        (offer) => offer !== null && "batch" in offer && offer.slot === slot,
+      );
       const fields = { ballot, slot, ...(entry && entryOf(entry as Entry)) };
       yield { on: "Accept", from: to[0], fields, sends: [{ to: to[0]!, tag: "Accepted" }] };
     } else if (message.kind === "chosen") {

@@ -29,7 +29,7 @@ const zxidOf = (zxid: bigint | string) => ({
 
 function* restart({ input, view }: Line, memory: Memory): Generator<LogStep> {
   const stored = (input.kind === "start" && input.stored) || [];
-  const epoch = stored.findLast((one) => one.kind === "accepted-epoch")?.epoch ?? 0;
+  const epoch = stored.findLast((record) => record.kind === "accepted-epoch")?.epoch ?? 0;
   Object.assign(memory, { epoch, lengths: new Map() });
   yield { on: "Restart" };
   const fields = { length: view.last, committed: view.commit };
@@ -67,7 +67,7 @@ function* write(line: Line, memory: Memory): Generator<LogStep> {
       const fields = { epoch: (memory.epoch = record.epoch) };
       memory.lengths.clear();
       const leads =
-        view.voters.length === 1 || sends.some((one) => one.message.kind === "leader-info");
+        view.voters.length === 1 || sends.some((sent) => sent.message.kind === "leader-info");
       if (kind === "leader-info") yield { on: "NewEpoch", from, fields };
       else yield { on: leads ? "Lead" : "StepDown", fields };
     } else if (record.kind === "current-epoch" && kind !== "new-leader") {

@@ -71,7 +71,9 @@ export class AppliedBatches {
   reaches({ node, incarnation, number }: BatchId): boolean {
     const sender = this.#senders.get(node);
     if (sender === undefined || incarnation > sender.incarnation) return false;
-    return incarnation < sender.incarnation || [...sender.applied].some((one) => one >= number);
+    return (
+      incarnation < sender.incarnation || [...sender.applied].some((applied) => applied >= number)
+    );
   }
 
   add({ node, incarnation, number, floor }: Batch): void {

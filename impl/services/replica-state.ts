@@ -48,7 +48,7 @@ export class ReplicaState {
       const batch = decodeBatch(command);
       if (batch === null || this.#batches.has(batch)) continue;
       this.#batches.add(batch);
-      const results = batch.commands.map((one) => this.machine.apply(one));
+      const results = batch.commands.map((batched) => this.machine.apply(batched));
       report(batch, command, results);
     }
   }

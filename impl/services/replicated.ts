@@ -91,7 +91,7 @@ export const replicated = <L extends LogTypes>(
 ): Protocol<ReplicatedTypes<L>, ReplicatedCore<L>> => {
   const all = optionsOf("replicated", ReplicatedOptions, DEFAULTS, options);
   const message: Codec<L["message"] | Forward> = {
-    encode: (one) => (isForward(one) ? forwards.encode(one) : log.codecs.message.encode(one)),
+    encode: (sent) => (isForward(sent) ? forwards.encode(sent) : log.codecs.message.encode(sent)),
     decode: (json) => (isForward(json) ? forwards : log.codecs.message).decode(json),
   };
   return {

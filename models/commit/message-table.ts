@@ -80,7 +80,7 @@ const { model, observe, rules, to } = vocabulary({
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
 const without = (orders: Orders, order: number): Orders =>
-  new Set([...orders].filter((one) => one !== order));
+  new Set([...orders].filter((other) => other !== order));
 
 const publish = (orders: Orders, broker: readonly NodeId[]) =>
   [...orders].map((order) => to(broker, "Publish", { order }));

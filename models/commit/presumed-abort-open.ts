@@ -130,7 +130,7 @@ const from = (floor: number, ids: Iterable<number>): ReadonlySet<number> =>
 
 const deciding = (node: Participant, id: number, as: "committed" | "aborted"): Participant => ({
   ...node,
-  inDoubt: new Set([...node.inDoubt].filter((one) => one !== id)),
+  inDoubt: new Set([...node.inDoubt].filter((other) => other !== id)),
   [as]: from(node.floor, add(node[as], id)),
 });
 
@@ -196,7 +196,7 @@ export default model({
         .flatMap(({ committed }) => committed)
         .every((id) =>
           participant.every(
-            (one) => one.committed.includes(id) || id < one.floor || one.inDoubt.includes(id),
+            (peer) => peer.committed.includes(id) || id < peer.floor || peer.inDoubt.includes(id),
           ),
         ),
     ),
@@ -205,7 +205,7 @@ export default model({
       participant
         .flatMap(({ floor, inDoubt }) => [...from(floor, inDoubt)])
         .every(
-          (id) => commits!.includes(id) || !participant.some((one) => one.committed.includes(id)),
+          (id) => commits!.includes(id) || !participant.some((peer) => peer.committed.includes(id)),
         ),
     ),
     /** No participant's floor passes a commit that awaits an acknowledgement. */

@@ -141,7 +141,9 @@ export default model({
       );
     }),
     "another-leads-first": sometimes(seen, ({ server }) =>
-      server.some(({ leads, priority }) => leads && server.some((one) => one.priority > priority)),
+      server.some(
+        ({ leads, priority }) => leads && server.some((other) => other.priority > priority),
+      ),
     ),
   },
   scenarios: {

@@ -169,7 +169,7 @@ const server = rules.server({
     const value = node.writing.get(slot);
     if (value === undefined) return null;
     const accepted = put(node.accepted, slot, { ballot: node.promised, value });
-    const written = { ...node, accepted, writing: only(node.writing, (one) => one !== slot) };
+    const written = { ...node, accepted, writing: only(node.writing, (other) => other !== slot) };
     const kept = slot > node.snapshot ? written : withSnapshot(written, node.snapshot);
     return become(voting(kept, slot, self));
   }),
@@ -186,7 +186,7 @@ const server = rules.server({
   Choose: cite("2.3", (node, { slot }, { peers, everyone, quorum }) => {
     const proposal = node.open.get(slot);
     if (proposal === undefined || !quorum(proposal.votes, everyone)) return null;
-    const [{ value }, open] = [proposal, only(node.open, (one) => one !== slot)];
+    const [{ value }, open] = [proposal, only(node.open, (other) => other !== slot)];
     return become({ ...learning(node, slot, value), open }, to(peers, "Chosen", { slot, value }));
   }),
   SendChosen: cite("3", (node, { slot, value }, { peers }) =>
@@ -220,7 +220,7 @@ const server = rules.server({
   Reload: cite("Live, 5.5", (node, { slot, last }) => {
     if (node.applied > 0 || slot < node.saved || slot > node.snapshot) return null;
     const loaded = withSnapshot({ ...node, saved: slot }, slot);
-    const chosen = only(loaded.chosen, (one) => one <= last);
+    const chosen = only(loaded.chosen, (other) => other <= last);
     return become({ ...loaded, chosen, applied: slot, writing: none });
   }),
 });

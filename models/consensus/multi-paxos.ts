@@ -284,8 +284,8 @@ export default model({
     record: {
       server: ({ chosen }, _, { after }) => {
         const isKnown = ([slot, command]: readonly [number, number]): boolean =>
-          [...chosen].some((one) => one.slot === slot && one.command === command);
-        const fresh = [...after.chosen].filter((one) => !isKnown(one));
+          [...chosen].some((entry) => entry.slot === slot && entry.command === command);
+        const fresh = [...after.chosen].filter((entry) => !isKnown(entry));
         const ballot = after.promised;
         return {
           chosen: new Set([
@@ -307,7 +307,7 @@ export default model({
     ),
     /** All servers apply the same sequence of commands, though some may lag behind. */
     "same-order": always(applied, ({ server }) =>
-      server.every((one) => server.every((other) => logsAgree(one, other))),
+      server.every((first) => server.every((other) => logsAgree(first, other))),
     ),
     "exactly-once": always(applied, ({ server }) => server.every(isDistinct)),
     /**
@@ -330,7 +330,9 @@ export default model({
     /** A leader commits a command that an earlier leader proposed but did not commit. */
     "commits-for-another": sometimes(logs, ({ server, history }) =>
       history.some(({ ballot, slot, command }) =>
-        proposedBefore(ballot, server).some((one) => one.slot === slot && one.command === command),
+        proposedBefore(ballot, server).some(
+          (proposal) => proposal.slot === slot && proposal.command === command,
+        ),
       ),
     ),
     /** A leader lacks a command that an earlier leader proposed. */

@@ -121,7 +121,7 @@ export default model({
     "election-safety": always(elected, ({ history }) => isDistinct(history)),
     /** If two logs have an entry with the same index and term, they are identical up to it. */
     "log-matching": always(logs, ({ server }) =>
-      server.every((one) => server.every((other) => logsMatch(one, other))),
+      server.every((first) => server.every((other) => logsMatch(first, other))),
     ),
     /** A committed entry is in the logs of the leaders of all later terms. */
     "leader-completeness": always(leading, ({ server, history }) => areComplete(server, history)),

@@ -84,7 +84,9 @@ const hasLeader = (server: NodeId, all: All, context: ServerContext): boolean =>
 /** Whether a server without a leader may start an election, given `patient` and `preVote`. */
 const mayStartElection = (all: All, context: ServerContext): boolean => {
   const { self, everyone, parameters, quorum } = context;
-  const rivals = [...all.values()].filter((one) => one.phase === "candidate" && one.isInNewestTerm);
+  const rivals = [...all.values()].filter(
+    (node) => node.phase === "candidate" && node.isInNewestTerm,
+  );
   if (parameters.patient && rivals.length > 0) return false;
   const willing = everyone.filter(
     (id) => (id === self || areConnected(id, self, context)) && !hasLeader(id, all, context),
@@ -176,7 +178,7 @@ export default model({
         return leads(node) && isHeard && quorum([self, ...partners], everyone)
           ? {
               node: become({ ...node, hasCommitted: true }),
-              partners: others.map((one) => become(one)),
+              partners: others.map((peer) => become(peer)),
             }
           : null;
       }),

@@ -590,7 +590,7 @@ export default model({
         }),
       ),
   },
-  initially: within(founding, ({ server }) => server.every((one) => equal(one, server[0]))),
+  initially: within(founding, ({ server }) => server.every((peer) => equal(peer, server[0]))),
   rules: { server },
   obsolete: {
     server: {

@@ -316,7 +316,7 @@ export default model({
     "leaves-nobody-behind": atQuiescence(followed, ({ server }) =>
       server
         .filter(({ isLeader }) => isLeader)
-        .map((one) => server.filter(({ leader }) => leader === one.leader).length)
+        .map((first) => server.filter(({ leader }) => leader === first.leader).length)
         .every((followers) => 2 * followers <= server.length || followers === server.length),
     ),
     elects: sometimes(elected, ({ history }) => history.length > 0),

@@ -114,8 +114,8 @@ export default model({
   properties: {
     "applies-once": always(machines, ({ server }) => server.every(isDistinct)),
     "applies-in-one-order": always(machines, ({ server }) =>
-      server.every((one) =>
-        server.every((other) => one.every((serial, at) => (other[at] ?? serial) === serial)),
+      server.every((first) =>
+        server.every((other) => first.every((serial, at) => (other[at] ?? serial) === serial)),
       ),
     ),
     applies: sometimes(machines, ({ server }) => server.every(({ length }) => length > 0)),

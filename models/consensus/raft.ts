@@ -331,7 +331,7 @@ export default model({
     }),
     /** If two logs have an entry with the same index and term, they are identical up to it. */
     "log-matching": always(logs, ({ server }) =>
-      server.every((one) => server.every((other) => logsMatch(one, other))),
+      server.every((first) => server.every((other) => logsMatch(first, other))),
     ),
     /** A committed entry is in the logs of the leaders of all later terms. */
     "leader-completeness": always(
@@ -352,7 +352,7 @@ export default model({
       applied,
       ({ server, history }) =>
         areDistinct(history.map(({ index }) => index)) &&
-        server.every((one) => server.every((other) => logsAgree(one, other))),
+        server.every((first) => server.every((other) => logsAgree(first, other))),
     ),
     /** A server's term never decreases, and within a term it never changes its vote. */
     "votes-once": alwaysStep(votes, (before, after) =>

@@ -70,8 +70,8 @@ export default model({
   properties: {
     /** No two replicas apply different entries at the same index. */
     "state-machine-safety": always(applied, ({ replica }) =>
-      replica.every((one) =>
-        replica.every((other) => one.every((entry, at) => entry === (other[at] ?? entry))),
+      replica.every((first) =>
+        replica.every((other) => first.every((entry, at) => entry === (other[at] ?? entry))),
       ),
     ),
     replicates: sometimes(applied, ({ replica }) => replica.every(({ length }) => length > 0)),

@@ -103,7 +103,7 @@ const lengthOf = (history: History): number =>
 const upTo = (history: History, zxid: Zxid): History =>
   history
     .filter(({ epoch }) => epoch < zxid.epoch || (epoch === zxid.epoch && zxid.counter > 0))
-    .map((one) => (compare(one, zxid) > 0 ? zxid : one));
+    .map((last) => (compare(last, zxid) > 0 ? zxid : last));
 
 const firstOf = (history: History, length: number): History =>
   history.flatMap(({ epoch, counter }) => {
@@ -202,8 +202,8 @@ const server = rules.server({
   NewLeader: cite("phase 2, follower", (node, { from, epoch, zxid }) => {
     const { acceptedEpoch, history } = node;
     if (epoch !== acceptedEpoch || compare(before(history, epoch), zxid) !== 0) return null;
-    const held = [{ epoch, counter: 0 }, ...history.filter((one) => one.epoch === epoch)];
-    const acks = held.map((one) => to(from, "Ack", { zxid: one }));
+    const held = [{ epoch, counter: 0 }, ...history.filter((entry) => entry.epoch === epoch)];
+    const acks = held.map((entry) => to(from, "Ack", { zxid: entry }));
     return become({ ...node, currentEpoch: epoch }, ...acks);
   }),
   Write: cite("phase 3, leader", (node, _, { self, everyone, quorum }) => {
@@ -316,13 +316,15 @@ export default model({
   properties: {
     /** No two servers commit different transactions at the same position. */
     agreement: always(committed, ({ server }) =>
-      server.every((one) => server.every((other) => isPrefix(one, other) || isPrefix(other, one))),
+      server.every((first) =>
+        server.every((other) => isPrefix(first, other) || isPrefix(other, first)),
+      ),
     ),
     /** A leader has every transaction that a server has committed in an earlier epoch. */
     "leader-completeness": always(epochs, ({ server }) =>
       server.every(({ leads, history }) =>
         server.every(
-          (one) => leads === null || one.epoch >= leads || isPrefix(one.committed, history),
+          (peer) => leads === null || peer.epoch >= leads || isPrefix(peer.committed, history),
         ),
       ),
     ),

@@ -92,7 +92,7 @@ const proposesToTheReady: Rules["Write"] = (node, event, context) => {
 };
 const sendsStaleCommitPoint: Rules["Ack"] = (node, event, context) => {
   const outcome = server.Ack(node, event, context);
-  const zxid = node.log.findLast((one) => epochOf(one) < node.currentEpoch) ?? 0;
+  const zxid = node.log.findLast((entry) => epochOf(entry) < node.currentEpoch) ?? 0;
   const sends = (outcome?.sends ?? []).map((send) =>
     send.tag === "UpToDate" ? { ...send, payload: { ...send.payload, zxid } } : send,
   );
@@ -142,12 +142,12 @@ export default model({
   properties: {
     /** No two servers deliver different transactions at the same position. */
     agreement: always(delivered, ({ server }) =>
-      server.every((one) => server.every((other) => logsAgree(one, other))),
+      server.every((first) => server.every((other) => logsAgree(first, other))),
     ),
     /** A server delivers only transactions that a leader has committed. */
     integrity: always(servers, ({ server, history }) => {
       const committed = new Map(history);
-      return server.every((one) => one.delivered.every((zxid) => committed.has(zxid)));
+      return server.every((peer) => peer.delivered.every((zxid) => committed.has(zxid)));
     }),
     /** Transactions are delivered in epoch order, and without gaps within an epoch. */
     "primary-order": always(delivered, ({ server }) =>
@@ -162,7 +162,7 @@ export default model({
      * An established leader has every transaction of earlier epochs that any server has delivered.
      */
     "primary-integrity": always(servers, ({ server }) => {
-      const all = server.flatMap((one) => one.delivered);
+      const all = server.flatMap((peer) => peer.delivered);
       return leadersHave(all, server);
     }),
     /** A committed transaction is in the logs of all later leaders. */

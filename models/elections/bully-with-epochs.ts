@@ -84,7 +84,7 @@ const node = rules.node({
   Alive: current(bully.node.Alive),
   /** Of two winners of the same epoch, the higher one counts. */
   Victory: cite("6.5.1, the winner is announced", (node, message, context) => {
-    const rank = (id: NodeId | null) => context.everyone.findIndex((one) => one === id);
+    const rank = (id: NodeId | null) => context.everyone.findIndex((other) => other === id);
     const isOutranked = message.epoch === node.epoch && rank(message.from) < rank(node.leader);
     return (isOutranked ? remind : current(bully.node.Victory))(node, message, context);
   }),

@@ -55,7 +55,7 @@ const { model, observe, rules } = vocabulary({
 const server = rules.server({
   CableBreaks: cite("Network", (node, { link }) =>
     node.links.has(link)
-      ? become({ ...node, links: new Set([...node.links].filter((one) => one !== link)) })
+      ? become({ ...node, links: new Set([...node.links].filter((other) => other !== link)) })
       : null,
   ),
 });
@@ -144,7 +144,7 @@ export default model({
     "one-writes": always(all, ({ server }) => writersIn(server).length <= 1),
     /** A standby server has taken over and can write. */
     "standby-writes": sometimes(all, ({ server }) =>
-      writersIn(server).some((one) => one.token > 1),
+      writersIn(server).some((writer) => writer.token > 1),
     ),
     /** The old leader keeps leading, unaware that it was replaced. This alone is not unsafe. */
     "two-lead": sometimes(all, ({ server }) => server.filter(({ leads }) => leads).length > 1),

@@ -305,20 +305,24 @@ export default model({
     ),
     /** A leader's log is at least as new as those of a quorum, so it has all committed entries. */
     "is-up-to-date": always(settled, ({ server }) =>
-      server.every((one) => !one?.leads || one.isUpToDate),
+      server.every((elector) => !elector?.leads || elector.isUpToDate),
     ),
-    "has-weight": always(settled, ({ server }) => server.every((one) => one?.hasWeight !== false)),
+    "has-weight": always(settled, ({ server }) =>
+      server.every((elector) => elector?.hasWeight !== false),
+    ),
     /** The best candidate is elected if its vote reaches every server in time. */
-    "is-the-best-in-time": always(settled, ({ server }) => server.every((one) => !one?.isLate)),
+    "is-the-best-in-time": always(settled, ({ server }) =>
+      server.every((elector) => !elector?.isLate),
+    ),
     /** At quiescence, no live server follows a crashed server. */
     "leaves-the-dead": atQuiescence(settled, ({ server }) =>
-      server.every((one) => !one?.up || server[one.leader]?.up !== false),
+      server.every((elector) => !elector?.up || server[elector.leader]?.up !== false),
     ),
     /**
      * At quiescence, some server has chosen a leader. If that leader does not lead, the server
      * starts a new election.
      */
-    elects: atQuiescence(settled, ({ server }) => server.some((one) => one !== null)),
+    elects: atQuiescence(settled, ({ server }) => server.some((elector) => elector !== null)),
     /** At least one voting server and all observers have chosen a leader. */
     "is-known": sometimes(
       elected,

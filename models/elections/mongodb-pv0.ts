@@ -164,7 +164,9 @@ export default model({
         "weAreFreshest",
         (node, others, { partners }, { self, peers, everyone, quorum }) => {
           const { length } = node.log;
-          const isRefused = others.some((one) => one.log.length > length || isAhead(one, length));
+          const isRefused = others.some(
+            (other) => other.log.length > length || isAhead(other, length),
+          );
           if (isRefused || !quorum([self, ...partners], everyone)) return null;
           const candidacy = node.candidacy + 1;
           return {

@@ -146,7 +146,9 @@ const box = rules.box({
 
 /** With a quorum that finds the master down, a Sentinel asks for votes in a new epoch. */
 const startFailover = (node: Box, others: readonly Box[], context: Here) => {
-  const agreeing = others.filter((one) => one.phase !== "watching" && one.master === node.master);
+  const agreeing = others.filter(
+    (other) => other.phase !== "watching" && other.master === node.master,
+  );
   if (1 + agreeing.length < context.parameters.quorum) return null;
   const epoch = node.epoch + 1;
   return {

@@ -90,7 +90,7 @@ const change = (
   const changed = by({ ...node, id: self }, cluster, parameters.minimum);
   if (changed === null) return null;
   const next = (id: NodeId) => {
-    const { cutOff, master, state } = changed.find((one) => one.id === id) ?? known.get(id)!;
+    const { cutOff, master, state } = changed.find((peer) => peer.id === id) ?? known.get(id)!;
     return become({ cutOff, master, state });
   };
   return { node: next(self), partners: partners.map(next) };
@@ -98,7 +98,7 @@ const change = (
 
 /** The master that a node follows, provided that it is reachable and still a master. */
 const masterOf = ({ master, cutOff }: Site, cluster: Cluster): Site | undefined =>
-  cluster.find((one) => one.id === master && one.master === master && !cutOff.has(one.id));
+  cluster.find((peer) => peer.id === master && peer.master === master && !cutOff.has(peer.id));
 
 /** The election decisions in which older Elasticsearch versions differ. */
 interface Policy {
@@ -112,20 +112,20 @@ const correct: Policy = { rate: ({ state }) => state.length, waitsForJoins: true
 /** The master that a node chooses to join after a ping round, possibly itself. */
 const findMaster = ({ cutOff }: Site, cluster: Cluster, minimum: number, { rate }: Policy) => {
   const seen = cluster.filter(({ id }) => !cutOff.has(id));
-  const active = new Set(seen.map((one) => masterOf(one, cluster)));
+  const active = new Set(seen.map((peer) => masterOf(peer, cluster)));
   const most = Math.max(...seen.map(rate));
-  const best = seen.length >= minimum ? seen.find((one) => rate(one) === most) : undefined;
-  return cluster.find((one) => active.has(one)) ?? best;
+  const best = seen.length >= minimum ? seen.find((peer) => rate(peer) === most) : undefined;
+  return cluster.find((peer) => active.has(peer)) ?? best;
 };
 
 const follow = (followers: Cluster, { id, state }: Site): Cluster =>
-  followers.map((one) => ({ ...one, master: id, state }));
+  followers.map((peer) => ({ ...peer, master: id, state }));
 
 const elect = (policy: Policy): Step =>
   cite("innerJoinCluster, findMaster", (...args) =>
     change(args, (self, cluster, minimum) => {
       const chooses = (one: Site) => findMaster(one, cluster, minimum, policy)?.id === self.id;
-      const joins = cluster.filter((one) => !one.cutOff.has(self.id) && chooses(one));
+      const joins = cluster.filter((peer) => !peer.cutOff.has(self.id) && chooses(peer));
       const isElected = joins.length >= minimum || !policy.waitsForJoins;
       return self.master !== self.id && chooses(self) && isElected ? follow(joins, self) : null;
     }),
@@ -153,10 +153,10 @@ const publish = ({ hasTwoPhases, arrives }: Publication): Step =>
   cite("publish", (...args) =>
     change(args, (self, cluster, minimum) => {
       if (self.master !== self.id) return null;
-      const received = cluster.filter((one) => masterOf(one, cluster)?.id === self.id);
+      const received = cluster.filter((peer) => masterOf(peer, cluster)?.id === self.id);
       if (hasTwoPhases && received.length < minimum) return [{ ...self, master: null }];
       const state = [...self.state, self.id];
-      return (arrives ? received : [self]).map((one) => ({ ...one, state }));
+      return (arrives ? received : [self]).map((peer) => ({ ...peer, state }));
     }),
   );
 
@@ -165,7 +165,7 @@ const cutLinks: Step = (node, others, { partners }, { self }) =>
     ? null
     : {
         node: become({ ...node, cutOff: new Set([...node.cutOff, ...partners]) }),
-        partners: others.map((one) => become({ ...one, cutOff: add(one.cutOff, self) })),
+        partners: others.map((peer) => become({ ...peer, cutOff: add(peer.cutOff, self) })),
       };
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
@@ -231,23 +231,26 @@ export default model({
      */
     "one-master": always(
       masters,
-      ({ node }) => node.filter((one) => one.leads && one.reachesEnough).length <= 1,
+      ({ node }) => node.filter((peer) => peer.leads && peer.reachesEnough).length <= 1,
     ),
     /**
      * Of any two committed cluster states, one extends the other: no acknowledged change is lost.
      */
     "one-history": always(states, ({ node }) =>
-      node.every((one) => node.every((other) => descends(one, other) || descends(other, one))),
+      node.every((first) =>
+        node.every((other) => descends(first, other) || descends(other, first)),
+      ),
     ),
     /** While the cluster is fully connected, only the node with the smallest id becomes master. */
     "smallest-leads": always(
       masters,
-      ({ node }) => !node.every((one) => one.reachesAll) || !node.slice(1).some((one) => one.leads),
+      ({ node }) =>
+        !node.every((peer) => peer.reachesAll) || !node.slice(1).some((peer) => peer.leads),
     ),
-    elects: sometimes(masters, ({ node }) => node.some((one) => one.leads)),
+    elects: sometimes(masters, ({ node }) => node.some((peer) => peer.leads)),
     /** A master that has lost its quorum stays master until it detects the loss. */
     "leads-too-long": sometimes(masters, ({ node }) =>
-      node.some((one) => one.leads && !one.reachesEnough),
+      node.some((peer) => peer.leads && !peer.reachesEnough),
     ),
     commits: sometimes(states, ({ node }) => node.every((state) => state.length > 0)),
   },

@@ -188,16 +188,17 @@ export default model({
     ),
     /** Of any two committed cluster states, one extends the other. */
     "one-history": always(masters, ({ history }) =>
-      history.every((one) =>
-        history.every((other) => descends(one, other) || descends(other, one)),
+      history.every((first) =>
+        history.every((other) => descends(first, other) || descends(other, first)),
       ),
     ),
     /** Accepted cluster states with the same term and version are equal. */
     "one-state-per-version": always(accepted, ({ node }) =>
-      node.every((one) =>
+      node.every((first) =>
         node.every((other) => {
-          const areOfOneVersion = one.length === other.length && lastTerm(one) === lastTerm(other);
-          return !areOfOneVersion || descends(one, other);
+          const areOfOneVersion =
+            first.length === other.length && lastTerm(first) === lastTerm(other);
+          return !areOfOneVersion || descends(first, other);
         }),
       ),
     ),

@@ -84,11 +84,11 @@ export default model({
   properties: {
     /** Of any two servers in the same epoch, one's log is a prefix of the other's. */
     "same-transactions": always(logs, ({ server }) =>
-      server.every((one) =>
+      server.every((first) =>
         server.every(
           (other) =>
-            one.epoch !== other.epoch ||
-            commonLength(one.log, other.log) === Math.min(one.log.length, other.log.length),
+            first.epoch !== other.epoch ||
+            commonLength(first.log, other.log) === Math.min(first.log.length, other.log.length),
         ),
       ),
     ),

@@ -60,7 +60,7 @@ export const expectBound = (bound: unknown, what: string, call: string): void =>
  * `map` and `reduce` add.
  */
 export const expectNoMore = (extra: readonly unknown[], call: string): void => {
-  if (extra.every((one) => one === undefined)) return;
+  if (extra.every((argument) => argument === undefined)) return;
   if (typeof extra.at(-2) !== "number" || !Array.isArray(extra.at(-1)))
     refuse("fewer arguments", call);
 };
@@ -88,7 +88,7 @@ export const expectCondition = (
   );
   // Other extra arguments are ignored, but a predicate or a property would go unchecked.
   const extra = rest.slice(predicates.length).flat();
-  if (extra.some((one) => typeof one === "function" || isProperty(one)))
+  if (extra.some((argument) => typeof argument === "function" || isProperty(argument)))
     refuse("fewer predicates", call);
 };
 

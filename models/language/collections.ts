@@ -262,4 +262,4 @@ const kindOf = (value: object): "collection" | "list" | "record" => {
 };
 
 const isAmong = (some: readonly unknown[], others: readonly unknown[]): boolean =>
-  some.every((one) => others.some((other) => isEqual(one, other)));
+  some.every((element) => others.some((other) => isEqual(element, other)));

@@ -82,7 +82,10 @@ const overlap = ([from, to]: Range, [start, end]: Range): boolean => from < end 
 
 /** The inodes that have a name now, or may have one after a power loss. */
 export const namedIn = ({ disk, dirty }: WithDisk<unknown, unknown>): ReadonlySet<number> =>
-  new Set([...disk.names.values(), ...dirty.flatMap((one) => ("path" in one ? [one.inode] : []))]);
+  new Set([
+    ...disk.names.values(),
+    ...dirty.flatMap((change) => ("path" in change ? [change.inode] : [])),
+  ]);
 
 /** Frees the inodes that no name can reach, so that their numbers are reused and states recur. */
 export const collected = <N extends WithDisk<unknown, unknown>>(node: N): N => {

@@ -442,7 +442,10 @@ const writeBack = <N extends WithDisk<unknown, unknown>>(
     refuse("a node with files and its timer", "WriteBack: files.writeBack");
   const { change: chosen, torn } = event;
   const change = node.dirty[chosen];
-  if (change === undefined || node.dirty.slice(0, chosen).some((one) => areOrdered(one, change)))
+  if (
+    change === undefined ||
+    node.dirty.slice(0, chosen).some((earlier) => areOrdered(earlier, change))
+  )
     return null;
   if (!torn) return { state: synced(node, (_, at) => at === chosen), sends: [] };
   if (change.do !== "write" || node.disk.inodes.get(change.inode)?.[change.at] === "torn")

@@ -157,8 +157,8 @@ const count = <Call>(
   call: Call,
   change: 1 | -1,
 ): Configuration<unknown, Call, unknown>["late"] => {
-  const times = change + ([...late].find((one) => equal(one.call, call))?.times ?? 0);
-  const others = [...late].filter((one) => !equal(one.call, call));
+  const times = change + ([...late].find((operation) => equal(operation.call, call))?.times ?? 0);
+  const others = [...late].filter((operation) => !equal(operation.call, call));
   return new Set(times === 0 ? others : [...others, { call, times }]);
 };
 
@@ -228,7 +228,7 @@ const ended = <State, Call, Answer>(
 ): readonly Configuration<State, Call, Answer>[] =>
   [...possible]
     .filter(({ open }) => agrees(open.get(client)))
-    .map((one) => ({ ...one, open: without(one.open, client) }));
+    .map((candidate) => ({ ...candidate, open: without(candidate.open, client) }));
 
 /** Records a response or a failure, and notes it if it is the first with which nothing agrees. */
 const judged = <H extends Calls<unknown, unknown, unknown>>(

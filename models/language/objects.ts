@@ -109,7 +109,12 @@ export type QueueCall<Value> =
 export const queue: <Value>() => SharedObject<readonly Value[], QueueCall<Value>, Value | null> = (
   ...extra: readonly unknown[]
 ) => {
-  if (extra.some((one) => typeof one === "number" || (Array.isArray(one) && one.length > 0)))
+  if (
+    extra.some(
+      (argument) =>
+        typeof argument === "number" || (Array.isArray(argument) && argument.length > 0),
+    )
+  )
     refuse("no arguments", "queue(), which starts empty and has no capacity");
   return {
     initial: [],

@@ -49,7 +49,9 @@ export const staleSnapshots = (
   keys: readonly unknown[],
   behind: number,
 ): readonly Snapshot[] => {
-  const distinctKeys = keys.filter((key, at) => keys.findIndex((one) => equal(one, key)) === at);
+  const distinctKeys = keys.filter(
+    (key, at) => keys.findIndex((other) => equal(other, key)) === at,
+  );
   let combinations: readonly (readonly PastEntry[])[] = [[]];
   for (const key of distinctKeys)
     combinations = combinations.flatMap((chosen) =>

@@ -60,7 +60,7 @@ const listRule =
     const key = [...rest.values.keys()].toSorted(compareKeys)[Math.ceil(pagedList / 2) - 1];
     if (key === undefined) return null;
     const end = { key, isListed: pagedList % 2 === 0 };
-    const page = snapshotWhere(rest, (one) => !isBeyond(one, end));
+    const page = snapshotWhere(rest, (entry) => !isBeyond(entry, end));
     const payload = definedFields({ prefix, id, client, cursor: end, ...withPage(request, page) });
     return { state, sends: [{ to: [server.name], tag: NEXT_PAGE, payload, restarts }] };
   };

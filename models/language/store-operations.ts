@@ -102,7 +102,7 @@ const expectTransaction = ({ name, compare }: DeclaredStore, transaction: Transa
     Array.isArray(pair) && pair.length >= 2 ? pair[0] : refuse("keys with their values", call),
   );
   const keys = [...written, ...deleted];
-  const twice = keys.find((key, at) => keys.slice(0, at).some((one) => equal(one, key)));
+  const twice = keys.find((key, at) => keys.slice(0, at).some((earlier) => equal(earlier, key)));
   expectThat(twice === undefined, `a transaction changes the key ${JSON.stringify(twice)} twice`);
 };
 

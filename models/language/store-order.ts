@@ -30,7 +30,7 @@ const overtaken = (effects: readonly LateEffect[]): readonly LateEffect[] =>
 
 /** Numbers are reused, so that a client which retries forever has finitely many states. */
 const freeSerial = (effects: readonly LateEffect[], serial = 1): number =>
-  effects.some((one) => one.serial === serial) ? freeSerial(effects, serial + 1) : serial;
+  effects.some((effect) => effect.serial === serial) ? freeSerial(effects, serial + 1) : serial;
 
 /** Makes a rule of an `ordered` store respect the order. Other stores keep their rule. */
 export const inOrder = <R extends OrderedRequest>(
@@ -46,10 +46,10 @@ export const inOrder = <R extends OrderedRequest>(
       rule(withEffects(state, client, left), served, context, fault, restarts);
 
     if (late !== undefined) {
-      const at = effects.findIndex((one) => one.serial === serial);
+      const at = effects.findIndex((effect) => effect.serial === serial);
       if (at >= 0 && !effects[at]!.isOvertaken)
         return serve([...overtaken(effects.slice(0, at)), ...effects.slice(at + 1)]);
-      const others = effects.filter((one) => one.serial !== serial);
+      const others = effects.filter((effect) => effect.serial !== serial);
       return { state: withEffects(state, client, others), sends: [] };
     }
 

@@ -148,7 +148,7 @@ export const hasOnlyConditions = (request: KeyRequest): boolean =>
 const transact: Operation = (state, request, context, behind) => {
   const { if: conditions = [], put = [], delete: deleted = [], read = [] } = request;
   const shown = (after: StoreState) =>
-    snapshotWhere(after, (key) => read.some((one) => equal(one, key)));
+    snapshotWhere(after, (key) => read.some((other) => equal(other, key)));
   const holdsIn = (snapshot: Snapshot): boolean =>
     conditions.every((condition) => isMet(entryOf(snapshot, condition.key), condition, context));
 
@@ -210,7 +210,7 @@ const withExpiries = (
 ): StoreState => {
   const after = changes.reduce(
     (keys, { key }) =>
-      expires || expiring.some((one) => equal(one, key)) ? add(keys, key) : remove(keys, key),
+      expires || expiring.some((other) => equal(other, key)) ? add(keys, key) : remove(keys, key),
     before,
   );
   return after.size === 0 ? state : { ...state, expiring: after };
@@ -220,7 +220,7 @@ const withExpiries = (
 const leaseRule =
   (server: Server): ServingRule<{ readonly key: unknown }> =>
   (state, { key }, context) =>
-    [...(state.expiring ?? [])].some((one) => equal(one, key))
+    [...(state.expiring ?? [])].some((other) => equal(other, key))
       ? applyChanges(server, context, withExpiries(state, [{ key }], {}), [{ key }])
       : null;
 

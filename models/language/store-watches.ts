@@ -129,7 +129,7 @@ export const withCompaction = <R>(server: Server, rule: ServingRule<R>) =>
 
 const withBreakable = (server: Server, served: Served, watcher: Watcher): Served => {
   const { "~breakable": breakable = empty } = served.state;
-  if ([...breakable].some((one) => isOf(one, watcher))) return served;
+  if ([...breakable].some((watch) => isOf(watch, watcher))) return served;
   return {
     state: { ...served.state, "~breakable": add(breakable, watcher) },
     sends: [...served.sends, { to: [server.name], tag: BREAK_WATCH, payload: watcher }],
@@ -147,10 +147,11 @@ const watchRule =
     if (lostReply !== undefined) return { state, sends: [tell(server, context, watch, "Failed")] };
 
     // A request from before its client's restart must not replace a watch from after it.
-    const own = watchesOf(state).filter((one) => one.client === client);
-    if (own.some((one) => one["~restarts"] > restarts)) return { state, sends: [] };
+    const own = watchesOf(state).filter((other) => other.client === client);
+    if (own.some((other) => other["~restarts"] > restarts)) return { state, sends: [] };
     const others = watchesOf(state).filter(
-      (one) => one.client !== client || (one["~restarts"] === restarts && !isOf(one, watcher)),
+      (other) =>
+        other.client !== client || (other["~restarts"] === restarts && !isOf(other, watcher)),
     );
 
     const missed = commitsAfter(server, state, after);
@@ -184,7 +185,7 @@ const withFaultsOfStart = (server: Server, rule: ServingRule<WatchRequest>) =>
 
     const served = start(state);
     if (behind === undefined) return served;
-    const watch = watchesOf(served.state).find((one) => isOf(one, { client, prefix }));
+    const watch = watchesOf(served.state).find((other) => isOf(other, { client, prefix }));
     const missed = after === undefined ? lastCommits(state, prefix, behind) : null;
     if (missed === null || watch?.["~restarts"] !== restarts) return null;
     const events = missed.flatMap((commit) => eventsOf(server, context, watch, commit));
@@ -212,10 +213,10 @@ const breakRule =
   (server: Server): ServingRule<Watcher> =>
   (state, { client, prefix }, context, { brokenWatch } = {}) => {
     const watcher = definedFields({ client, prefix });
-    const watch = watchesOf(state).find((one) => isOf(one, watcher));
+    const watch = watchesOf(state).find((other) => isOf(other, watcher));
     if (brokenWatch === undefined || watch === undefined) return null;
 
-    const others = watchesOf(state).filter((one) => one !== watch);
+    const others = watchesOf(state).filter((other) => other !== watch);
     const breakable = remove(state["~breakable"] ?? empty, watcher);
     return {
       state: { ...withWatches(state, others), "~breakable": breakable },

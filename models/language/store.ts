@@ -71,7 +71,7 @@ const expectDeclaration = (where: string, store: DeclaredStore, parts: readonly 
 };
 
 const expectFree = (where: string, given: object = {}, ...taken: readonly string[]): void => {
-  const name = taken.find((one) => Object.hasOwn(Object(given), one));
+  const name = taken.find((key) => Object.hasOwn(Object(given), key));
   expectThat(name === undefined, `${where}: the name ${name} is taken by the store: rename it`);
 };
 

@@ -47,9 +47,9 @@ export const unlistedOf = (model: Model): readonly Property[] => {
 
   // `forEach` copies a property, so its predicate identifies it.
   const predicateOf = (property: Property): unknown => Reflect.get(property, "holds");
-  const forms = Object.values(model.properties).flatMap((one) => [
-    one,
-    restatementOf(model, one)?.overFacts ?? one,
+  const forms = Object.values(model.properties).flatMap((property) => [
+    property,
+    restatementOf(model, property)?.overFacts ?? property,
   ]);
   const listed = new Set(forms.map(predicateOf));
   return declarations.properties.filter((property) => !listed.has(predicateOf(property)));

@@ -185,7 +185,7 @@ export default model({
         ({ self, home, isRunning, since }) =>
           !isRunning ||
           since === 0 ||
-          server.every((one) => one.self !== home || one.listed.includes(self)),
+          server.every((peer) => peer.self !== home || peer.listed.includes(self)),
       ),
     ),
     /** A stopped instance is evicted within two lease durations. */

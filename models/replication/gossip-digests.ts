@@ -83,12 +83,12 @@ const isSame = (one: Change, other: Change): boolean => one.by === other.by && o
 
 /** Whether `known` contains this update, or a later update to the same key. */
 const has = (known: Changes, change: Change): boolean =>
-  [...known].some((one) => isSame(one, change) && one.version >= change.version);
+  [...known].some((entry) => isSame(entry, change) && entry.version >= change.version);
 
 /** Merges received updates, replacing older updates to the same keys. */
 const merge = (known: Changes, changes: Changes): Changes => {
   const news = [...changes].filter((change) => !has(known, change));
-  const kept = [...known].filter((old) => !news.some((one) => isSame(one, old)));
+  const kept = [...known].filter((old) => !news.some((entry) => isSame(entry, old)));
   return new Set([...kept, ...news]);
 };
 
@@ -105,7 +105,7 @@ const deltasFor = (known: Changes, digest: Digest, room: number, order = oldestF
   new Set(
     [...digest].flatMap(([id, version]) =>
       [...known]
-        .filter((one) => one.by === id && one.version > version)
+        .filter((entry) => entry.by === id && entry.version > version)
         .toSorted(order)
         .slice(0, room),
     ),
@@ -195,12 +195,12 @@ export default model({
   properties: {
     /** Digests have no gaps: a node has every update of a peer up to the highest version seen. */
     "no-gaps": always(known, ({ node }) =>
-      node.every((one) => node.every((other) => hasNoGaps(one, other))),
+      node.every((first) => node.every((other) => hasNoGaps(first, other))),
     ),
     /** Once updates stop, all live nodes converge to the same state. */
     converges: infinitelyOften(known, ({ node }) => {
       const running = node.filter(({ up }) => up);
-      return running.every((one) => running.every((other) => knowsAll(one, other)));
+      return running.every((first) => running.every((other) => knowsAll(first, other)));
     }),
     /** The failure detector suspects a node that has crashed. */
     "suspects-the-dead": sometimes(suspects, ({ node }) =>

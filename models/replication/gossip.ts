@@ -139,7 +139,7 @@ export default model({
     ),
     /** Eventual consistency: once writes stop, all live replicas converge. */
     converges: infinitelyOften(running, haveConverged),
-    "deletes-everywhere": sometimes(versions, ({ node }) => node.every((one) => one?.isDeleted)),
+    "deletes-everywhere": sometimes(versions, ({ node }) => node.every((peer) => peer?.isDeleted)),
     /** Two nodes write concurrently, so one of the two writes will be lost. */
     "writes-collide": sometimes(versions, ({ node: [one, other] }) =>
       Boolean(one && other && one.number === other.number && one.by !== other.by),

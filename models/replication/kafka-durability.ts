@@ -200,7 +200,7 @@ export default model({
         const copied = written(follower!, leader.log, parameters.flushes);
         return {
           node: become({ ...node, isr, eligible }),
-          partners: others.map((one) => become(one === leader ? leader : copied)),
+          partners: others.map((peer) => become(peer === leader ? leader : copied)),
         };
       }),
     },
@@ -217,7 +217,7 @@ export default model({
           ({ isRegistered, log }) =>
             isRegistered && log.length === first!.log.length && has(log, first!.log),
         )
-          ? { node: become(node), partners: others.map((one) => become(one)) }
+          ? { node: become(node), partners: others.map((peer) => become(peer)) }
           : null;
       }),
     },

@@ -151,10 +151,11 @@ export default model({
     ),
     /** Any two logs are equal up to the lower of their high watermarks. */
     "log-matching": always(partition, ({ replica }) =>
-      replica.every((one) =>
+      replica.every((first) =>
         replica.every(
           (other) =>
-            commonLength(one.log, other.log) >= Math.min(one.highWatermark, other.highWatermark),
+            commonLength(first.log, other.log) >=
+            Math.min(first.highWatermark, other.highWatermark),
         ),
       ),
     ),
@@ -169,7 +170,7 @@ export default model({
     ),
     /** Two logs have different records at the same offset, so one of them must be truncated. */
     diverges: sometimes(partition, ({ replica }) =>
-      replica.some((one) => replica.some((other) => !logsAgree(one.log, other.log))),
+      replica.some((first) => replica.some((other) => !logsAgree(first.log, other.log))),
     ),
     /** A replica has left the in-sync set and rejoined it. */
     "comes-back": sometimes(

@@ -73,7 +73,10 @@ export default model({
   source: "Demers et al. 1987",
   population: ({ nodes }) => ({ node: nodes }),
   initial: { node: () => [become(susceptible), become(infective)] },
-  initially: within(phases, ({ node }) => node.filter((one) => one === "infective").length === 1),
+  initially: within(
+    phases,
+    ({ node }) => node.filter((phase) => phase === "infective").length === 1,
+  ),
   rules: { node: {} },
   joint: {
     Tell: {

@@ -255,7 +255,8 @@ export default model({
     progress: atQuiescence(
       outcome,
       ({ replica }) =>
-        !replica.some((one) => one.isLastPrimary) || replica.every((one) => one.executed !== null),
+        !replica.some((peer) => peer.isLastPrimary) ||
+        replica.every((peer) => peer.executed !== null),
     ),
     "all-execute": sometimes(executed, ({ replica }) => !replica.includes(null)),
   },
@@ -270,7 +271,7 @@ export default model({
     "faulty-new-primary": {
       parameters: { nodes: 4, traitors: 1, views: 2 },
       network: "set",
-      within: within(outcome, ({ replica }) => !replica.some((one) => one.isLastPrimary)),
+      within: within(outcome, ({ replica }) => !replica.some((peer) => peer.isLastPrimary)),
       expect: { verdict: "holds-within-bounds", states: 16_360 },
     },
     /** Delays alone make a view change dangerous, so three loyal replicas show many of its bugs. */

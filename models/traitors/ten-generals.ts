@@ -143,7 +143,7 @@ const untilTheyDiffer = within(decisions, haveSameCount);
 const isRuledOut = (seen: Decisions): boolean => seen.general[0]!.alike && !haveSameCount(seen);
 
 const countOf = ({ general }: Decisions, decision: "march" | "stay" | null): number =>
-  general.filter((one) => one.decision === decision).length;
+  general.filter((peer) => peer.decision === decision).length;
 
 export default model({
   name: "ten-generals",

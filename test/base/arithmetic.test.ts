@@ -51,7 +51,7 @@ describe("a condition", () => {
   ])("%s and its negation split the sizes", (text, expected) => {
     const formula = and(parseComparisons(text, names));
     for (const size of sizes) {
-      const truths = [formula, not(formula)].map((one) => isTrue(one, valuesOf(size)));
+      const truths = [formula, not(formula)].map((variant) => isTrue(variant, valuesOf(size)));
       expect(truths).toEqual([expected(size.n, size.t), !expected(size.n, size.t)]);
     }
   });

@@ -11,5 +11,5 @@ it("visits each arrangement of each range once", () => {
   do seen.push(order.map((item) => kinds[item]).join(""));
   while (rearrange(order, kinds, starts));
   expect([seen.length, new Set(seen).size]).toEqual([12 * 3, 12 * 3]);
-  expect(seen.filter((one) => !/^[012]{4}5[34]{3}$/.test(one))).toEqual([]);
+  expect(seen.filter((text) => !/^[012]{4}5[34]{3}$/.test(text))).toEqual([]);
 });

@@ -8,7 +8,7 @@ describe("delta debugging", () => {
     "keeps only the items needed for the failure: %j",
     (needed) => {
       const reproduces = (items: readonly number[]) =>
-        needed.every((one) => items.includes(one)) ? items : null;
+        needed.every((item) => items.includes(item)) ? items : null;
       expect(ddmin(upTo(64), reproduces)).toEqual(needed);
     },
   );

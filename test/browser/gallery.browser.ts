@@ -81,7 +81,9 @@ it("a bug's page marks the changed lines by a sign, and a button leads to them",
   ] as const) {
     const line = page.locator(mark).and(page.locator(".change *"));
     expect(await line.allTextContents()).toEqual([expect.stringContaining(code)]);
-    expect(await line.evaluate((one) => getComputedStyle(one, "::before").content)).toContain(sign);
+    expect(
+      await line.evaluate((element) => getComputedStyle(element, "::before").content),
+    ).toContain(sign);
     expect((await line.boundingBox())!.y).toBeLessThan(DESKTOP.height);
   }
 });

@@ -118,7 +118,7 @@ describe("the stage shows", () => {
   it("four generals in the corners of a phone, with the lies between them", async () => {
     const page = await toEnd(await openStage(four, { viewport: PHONE }));
     const cards = await Promise.all(
-      (await page.locator(".actor").all()).map((one) => one.boundingBox()),
+      (await page.locator(".actor").all()).map((actor) => actor.boundingBox()),
     );
     expect(new Set(cards.map((card) => card!.x)).size).toBe(2);
     expect(

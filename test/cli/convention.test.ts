@@ -23,14 +23,15 @@ const shown = commands.flatMap(({ name: command, options }) =>
     .map(([key, option]) => ({ command, key, long: longName(option), ...option })),
 );
 
-const having = (long: string) => shown.filter((one) => one.long === long).map((one) => one.command);
+const having = (long: string) =>
+  shown.filter((option) => option.long === long).map((option) => option.command);
 const allBut = (names: string) =>
   commands.map(({ name }) => name).filter((name) => !names.split(" ").includes(name));
 
 /** The flags of a command line, which is not run. */
 const parse = (line: string): Record<string, unknown> => {
   const [name = "", ...words] = line.split(" ");
-  const command = programOf("0", () => {}).commands.find((one) => one.name() === name)!;
+  const command = programOf("0", () => {}).commands.find((candidate) => candidate.name() === name)!;
   expect(command.parseOptions(words), line).toEqual({ operands: [], unknown: [] });
   return command.opts();
 };

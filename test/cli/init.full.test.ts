@@ -47,8 +47,8 @@ describe("a project after init", () => {
   ];
   const cases = all.slice(0, runs({ usual: 1, nightly: 4 }));
 
-  it.for(cases)("checks and tests its model: $what", async (one) => {
-    const { manifest, types, ending } = one;
+  it.for(cases)("checks and tests its model: $what", async (starter) => {
+    const { manifest, types, ending } = starter;
     const made = project(manifest);
     if (types) made.write("tsconfig.json", strict);
     const [model, test] = [`models/ticket-lock.${ending}`, `test/ticket-lock.test.${ending}`];

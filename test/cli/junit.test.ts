@@ -128,7 +128,7 @@ describe("the reporter junit", () => {
     const [suite] = testsuites.testsuite;
     const name = SHOWN.replace("\ufffe", "\\u{fffe}");
     expect(suite?.["@name"]).toBe(name);
-    expect(suite?.testcase.map((one) => [one["@classname"], one["@name"]])).toEqual([
+    expect(suite?.testcase.map((testcase) => [testcase["@classname"], testcase["@name"]])).toEqual([
       [name, ":: ::warning::x|`"],
       [name, "three"],
       [name, "<!--]]>"],

@@ -208,7 +208,7 @@ describe("compare FILE", () => {
     ],
     [
       "two-phase-commit",
-      agreement('participant: ({ vote }) => ["yes", "no"].filter((one) => one === vote)', TWO),
+      agreement('participant: ({ vote }) => ["yes", "no"].filter((word) => word === vote)', TWO),
       "two nodes decide differently, even without faults",
     ],
     ["oral-messages", agreement("lieutenant: () => []"), "synchronous rounds"],

@@ -59,7 +59,7 @@ describe("transactions", () => {
         ],
       },
     ];
-    const lines = write(folder, "lines.json", ...operations.map((one) => JSON.stringify(one)));
+    const lines = write(folder, "lines.json", ...operations.map((entry) => JSON.stringify(entry)));
     const array = write(folder, "array.json", JSON.stringify(operations, null, 2));
     const { out } = await strategos(["transactions", skewed, lines, array, "--json"]);
     const [first, ...others] = JSON.parse(out).histories;

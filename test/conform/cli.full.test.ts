@@ -297,7 +297,7 @@ describe("a counterexample as a test", () => {
     "export default model({",
     '  name: "counter", source: "fingers", population: () => ({ counter: 1 }),',
     "  initial: { counter: () => [become({ count: 0 })] }, rules: { counter: rules.counter({ Tick }) },",
-    "  properties: { small: always(observe({ counter: (one) => one.count }), (seen) => seen.counter[0] < 2) },",
+    "  properties: { small: always(observe({ counter: (state) => state.count }), (seen) => seen.counter[0] < 2) },",
     "  scenarios: { only: { parameters: {} } },",
     "});",
   );
@@ -348,7 +348,7 @@ describe("a counterexample as a test", () => {
   ] as const;
 
   it.each(bugs)("the implementation of %s lacks the bug %s", async (name, bug) => {
-    const model = catalogue.find((one) => one.name === name)!;
+    const model = catalogue.find((entry) => entry.name === name)!;
     expect(await reproduce(model, implementations[name]!, { bug })).toMatchObject({
       verdict: "nothing-found",
     });

@@ -68,7 +68,7 @@ const readFrom = (stage: Stage, node: Node, sender: number): void => {
   const menu = forgeriesFor(instance, node);
   const order = (letters: readonly Letter[]): readonly Letter[] =>
     menu.flatMap(({ tag, payload }) =>
-      letters.filter((one) => one.tag === tag && print(one.payload) === print(payload)),
+      letters.filter((letter) => letter.tag === tag && print(letter.payload) === print(payload)),
     );
   if (!traitors.has(sender)) {
     const letters = order(now[node.index]!.filter(({ from }) => from === sender));

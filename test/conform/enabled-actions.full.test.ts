@@ -58,7 +58,7 @@ describe("a random run", () => {
     );
     const values = await fc.sample(arbitraryOf(60), { numRuns: 100, seed: 1 });
     const slots = values.flatMap((value) => play(value).effective.choices.map(([slot]) => slot));
-    const times = [0, 1, 2].map((slot) => slots.filter((one) => one === slot).length);
+    const times = [0, 1, 2].map((slot) => slots.filter((other) => other === slot).length);
     expect(Math.min(...times)).toBeGreaterThan(50);
   });
 });

@@ -208,7 +208,7 @@ describe("random lies", () => {
   it("are shrunk to a minimal set that shows the difference", async () => {
     const model = calls({ notes: [[0], [0], [0]], traitors: 2, until: 2 });
     const offended = meeting([0, 0, 0], ({ round }, heard) => {
-      const lies = heard.filter((one) => one.round === 1 && one.note === 1);
+      const lies = heard.filter((entry) => entry.round === 1 && entry.note === 1);
       return round === 1 || (round === 2 && lies.length < 2);
     });
     const { difference } = await conform(model, offended, { random: { runs: 100 } });

@@ -70,7 +70,7 @@ describe("conformance in synchronous rounds", () => {
     const honest = meeting([0, 0], ({ round }) => round === 1 || round === 2);
     expect(await differenceIn(model, honest)).toBeNull();
     const offended = meeting([0, 0], ({ round }, heard) => {
-      const wasLiedTo = heard.some((one) => one.round === 1 && one.note === 1);
+      const wasLiedTo = heard.some((entry) => entry.round === 1 && entry.note === 1);
       return round === 1 || (round === 2 && !wasLiedTo);
     });
     const { difference } = await conform(model, offended);

@@ -46,7 +46,9 @@ const itself = (instance: Instance, isWrong: (pair: string) => boolean): Adapter
         take: (event) => {
           const { tag, from, fields } = event;
           if (isWrong(pairOf(node.id, state(), event))) throw new Error("a planted bug");
-          const { rule } = [...node.receives, ...node.inputs].find((one) => one.tag === tag)!;
+          const { rule } = [...node.receives, ...node.inputs].find(
+            (message) => message.tag === tag,
+          )!;
           const outcome = rule(state(), from === null ? fields : { ...fields, from }, context);
           if (outcome !== null) instants = stored(outcome.state);
           return outcome?.sends ?? [];
@@ -109,7 +111,7 @@ const pairsOf = (instance: Instance): ReadonlySet<string> => {
     if (seen.has(key)) continue;
     seen.add(key);
     const actions = interpreter.enabled.all(world);
-    for (const { index, id, inputs } of instance.nodes.filter((one) => world.up[one.index]))
+    for (const { index, id, inputs } of instance.nodes.filter((node) => world.up[node.index]))
       for (const { kind, tag, payload } of inputs)
         if (kind !== "restart")
           pairs.add(pairOf(id, world.states[index]!, { tag, from: null, fields: { ...payload } }));

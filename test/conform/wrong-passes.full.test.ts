@@ -55,7 +55,7 @@ const writes = ({ hasToken = true, crash = 0 } = {}): Model => {
       store: rules.store({ Write: hasToken ? () => null : Write, Arm: () => null }),
     },
     properties: {
-      unwritten: always(observe({ store: (one) => one.written }), ({ store }) => !store[0]),
+      unwritten: always(observe({ store: (state) => state.written }), ({ store }) => !store[0]),
       survives: always(
         observe({ client: ({ sent }, { up }) => up || !sent }),
         ({ client }) => client[0]!,

@@ -62,7 +62,7 @@ const pinnedResults = (
   { scenario, bug, ...others }: { readonly scenario?: string; readonly bug?: string },
 ): readonly string[] => {
   expect(others, "these options void the pin").toEqual({});
-  const model = catalogue.find((one) => one.name === name)!;
+  const model = catalogue.find((entry) => entry.name === name)!;
   const options = bug === undefined ? { scenario: scenario! } : { bug };
   const chosen = bug === undefined ? scenario! : model.bugs[bug]!.in;
   expect(scenario ?? chosen).toBe(chosen);

@@ -128,7 +128,7 @@ const { files }: { files: readonly string[] } = JSON.parse(pageAt("package.json"
 const isShipped = (path: string): boolean => {
   if (statSync(join(root, path), { throwIfNoEntry: false })?.isDirectory())
     return readdirSync(join(root, path)).some((name) => isShipped(join(path, name)));
-  const entry = ["package.json", ...files].findLast((one) => patternOf(one).test(path));
+  const entry = ["package.json", ...files].findLast((file) => patternOf(file).test(path));
   return entry !== undefined && !entry.startsWith("!");
 };
 

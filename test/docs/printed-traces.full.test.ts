@@ -37,7 +37,7 @@ describe("the counterexample", () => {
       out.indexOf("\n\nEXPECTED FAILURE"),
     );
     expect(status).toBe(0);
-    const model = catalogue.find((one) => one.name === name)!;
+    const model = catalogue.find((entry) => entry.name === name)!;
     expect(text).toBe(await printed(model, { scenario }, { verbose: false, hasEnding: true }));
   });
 });

@@ -34,8 +34,8 @@ export const sharesOf = (recipe: Recipe): readonly (readonly [string, number])[]
 /** Whether these roles have nodes, and all of them are traitors in every run. */
 export const areAllTraitors = (recipe: Recipe, roles: readonly string[]): boolean => {
   const shares = new Map(sharesOf(recipe));
-  const present = recipe.roles.filter((one) => roles.includes(one.name) && one.population > 0);
-  return present.length > 0 && present.every((one) => shares.get(one.name) === one.population);
+  const present = recipe.roles.filter((role) => roles.includes(role.name) && role.population > 0);
+  return present.length > 0 && present.every((role) => shares.get(role.name) === role.population);
 };
 
 /** The model's `traitors`, and the schemas and values of the parameters that it adds. */

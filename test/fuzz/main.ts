@@ -118,7 +118,7 @@ const runLiveness = async (request: Request): Promise<boolean> => {
       difference &&
       [
         `seed ${request.seed}, run ${difference.run} of ${drawn}`,
-        ...difference.differences.map((one) => `  ${one}`),
+        ...difference.differences.map((line) => `  ${line}`),
         `npm run fuzz -- --promises --seed ${request.seed} --run ${difference.run}`,
       ].join("\n");
     const title = `liveness on random ${drawn}`;

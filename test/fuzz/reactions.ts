@@ -121,7 +121,9 @@ export const sendsOf = (
       const [role] = Object.entries(context.nodes).find(([, ids]) => ids.includes(node))!;
       const known = recipe.roles.find(({ name }) => name === role);
       const isToLiar = node === event.from && known !== undefined && !speaks(recipe, known);
-      return (isToLiar ? recipe.roles : [known]).some((one) => one?.receives.includes(tag));
+      return (isToLiar ? recipe.roles : [known]).some((receiver) =>
+        receiver?.receives.includes(tag),
+      );
     }),
     tag,
     payload:

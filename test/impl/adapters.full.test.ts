@@ -32,10 +32,10 @@ describe("the bundled implementations", () => {
     // Skip scenarios with the vote-counting reduction: conformance tests deliver votes singly,
     // which takes far more states.
     const scenario = Object.keys(model!.scenarios).find(
-      (one) =>
-        !isNightly(model!, { scenario: one }) &&
-        !model!.scenarios[one]!.countsVotes &&
-        statesOf(model!.scenarios[one]!) <= runs({ usual: 50_000, nightly: Infinity }),
+      (candidate) =>
+        !isNightly(model!, { scenario: candidate }) &&
+        !model!.scenarios[candidate]!.countsVotes &&
+        statesOf(model!.scenarios[candidate]!) <= runs({ usual: 50_000, nightly: Infinity }),
     );
     const { verdict } = await conform(model!, adapter, { scenario: scenario! });
     expect(verdict).toBe("conforms-within-bounds");

@@ -81,7 +81,7 @@ describe("a bank", () => {
     for (; left > 0; left -= 64) {
       const answers = Array.from({ length: 64 }, (_, at) => cluster.node(at % 3).request(next()));
       cluster.settle();
-      for (const answer of answers.map((one) => one()!)) {
+      for (const answer of answers.map((getAnswer) => getAnswer()!)) {
         const end = answer.outcome === "done" ? answer.result.kind : answer.reason;
         ends[end] = (ends[end] ?? 0) + 1;
       }

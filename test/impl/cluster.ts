@@ -93,11 +93,12 @@ export class TestNode<T extends Types, C extends Core<T>> {
     const cluster = this.#cluster;
     const protocol = cluster.protocolOf(this.self);
     const { record, message } = protocol.codecs;
-    const unsynced = this.#unsynced.flatMap((one) => (one.replaces ? [] : one.records));
+    const unsynced = this.#unsynced.flatMap((write) => (write.replaces ? [] : write.records));
     this.disk = [...this.disk, ...unsynced.slice(0, kept)];
     [this.events, this.#unsynced, this.#requests] = [[], [], 0];
     this.timers.clear();
-    const stored = (records: readonly T["record"][]) => records.map((one) => viaJson(record, one));
+    const stored = (records: readonly T["record"][]) =>
+      records.map((entry) => viaJson(record, entry));
     const boot = { self: this.self, peers: cluster.peers, incarnation: ++this.incarnation };
     this.#host = new cluster.Host(
       protocol,

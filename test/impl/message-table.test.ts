@@ -52,7 +52,7 @@ describe("a transactional outbox", () => {
 describe("an inbox", () => {
   it("processes each message once, in any order and across restarts", () => {
     const inbox = new Inbox();
-    const effects = [second, first, second, first].flatMap((one) => inbox.receive(one).records);
+    const effects = [second, first, second, first].flatMap((order) => inbox.receive(order).records);
     expect(effects).toEqual([second, first]);
     const restarted = new Inbox(effects.map(({ id }) => id));
     expect([restarted.receive(first), restarted.receive(third).records]).toEqual([

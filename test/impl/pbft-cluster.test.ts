@@ -30,7 +30,7 @@ describe("a PBFT node", () => {
     const cluster = clusterOf();
     const sent = record(cluster);
     const requests = [put("k", "1"), get("k"), put("k", "2"), get("k")];
-    const answers = requests.map((one) => cluster.node(2).request(one));
+    const answers = requests.map((request) => cluster.node(2).request(request));
     cluster.settle();
     expect(answers.map((answer) => answer())).toMatchObject(["ok", "=1", "ok", "=2"].map(done));
     expect(sent.filter(({ message }) => message.kind === "request")).toHaveLength(3);
@@ -80,7 +80,7 @@ describe("a PBFT node", () => {
       put("k", "1"),
       put("k", "2"),
     ];
-    const answers = requests.map((one) => cluster.node(0).request(one));
+    const answers = requests.map((request) => cluster.node(0).request(request));
     cluster.settle();
     const refusals = ["too-large", "unsupported", "unsupported", null, "busy"].map((reason) =>
       reason === null ? done("ok") : { outcome: "refused", reason },

@@ -60,9 +60,9 @@ describe("PBFT's state transfer", () => {
     let forged = 0;
     cluster.passes = ({ from, to, message }) => {
       if (from !== 0 || message.kind !== "chunks") return true;
-      const chunks = message.chunks.map((one) => ({
-        ...one,
-        text: one.text.replaceAll('"v"', '"x"'),
+      const chunks = message.chunks.map((chunk) => ({
+        ...chunk,
+        text: chunk.text.replaceAll('"v"', '"x"'),
       }));
       cluster.deliver({ from, to, message: { ...message, chunks } });
       forged++;

@@ -27,7 +27,7 @@ const DIGEST = digestOfBatch(BATCH);
 /** A replica whose service appends to `lines`, and returns their number. */
 const replicaAt = (site: number, lines: string[] = []): Replica =>
   new Replica(site, group, KEYS[site]!, {
-    execute: (operations) => operations.map((one) => String(lines.push(one))),
+    execute: (operations) => operations.map((operation) => String(lines.push(operation))),
     snapshot: () => [...lines],
     restore: (chunks) => void lines.splice(0, lines.length, ...chunks),
   });

@@ -137,8 +137,8 @@ describe("a presumed-abort transaction", () => {
     const answers = nodes.map((self) => cluster.node(self).request({ kind: "outcome" }));
     cluster.settle();
     const results = answers
-      .map((one) => one())
-      .map((one) => (one?.outcome === "done" ? one.result : "none"));
+      .map((answer) => answer())
+      .map((reply) => (reply?.outcome === "done" ? reply.result : "none"));
     return [...new Set(results)].join();
   };
 

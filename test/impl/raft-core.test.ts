@@ -129,7 +129,9 @@ describe("a Raft leader", () => {
     const answers = Array.from({ length: 400 }, () => leader.request({ kind: "propose", command }));
     cluster.settle();
     expect(answers.at(-1)!()).toMatchObject(refusal("busy"));
-    const sizes = held.filter(({ to }) => to === 1).map((one) => JSON.stringify(one).length);
+    const sizes = held
+      .filter(({ to }) => to === 1)
+      .map((message) => JSON.stringify(message).length);
     expect(sizes).toHaveLength(3);
     expect(Math.max(...sizes)).toBeLessThan(2_500);
     cluster.heal();

@@ -20,7 +20,9 @@ export const deliverAtRandom = <T extends Types, C extends Core<T>>(
     const drawn = roll() % inFlight.length;
     const { from, to } = inFlight[drawn]!;
     const at =
-      order === "any" ? drawn : inFlight.findIndex((one) => one.from === from && one.to === to);
+      order === "any"
+        ? drawn
+        : inFlight.findIndex((message) => message.from === from && message.to === to);
     const [packet] = inFlight.splice(at, 1);
     if (cluster.passes(packet!)) cluster.deliver(packet!);
   }

@@ -88,10 +88,10 @@ describe("correct sites", () => {
   it("all deliver the same value or none, and always the value of a correct source", async () => {
     const ends = new Set<string>();
     await fc.assert(
-      fc.property(run, (one) => {
-        const values = new Set(deliveredIn(one));
+      fc.property(run, (outcome) => {
+        const values = new Set(deliveredIn(outcome));
         expect(values.size).toBe(1);
-        if (one.isSourceLoyal) expect([...values]).toEqual(["a"]);
+        if (outcome.isSourceLoyal) expect([...values]).toEqual(["a"]);
         ends.add([...values].join());
       }),
       { numRuns: runs({ usual: 120, nightly: 20_000 }), seed: 1 },

@@ -27,7 +27,7 @@ const resultsOf = (cluster: AnyCluster, request: object, nodes = [0, 1, 2, 3]): 
   cluster.run(3000);
   return answers
     .map((answer) => answer())
-    .map((one) => (one && "result" in one ? one.result : one));
+    .map((reply) => (reply && "result" in reply ? reply.result : reply));
 };
 
 const army = generateKeys(4);

@@ -57,7 +57,7 @@ describe("the names that people type", () => {
 
   it("stand for models that exist", () => {
     const patterns = TOPICS.flatMap(([, models]) => models.split(" "));
-    expect(patterns.filter((one) => !names.some((name) => fits(one, name)))).toEqual([]);
+    expect(patterns.filter((pattern) => !names.some((name) => fits(pattern, name)))).toEqual([]);
   });
 });
 

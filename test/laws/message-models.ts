@@ -52,7 +52,7 @@ const randomRule = (prng: Prng, tag: string): RuleSpec => {
   const isTimer = tag < "M";
   const field = (): Field => prng.pick(["seen", "y", "y", "z", "z"]);
   const kinds = ["set", "max", "max", "increment", "increment"] as const;
-  const later = MESSAGES.filter((one) => one > tag || prng.chance(0.1));
+  const later = MESSAGES.filter((other) => other > tag || prng.chance(0.1));
   const mayReply = later.length > 0 && prng.chance(isTimer ? 0.85 : 0.45);
   return {
     guard: prng.chance(0.65)

@@ -28,7 +28,7 @@ const simulation = law({
       if (name === drawn.property) assert.equal(status, "violated");
       const isLiveness = /^(alwaysPossible|eventually|infinitelyOften|leadsTo)$/.test(kind);
       const isQualified = [...drawn.partlyChecked, ...drawn.notChecked].some(
-        (one) => one.name === name,
+        (property) => property.name === name,
       );
       if (drawn.verdict === "nothing-found" && isLiveness) assert.ok(isQualified, name);
     }
@@ -57,7 +57,7 @@ const guided = law({
       const properties = [name];
       const whole = await reference(model, { properties });
       if (whole === null) return null;
-      const { kind, status } = whole.properties.find((one) => one.name === name)!;
+      const { kind, status } = whole.properties.find((property) => property.name === name)!;
       const drawn = await simulate(model, { guided: true, runs: 200, properties });
       const { verdict, counterexample, notChecked } = drawn;
       assert.equal([...drawn.properties, ...notChecked].length, 1);

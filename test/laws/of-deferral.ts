@@ -205,7 +205,9 @@ const fastestVotes = law({
   }),
   test: async ({ spec, more }) => {
     const labels = await comparedWithFastest(varied(voteModelOf(spec), more));
-    return labels && labels.map((one) => `${one}, ${"countsVotes" in more ? "counted" : "single"}`);
+    return (
+      labels && labels.map((label) => `${label}, ${"countsVotes" in more ? "counted" : "single"}`)
+    );
   },
   covers: ["deferredSteps, counted", "deferredSteps, single"],
   quickModels: 100,

@@ -59,7 +59,7 @@ const goalAt = ({ locations }: FlowAutomaton, census: readonly string[]): FlowGo
   kind: "sometimes",
   target: ({ nodesIn }) =>
     and(
-      [...Map.groupBy(census, (one) => one)].map(([standing, { length }]) =>
+      [...Map.groupBy(census, (state) => state)].map(([standing, { length }]) =>
         eq(nodesIn(locations.filter(({ state }) => standingOf(state) === standing)), length),
       ),
     ),

@@ -204,7 +204,7 @@ const clocks = law({
     const parameters = S.Struct({ traitors: int(0, 1) });
     const rule = ({ age }: Any, others: Any[]) =>
       age < 3
-        ? { node: become({ age: age + 1 }), partners: others.map((one) => become(one)) }
+        ? { node: become({ age: age + 1 }), partners: others.map((peer) => become(peer)) }
         : null;
     const model = modelWith({ roles, parameters }, ({ observe }) => ({
       traitors: "traitors",

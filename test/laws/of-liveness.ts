@@ -91,7 +91,7 @@ const eachNode = law({
   }),
   test: async ({ spec, more }) => {
     const about = (of: number): Model =>
-      modelOf({ ...spec, properties: spec.properties.map((one) => ({ ...one, of })) });
+      modelOf({ ...spec, properties: spec.properties.map((property) => ({ ...property, of })) });
     const each = withProperties(about(0), (property) => ({ ...property, forEach: ["node"] }));
     const labels: string[] = [];
     const actual = await reference(varied(each, more));

@@ -56,7 +56,7 @@ const standingOf = (role: string, state: object, up: boolean): string =>
 const searched = async (spec: ThresholdSpec, { domain, model }: Family) => {
   const findings = new Map<string, Finding>();
   let mostLoyal = Infinity;
-  for (const size of SIZES.filter((one) => Family.satisfies(one, domain))) {
+  for (const size of SIZES.filter((candidate) => Family.satisfies(candidate, domain))) {
     const loyal = size.n - (spec.faults === "traitors" ? size.f : 0);
     if (loyal > mostLoyal) continue;
     const report = await searchAt(spec, model, size);
@@ -131,7 +131,7 @@ const goalAt = ({ locations, family }: Automaton, { nodes, atRest }: Census): Go
   );
   const target: Goal["target"] = (count) =>
     and(
-      [...Map.groupBy(nodes, (one) => one)].map(([standing, { length }]) =>
+      [...Map.groupBy(nodes, (state) => state)].map(([standing, { length }]) =>
         eq(count(classes.get(standing) ?? []), length),
       ),
     );
@@ -205,7 +205,10 @@ const encodings = law({
       ...goals.flatMap((goal) =>
         spread(findings.get(goal.name)!.reached, 2).map((size) => ({ goal, size })),
       ),
-      ...spread(censuses, 14).map((one) => ({ goal: goalAt(automaton, one), size: one.size })),
+      ...spread(censuses, 14).map((census) => ({
+        goal: goalAt(automaton, census),
+        size: census.size,
+      })),
     ];
     // The abstraction looks its goals up by name.
     for (const { goal } of reached)
@@ -232,7 +235,8 @@ const contradictions = (
   { status, sizes, reason }: PropertyProof,
   { reached, excluded }: Finding,
 ): readonly FaultSize[] => {
-  const isNamed = (size: FaultSize): boolean => sizes.some((one) => compareSizes(one, size) === 0);
+  const isNamed = (size: FaultSize): boolean =>
+    sizes.some((other) => compareSizes(other, size) === 0);
   if (status === "unknown") return [];
   if (status === "proved" || status === "not-met")
     return sizes.length === 0 ? reached : reached.filter(isNamed);

@@ -149,7 +149,8 @@ const obsolete = law({
     if (plain === null || plain.cut > 0) return null;
     const reduced = await checked(varied(modelOf({ ...spec, obsoleteAt }), more));
     if (reduced.problem?.rule.startsWith("obsolete.")) return ["refused"];
-    if (assumptionsOf(reduced).some((one) => one.includes("obsolete"))) return ["assumed"];
+    if (assumptionsOf(reduced).some((assumption) => assumption.includes("obsolete")))
+      return ["assumed"];
     // A message that was removed as obsolete cannot be dropped.
     if (addsVacuity(reduced, plain, ONLY_OBSOLETE_STEPS)) return null;
     return [...expectSame(reduced, plain), ...(reduced.states < plain.states ? ["smaller"] : [])];

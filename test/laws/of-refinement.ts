@@ -181,7 +181,7 @@ const inEveryMode = law({
       const isMoot =
         reduction === "reduce" && reduced.verdict === "vacuous" && outcomeOf(plain) === "stutters";
       if (!isViolated && !isMoot) assert.equal(outcomeOf(reduced), outcomeOf(plain));
-      if (!reduced.fallbacks?.some((one) => one.reduction === reduction))
+      if (!reduced.fallbacks?.some((fallback) => fallback.reduction === reduction))
         cases.push(`${reduction}, ${isViolated ? "violated" : "holds"}`);
     }
     for (const guided of [false, true]) {

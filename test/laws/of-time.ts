@@ -55,7 +55,7 @@ const unitSteps = law({
       statusesOf(jumping),
       Object.entries(plain.properties).map(([name, status]) => `${name} ${status.split(" ")[0]}`),
     );
-    const fired = jumping.rules.filter((one) => one.fired).map(({ rule }) => rule);
+    const fired = jumping.rules.filter((rule) => rule.fired).map(({ rule }) => rule);
     assert.deepEqual(fired.toSorted(), plain.fired);
     assert.ok(jumping.states <= plain.states);
     return [plain.verdict, ...(jumping.states < plain.states ? ["skips"] : [])];
@@ -338,7 +338,7 @@ const timedReductions = law({
     const lean = Object.keys(spec.caps).length === 0 && withObsolete(model, MAX_STATES / 2);
     const pruned = lean && (await checked(lean));
     if (!pruned || pruned.problem?.rule.startsWith("obsolete.")) return labels;
-    if (assumptionsOf(pruned).some((one) => one.includes("obsolete"))) return labels;
+    if (assumptionsOf(pruned).some((assumption) => assumption.includes("obsolete"))) return labels;
     if (addsVacuity(pruned, plain, ONLY_OBSOLETE_STEPS)) return labels;
     return [...expectSame(pruned, plain), ...(pruned.states < plain.states ? ["smaller"] : [])];
   },

@@ -274,7 +274,7 @@ const propertyOf = (
     (all: Any): boolean => {
       const xs: number[] = isReversed ? all[role].toReversed() : all[role];
       if (xs.length < (property.needsLoyal ?? 0)) return true;
-      if (typeof of !== "number") return xs[of]((one) => one === x);
+      if (typeof of !== "number") return xs[of]((element) => element === x);
       return xs[of] === x && (property.isAlone !== true || xs.indexOf(x) === xs.lastIndexOf(x));
     };
   const isGoal = is(goal);

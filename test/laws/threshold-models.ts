@@ -128,9 +128,11 @@ export const randomThresholds = (prng: Prng): ThresholdSpec => {
   const messageOf = (tag: Tag): MessageSpec => ({
     guard: prng.pick(["first", "first", "each", "none"] as const),
     from: inRounds && tag === "Go" ? "chief" : someRole(),
-    round: tag === "Go" ? goRound : prng.pick(range(ROUNDS).filter((one) => one !== goRound)),
+    round: tag === "Go" ? goRound : prng.pick(range(ROUNDS).filter((round) => round !== goRound)),
   });
-  const texts = Object.keys(THRESHOLDS).filter((one) => faults !== "none" || !one.includes("t"));
+  const texts = Object.keys(THRESHOLDS).filter(
+    (threshold) => faults !== "none" || !threshold.includes("t"),
+  );
   const tags = hasGo ? [...votes, "Go" as const] : votes;
   const setting: Setting = {
     faults,
@@ -264,7 +266,7 @@ const behaviourOf = ({ messages, inRounds }: ThresholdSpec, role: RoleSpec, to: 
     return role.steps.find(
       ({ from, on, when }) =>
         from === node.phase &&
-        (event === null ? on.some((one) => one in messages) : on.includes(event)) &&
+        (event === null ? on.some((tag) => tag in messages) : on.includes(event)) &&
         when.some((all) => all.every(passes)),
     );
   };
@@ -319,7 +321,7 @@ const votesIn = (messages: ThresholdSpec["messages"]): readonly VoteTag[] =>
 const matches = (pattern: Pattern, seen: Readonly<Record<string, readonly number[]>>): boolean =>
   pattern.every(({ role, value, least, most }) => {
     const all = role === null ? Object.values(seen).flat() : seen[role]!;
-    const { length } = all.filter((one) => one === value);
+    const { length } = all.filter((other) => other === value);
     return length >= least && length <= (most ?? Infinity);
   });
 

@@ -130,7 +130,7 @@ const learnerOf = ({ holds, quorum, hazards, belowQuorum, polls }: VoteSpec, to:
   const count = (node: Any, value: number, { nodes }: Any, ...sends: Any[]) => {
     const same = [...node.votes]
       .map(castOf)
-      .filter((one) => one.value === value || has("counts all values"));
+      .filter((vote) => vote.value === value || has("counts all values"));
     const extra =
       has("the first voter counts twice") && same.some(({ by }) => by === nodes.voter[0]);
     const weight = same.length + Number(extra);
@@ -145,8 +145,8 @@ const learnerOf = ({ holds, quorum, hazards, belowQuorum, polls }: VoteSpec, to:
     const isKnown = [...node.votes]
       .map(castOf)
       .some(
-        (one) =>
-          one.by === by && (one.value === value || !has("a voter is counted for each value")),
+        (cast) =>
+          cast.by === by && (cast.value === value || !has("a voter is counted for each value")),
       );
     if (isKnown || node.decided !== null || isIgnored(hazards, from, by, context)) return null;
     if (!node.ready && has("votes are thrown away until it is ready")) return become(node);

@@ -167,7 +167,7 @@ describe("forEach", () => {
 
   it.each([
     ["fails", (boss: readonly null[]) => boss.length > 0],
-    ["throws", (boss: readonly null[]) => boss.reduce((one) => one) === null],
+    ["throws", (boss: readonly null[]) => boss.reduce((first) => first) === null],
   ])("explains that a property %s because a traitor leaves a list empty", async (_, isLed) => {
     const led = forEach(
       "worker",

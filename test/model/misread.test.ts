@@ -112,7 +112,7 @@ describe("a misspelt name is reported", () => {
   it("but not for optional names that only some models have", async () => {
     const read = ({ parameters, nodes }: Odd): unknown => {
       const read = [parameters!["rounds"], parameters!["n"], nodes!["client"]];
-      expect(read.every((one) => one === undefined)).toBe(true);
+      expect(read.every((value) => value === undefined)).toBe(true);
       return null;
     };
     expect(await check(walk({}, read))).toMatchObject({ problem: null, states: 3, misread: [] });

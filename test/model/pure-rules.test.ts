@@ -98,7 +98,7 @@ describe("determinism", () => {
           { self }: { self: NodeId },
         ) => {
           if (!known.includes(self)) known.push(self);
-          const partners = others.map((one) => become(one));
+          const partners = others.map((peer) => become(peer));
           return rank === 0 ? { node: become({ rank: known.length }), partners } : null;
         },
       },
@@ -110,7 +110,7 @@ describe("determinism", () => {
   it("is violated by a joint step that is enabled at random", async () => {
     const rule = (_: object, others: readonly object[]) =>
       Math.random() < 0.01
-        ? { node: become({ rank: 1 }), partners: others.map((one) => become(one)) }
+        ? { node: become({ rank: 1 }), partners: others.map((peer) => become(peer)) }
         : null;
     const joint = { Meet: { role: "node", with: "node", partners: "all", rule } } as never;
     const { problem } = await check({ ...ranks3(() => 0), joint });

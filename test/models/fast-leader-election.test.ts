@@ -194,8 +194,8 @@ describe("an election", () => {
 
   it("elects a leader with all committed transactions, whichever logs are ahead", async () => {
     const lengths = [0, 1, 2];
-    const logs = lengths.flatMap((one) =>
-      lengths.flatMap((two) => lengths.map((three) => [one, two, three])),
+    const logs = lengths.flatMap((first) =>
+      lengths.flatMap((two) => lengths.map((three) => [first, two, three])),
     );
     // Only the relative order of the logs matters, so skip zxid combinations with gaps.
     const different = logs.filter((zxids) => new Set(zxids).size === Math.max(...zxids) + 1);

@@ -65,7 +65,7 @@ describe("the shared modules, from which users derive models", () => {
       const model = { ...pbft, rules } as typeof pbft;
       return (await check(model, { scenario: "single-votes", properties: ["agreement"] })).states;
     };
-    expect(await statesWith((one) => one)).toBe(6_463);
-    expect(await statesWith((one) => ({ ...one, request: "null" }))).not.toBe(6_463);
+    expect(await statesWith((fields) => fields)).toBe(6_463);
+    expect(await statesWith((fields) => ({ ...fields, request: "null" }))).not.toBe(6_463);
   });
 });

@@ -15,7 +15,7 @@ const LOGS = [1, 2, 3]
     [[]],
   )
   .filter((log) => log.every((term, at) => term >= (log[at - 1] ?? 0)));
-const PAIRS = LOGS.flatMap((one) => LOGS.map((other) => [one, other] as const));
+const PAIRS = LOGS.flatMap((log) => LOGS.map((other) => [log, other] as const));
 
 const upTo = (last: number): readonly number[] => Array.from({ length: last + 1 }, (_, at) => at);
 

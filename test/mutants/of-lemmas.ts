@@ -151,7 +151,7 @@ export const LEMMAS: readonly Mutant[] = [
   {
     name: "the-lemma-checker-takes-any-given-of-a-loop",
     ...inLemmas("checker/check-proof", CHECKER),
-    find: "given.every((one) => premises.includes(one))",
+    find: "given.every((givenAtom) => premises.includes(givenAtom))",
     replace: "true",
   },
   {

@@ -104,5 +104,5 @@ export const PARTIAL_ORDER: readonly Mutant[] = [
       "",
     ),
     mutant("unrecorded-between-units", "../digitization/probes", "past < history.size", "false"),
-  ].map((one) => ({ ...one, tests: ["test/engine/reductions/timed.test.ts"] })),
+  ].map((entry) => ({ ...entry, tests: ["test/engine/reductions/timed.test.ts"] })),
 ];

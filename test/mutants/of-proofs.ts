@@ -197,7 +197,7 @@ export const PROOFS: readonly Mutant[] = [
     name: "a-cohort-hears-two-votes-of-a-traitor",
     ...inEncoding("cohorts"),
     find: "Map.groupBy(cohort.channels, lieGroupOf)",
-    replace: "Map.groupBy(cohort.channels, (one) => one)",
+    replace: "Map.groupBy(cohort.channels, (channel) => channel)",
   },
   {
     name: "every-crash-must-happen",

@@ -17,7 +17,7 @@ export class SourceCopy {
 
   /** @param root the repository root. */
   fill(root: string): void {
-    for (const name of fs.readdirSync(root).filter((one) => !LEFT_OUT.has(one)))
+    for (const name of fs.readdirSync(root).filter((entry) => !LEFT_OUT.has(entry)))
       fs.cpSync(join(root, name), join(this.folder, name), { recursive: true, filter: isSource });
     fs.symlinkSync(join(root, "node_modules"), join(this.folder, "node_modules"), "junction");
   }

@@ -223,7 +223,7 @@ describe("the page of all traitor behaviours", () => {
       cases.flatMap((view) => [
         view.title,
         view.why ?? "nothing",
-        ...view.cases.map((one) => one.title),
+        ...view.cases.map((sceneCase) => sceneCase.title),
       ]),
     );
     expect(sentences.filter((sentence) => !text.includes(sentence))).toEqual([]);

@@ -85,7 +85,7 @@ describe.each(ROOMS)("in %o", (room) => {
       const cast = castOf(count);
       const stage = arrange(cast, room);
       const messages = Array.from({ length: 3 * count }, (_, at): StageMessage => {
-        const [from, to] = [at % count, (at * at) % count].map((one) => `node${one + 1}`);
+        const [from, to] = [at % count, (at * at) % count].map((index) => `node${index + 1}`);
         const status = at === 1 ? "delivered" : "waiting";
         return { key: String(at), from: from!, to: to!, tag: "Vote", payload: { at }, status };
       });

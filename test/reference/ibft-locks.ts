@@ -107,7 +107,7 @@ export default model({
         const proposal = to(partners, "Propose", { round, block });
         return {
           node: become({ ...node, round, prepares: 0, commits: 0 }, proposal),
-          partners: quorum.map((one) => become({ ...one, round })),
+          partners: quorum.map((peer) => become({ ...peer, round })),
         };
       },
     },

@@ -67,7 +67,7 @@ export default model({
   initial: { keeper: () => [become({ step: 0, first: 0, last: 0, ...fs.initial() })] },
   rules: { keeper: keeper(true) },
   properties: {
-    "no-gap": always(files, ({ keeper }) => keeper.every((one) => one.first <= one.snapshot)),
+    "no-gap": always(files, ({ keeper }) => keeper.every((peer) => peer.first <= peer.snapshot)),
     compacts: sometimes(files, ({ keeper }) => keeper.some(({ first }) => first > 0)),
   },
   scenarios: { "power-loss": { parameters: {}, faults: { powerLoss: 1, restart: 1 } } },

@@ -81,7 +81,7 @@ const votesCast = observe({
 type Votes = readonly Extract<Message, { type: "2b" }>[];
 const chosenIn = ([votes = []]: readonly Votes[]): readonly number[] =>
   votes
-    .filter((one) => votes.filter((it) => it.ballot === one.ballot).length > 1)
+    .filter((vote) => votes.filter((it) => it.ballot === vote.ballot).length > 1)
     .map(({ value }) => value);
 
 export default model({

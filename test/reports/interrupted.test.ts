@@ -41,7 +41,7 @@ describe("an interrupted check --all", () => {
     const isLarge = ({ scenario }: { readonly scenario: string }): boolean => scenario === "large";
     const run = await checkAll(model, interrupting(isLarge));
     const text =
-      run.results.map((one) => reporter.onResult(one, null)).join("") + reporter.end(run);
+      run.results.map((result) => reporter.onResult(result, null)).join("") + reporter.end(run);
     expect(text).toContain(said);
     expect(text).not.toMatch(/FAIL|[Nn]ot as expected|actual budget-exceeded/);
   });

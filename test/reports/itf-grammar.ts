@@ -49,8 +49,8 @@ export const expressionFaults = (value: unknown, place = "it"): readonly string[
   if (!isFields(value)) return [`${place} is ${String(value)}`];
   const names = Object.keys(value);
   const [name = ""] = names;
-  if (!names.some((one) => one.startsWith("#")))
-    return names.flatMap((one) => expressionFaults(value[one], `${place}.${one}`));
+  if (!names.some((key) => key.startsWith("#")))
+    return names.flatMap((key) => expressionFaults(value[key], `${place}.${key}`));
   return names.length === 1
     ? formFaults(name, value[name], place)
     : [`${place} has ${names.join()}`];

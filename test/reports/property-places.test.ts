@@ -7,7 +7,7 @@ import { counter } from "../support/toys.ts";
 
 /** Returns, for each property of a model, the source line at its reported location. */
 const linesOf = (name: string): Readonly<Record<string, string>> => {
-  const model = catalogue.find((one) => one.name === name)!;
+  const model = catalogue.find((entry) => entry.name === name)!;
   const places = Object.keys(model.properties).map((property) => {
     const [file, line] = locateProperty(model, property)!.split(":");
     return [property, readFileSync(file!, "utf8").split("\n")[Number(line) - 1]!.trim()];

@@ -22,12 +22,12 @@ const evaluated = (text: string): unknown => runInThisContext(`(${text})`);
 const bugs = catalogue.flatMap((model) =>
   Object.entries(model.bugs)
     .map(([bug, { in: scenario }]) => ({ model, bug, scenario }))
-    .filter((one) => isInThisRun(model, one)),
+    .filter((entry) => isInThisRun(model, entry)),
 );
 
 describe("a recorded counterexample", () => {
-  it.each(bugs)("violates its property again when replayed: $model.name, $bug", async (one) => {
-    const { model, bug, scenario } = one;
+  it.each(bugs)("violates its property again when replayed: $model.name, $bug", async (entry) => {
+    const { model, bug, scenario } = entry;
     const trace = await recorded(model, { bug, scenario });
     const again = evaluated(literal(trace)) as Trace;
     expect(again).toEqual(trace);

@@ -37,7 +37,9 @@ describe("ITF and ShiViz agree with the trace", () => {
 
     const text = shivizText(instance, trace, "ends");
     const log = readLog(text);
-    expect(parsed(DEFAULT_PARSER, text)).toEqual(log.map((one) => expect.objectContaining(one)));
+    expect(parsed(DEFAULT_PARSER, text)).toEqual(
+      log.map((entry) => expect.objectContaining(entry)),
+    );
     expectCausalClocks(instance, trace, log);
   });
 });

@@ -9,7 +9,7 @@ import * as simulator from "../../checks/sim.ts";
 
 const context = createContext();
 const realm: typeof globalThis = runInContext("globalThis", context);
-for (const name of Object.getOwnPropertyNames(globalThis).filter((one) => !(one in realm))) {
+for (const name of Object.getOwnPropertyNames(globalThis).filter((key) => !(key in realm))) {
   const get = (): unknown => {
     const value: unknown = Reflect.get(globalThis, name);
     Object.defineProperty(realm, name, { value, writable: true });

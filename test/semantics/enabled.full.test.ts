@@ -62,7 +62,7 @@ describe("the enabled actions are those that the interpreter accepts and the eng
     "reliable-broadcast counted-votes",
   ])("in %s", (title) => {
     const [name, scenario] = title.split(" ");
-    const model = catalogue.find((one) => one.name === name)!;
+    const model = catalogue.find((entry) => entry.name === name)!;
     expect(walks(instanceOf(model, scenario ? { scenario } : {}), 2)).not.toEqual([]);
   });
 });

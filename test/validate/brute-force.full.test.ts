@@ -83,10 +83,10 @@ const modelOf = ({ fire, initial, network }: Protocol): Model => {
     (tag: string) =>
     (before: State, { x }: { x: number }, { self }: { self: string }) => {
       const effect = fire(IDS.indexOf(self), before, tag, x);
-      const sends = effect?.sends.map((one) => ({
-        to: [IDS[one.to] as never],
-        tag: one.tag,
-        payload: { x: one.x },
+      const sends = effect?.sends.map((send) => ({
+        to: [IDS[send.to] as never],
+        tag: send.tag,
+        payload: { x: send.x },
       }));
       return effect && { state: effect.state, sends: sends! };
     };
@@ -94,7 +94,7 @@ const modelOf = ({ fire, initial, network }: Protocol): Model => {
     name: "random",
     source: "a test",
     population: () => ({ node: 3 }),
-    initial: { node: () => initial.map((one) => become(one)) },
+    initial: { node: () => initial.map((start) => become(start)) },
     rules: { node: { A: ruleOf("A"), B: ruleOf("B"), T: ruleOf("T"), U: ruleOf("U") } },
     properties: {},
     scenarios: { only: { parameters: {}, network } },
@@ -156,7 +156,7 @@ const logsOf = (protocol: Protocol, draw: Draw, restarts: boolean): Line[][] => 
         ...(shows() && { state: draw(2) === 0 ? node.state : { disk: node.state.disk } }),
         sends: (effect?.sends ?? [])
           .filter(shows)
-          .map((one) => ({ to: IDS[one.to]!, tag: one.tag })),
+          .map((send) => ({ to: IDS[send.to]!, tag: send.tag })),
       });
   }
   return nodes.map(({ lines }) => lines);
@@ -208,13 +208,13 @@ const isExplained = (protocol: Protocol, logs: Line[][], undoes: boolean): boole
         const rest = [...left, ...sends];
         const count = (all: { to: string; tag: string }[], one: { to: string; tag: string }) =>
           all.filter((other) => other.to === one.to && other.tag === one.tag).length;
-        const named = sends.map((one) => ({ to: IDS[one.to]!, tag: one.tag }));
+        const named = sends.map((send) => ({ to: IDS[send.to]!, tag: send.tag }));
         const isLine =
           line?.on === tag &&
           (line.from ?? IDS[from]) === IDS[from] &&
           (line.fields?.x ?? x) === x &&
           fits(line, after) &&
-          line.sends!.every((one) => count(line.sends!, one) <= count(named, one));
+          line.sends!.every((send) => count(line.sends!, send) <= count(named, send));
         if (isLine && search(nodes.with(self, { state: after, next: next + 1, unlogged: 0 }), rest))
           return true;
         const mayHide = (protocol.unlogged as string[]).includes(tag) && unlogged < MAX_UNLOGGED;

@@ -251,7 +251,10 @@ describe("a log longer than the window", () => {
   });
 
   it("may revise a choice before the receive of a send that has left the window", async () => {
-    const logs = { writer: Array(10).fill(write), store: [8, 1, 9, 10, 99].map((one) => put(one)) };
+    const logs = {
+      writer: Array(10).fill(write),
+      store: [8, 1, 9, 10, 99].map((value) => put(value)),
+    };
     expect(await outcomeOf(logs, { window: 4, unlogged: ["Read"], maxUnlogged: 1 })).toBe(
       "budget-exceeded store:5 unsent",
     );

@@ -91,7 +91,7 @@ describe("a line with a time", () => {
     const outcomes = [1, 2, 2.5, 3, 4].map((left) =>
       outcomeOf(afterGrant([line("Use", 150, { state: { left } })])),
     );
-    expect((await Promise.all(outcomes)).map((one) => one === "explained")).toEqual([
+    expect((await Promise.all(outcomes)).map((outcome) => outcome === "explained")).toEqual([
       false,
       true,
       true,

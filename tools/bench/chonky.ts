@@ -250,7 +250,7 @@ const replica = rules.replica({
     const top = Math.max(...[...these].map(({ highView }) => highView ?? -1));
     const qc = {
       votes: contentsOf(these),
-      highQC: [...shown].find((one) => one.view === top) ?? null,
+      highQC: [...shown].find((entry) => entry.view === top) ?? null,
     };
     return startView(
       node,
@@ -311,8 +311,8 @@ export const chonky = model({
   rules: { replica },
   properties: {
     agreement: always(chains, ({ replica }) =>
-      replica.every((one) =>
-        replica.every((other) => one.every((hash, at) => (other[at] ?? hash) === hash)),
+      replica.every((first) =>
+        replica.every((other) => first.every((hash, at) => (other[at] ?? hash) === hash)),
       ),
     ),
     "no-rogue-block": consistent(certified, {

@@ -41,7 +41,7 @@ export const measureCommands: Benchmark = async ({ build, baseline, smoke, round
     }
     const [now, before] = [medianOf(ours), medianOf(theirs)];
     seconds.set(command, now);
-    rows.push([command, ...[now, before, before / now].map((one) => figureText(one))]);
+    rows.push([command, ...[now, before, before / now].map((figure) => figureText(figure))]);
   }
   const of = (command: string): number => seconds.get(command) ?? NaN;
   return [

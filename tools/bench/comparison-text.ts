@@ -41,7 +41,7 @@ export interface Row {
 export const comparisonTexts = (rows: readonly Row[]): readonly string[] =>
   rows[0]!.ours.flatMap((_, at) => {
     const ratios = rows.map((row) => ratiosOf(row, row.ours[at]!));
-    const all = (key: keyof (typeof ratios)[number]) => ratios.map((one) => one[key]);
+    const all = (key: keyof (typeof ratios)[number]) => ratios.map((ratio) => ratio[key]);
     return [
       ...tableOf(rows, at),
       `verdict, the least ratio: ${ratioText(Math.min(...all("verdict")))}`,
@@ -86,9 +86,10 @@ const ratiosOf = ({ spin }: Row, ours: EngineFigures) => ({
 const cellsOf = (row: Row, ours: EngineFigures): Readonly<Record<string, string>> => {
   const { states, generated, spin } = row;
   const ratios = ratiosOf(row, ours);
-  const verdicts = (spin?.verdicts ?? []).map((one) => [
-    `  SPIN, ${one.name}`,
-    figureText(one.seconds) + (one.states < states ? `, ${grouped(one.states)} states` : ""),
+  const verdicts = (spin?.verdicts ?? []).map((verdict) => [
+    `  SPIN, ${verdict.name}`,
+    figureText(verdict.seconds) +
+      (verdict.states < states ? `, ${grouped(verdict.states)} states` : ""),
   ]);
   return {
     states: grouped(states),

@@ -73,7 +73,7 @@ export const verified = <Found extends Counts>(who: string, found: Found, size: 
 };
 
 const medianBy = <Key extends string>(runs: readonly Record<Key, number>[], key: Key) =>
-  medianOf(runs.map((one) => one[key]));
+  medianOf(runs.map((run) => run[key]));
 
 const spinFor = async (
   folder: string,

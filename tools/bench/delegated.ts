@@ -16,9 +16,9 @@ export interface DelegatedRun {
 }
 
 const [name, size, threads] = process.argv.slice(2) as [string, "full" | "tiny", string];
-const protocol = PROTOCOLS.find((one) => one.name === name)!;
+const protocol = PROTOCOLS.find((entry) => entry.name === name)!;
 const model = unreduced(
-  catalogue.find((one) => one.name === name)!,
+  catalogue.find((entry) => entry.name === name)!,
   protocol,
   protocol[size],
 );

@@ -40,7 +40,9 @@ const poll = (): void => {};
 const secondsSince = (since: number): number => (performance.now() - since) / 1_000;
 
 const systemOf = (instance: Instance): LocalSystem => {
-  const invariants = propertiesOf(instance, undefined, false).filter((one) => !isWitness(one));
+  const invariants = propertiesOf(instance, undefined, false).filter(
+    (property) => !isWitness(property),
+  );
   const built = new LocalSystemBuilder(instance, { poll }).build(new Set());
   return withPropertyGoals(instance, built, invariants, poll).system;
 };
@@ -58,7 +60,8 @@ const openZ3 = async (atomCount: number) => {
   const terms = declarations
     .map((declaration) => api.mk_app(context, declaration, []))
     .flatMap((term) => [term, api.mk_not(context, term)]);
-  const termsOf = (literals: readonly number[]): Z3_ast[] => literals.map((one) => terms[one]!);
+  const termsOf = (literals: readonly number[]): Z3_ast[] =>
+    literals.map((literal) => terms[literal]!);
 
   return {
     limitConflicts: (conflicts: number): void => {

@@ -30,7 +30,7 @@ export interface StepRates {
 }
 
 const [mode, name, limit, choice = "", ...bugs] = process.argv.slice(2);
-const model = [...catalogue, ...LARGE_DESIGNS].find((one) => one.name === name)!;
+const model = [...catalogue, ...LARGE_DESIGNS].find((entry) => entry.name === name)!;
 const startUp = cpuSeconds();
 
 const timed = async (options: SimulateOptions) => {

@@ -101,6 +101,6 @@ export const rateTexts = (rates: readonly StepRates[]): readonly string[] => [
   "steps of simulation in a CPU second:",
   row("", "guided", "unguided", "ratio"),
   ...rates.map(({ name, guided, unguided }) =>
-    row(name, ...[guided, unguided, guided / unguided].map((one) => grouped(Math.round(one)))),
+    row(name, ...[guided, unguided, guided / unguided].map((rate) => grouped(Math.round(rate)))),
   ),
 ];

@@ -32,7 +32,7 @@ export function licencesOf(modules) {
 /** @param {string} folder */
 function libraryIn(folder) {
   const { name, version, license } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-  const file = readdirSync(folder).find((one) => /^licen[cs]e/i.test(one));
+  const file = readdirSync(folder).find((entry) => /^licen[cs]e/i.test(entry));
   const text = file === undefined ? null : readFileSync(join(folder, file), "utf8").trim();
   return { name, version, license, text };
 }

@@ -56,7 +56,7 @@ for (const [command, some] of Map.groupBy(rows, (row) => row.command)) {
   });
   const reports: readonly Report[] = stdout === "" ? [] : JSON.parse(stdout).histories;
   for (const { file, expected } of some) {
-    const report = reports.find((one) => one.file === file);
+    const report = reports.find((candidate) => candidate.file === file);
     const error = stderr.split("\n").find((line) => line.includes(`${file}:`)) ?? stderr;
     const refusal = error.includes("test.jepsen is not supported") ? "unsupported" : error;
     const actual =

@@ -78,7 +78,9 @@ const searchWorst = async (mutant: Model, original: Model): Promise<HintedCheck>
   const { verdict, property } = worst.report;
   if (main.includes(property ?? "") || ["invalid-model", "vacuous"].includes(verdict)) return worst;
 
-  const passed = [worst.report, ...others].filter((one) => one.verdict === "holds-within-bounds");
+  const passed = [worst.report, ...others].filter(
+    (report) => report.verdict === "holds-within-bounds",
+  );
   for (const large of scenariosOfBugs(original)) {
     if (passed.some((report) => report.scenario === large)) continue;
     const checked = await checkDroppingHints(worst, {

@@ -145,8 +145,8 @@ const resultsTable = (results: readonly PartitionedElection[]): string => {
     const { model, setting, because } = result;
     return [
       `[${model}](${RUNS_PAGE}#${model})${setting === undefined ? "" : `, \`${setting}\``}`,
-      ...partitionResultsOf(result).map((one) =>
-        isSplitBrain(one) ? `**two**${shareText(one)}` : leadersText(one),
+      ...partitionResultsOf(result).map((partition) =>
+        isSplitBrain(partition) ? `**two**${shareText(partition)}` : leadersText(partition),
       ),
       because,
     ];

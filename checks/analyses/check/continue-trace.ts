@@ -53,7 +53,8 @@ export const withOriginOfRun = <T extends CheckOptions>(model: Model, options: T
 /** @throws UsageError unless a run has checked the selected properties, and has violated none. */
 const assertHeldInRun = (model: Model, origin: RunOrigin, selected?: readonly string[]): void => {
   const isAmong = (chosen: readonly string[] | undefined, name: string): boolean =>
-    chosen?.some((one) => one === name || one === declaredName(model, name)) ?? true;
+    chosen?.some((chosenName) => chosenName === name || chosenName === declaredName(model, name)) ??
+    true;
   const violated = origin.violated.find((name) => isAmong(selected, name));
   if (violated !== undefined)
     throw new UsageError(

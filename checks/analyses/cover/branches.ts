@@ -80,7 +80,7 @@ const literalText = (shape: Shape, record: JsonRecord, name: string): string | n
   const whole = shapeOfValue(shape, record);
   if (value === undefined || whole?.kind !== "struct") return null;
 
-  const field = shapeOfValue(whole.fields.find((one) => one.name === name)?.shape, value);
+  const field = shapeOfValue(whole.fields.find((member) => member.name === name)?.shape, value);
   if (field?.kind !== "literal") return null;
   return `${name}=${typeof value === "string" ? value : JSON.stringify(value)}`;
 };

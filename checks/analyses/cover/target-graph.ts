@@ -123,7 +123,9 @@ export class TargetGraph {
     };
 
     return [
-      ...Array.from(listEntries(words, start), (one) => candidateOf(one.action, one.step, one)),
+      ...Array.from(listEntries(words, start), (entry) =>
+        candidateOf(entry.action, entry.step, entry),
+      ),
       ...listNoOps(words, start).map(({ action, rule }) =>
         candidateOf(action, this.#stepOfNoOp(column, columns[column]!, action, rule), null),
       ),

@@ -163,7 +163,9 @@ class Mutation {
    */
   async #sitesOfRules(baselines: Baselines): Promise<readonly MutationSite[]> {
     const all = everyBaselineOf(baselines);
-    const reached = this.#source.sites.filter(({ id }) => all.some((one) => one.reached.has(id)));
+    const reached = this.#source.sites.filter(({ id }) =>
+      all.some((baseline) => baseline.reached.has(id)),
+    );
     const called = new Set(reached.map(({ owner }) => owner));
     const { nodes } = instanceOf(this.#model, selectionOf(this.#options));
     const fields = new Set(nodes.flatMap(({ shape }) => fieldNamesOf(shape) ?? []));

@@ -93,7 +93,9 @@ const searchFurther = async (first: HintedCheck, options: CheckOptions): Promise
   }
 
   const isDecided = (scenario: string): boolean =>
-    reports.some((one) => one.scenario === scenario && one.verdict === "holds-within-bounds");
+    reports.some(
+      (report) => report.scenario === scenario && report.verdict === "holds-within-bounds",
+    );
   if (main.length > 0 && worst.report.verdict !== "vacuous")
     for (const scenario of scenariosOfBugs(model).filter((name) => !isDecided(name)))
       await search(scenario, { request: SIMULATION, properties: main });

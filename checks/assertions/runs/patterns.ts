@@ -34,7 +34,9 @@ export const fitsAnyOrder = (patterns: readonly unknown[], values: readonly unkn
       patternOfValue.set(at, pattern);
       return true;
     });
-  return patterns.length === values.length && patterns.every((one) => assign(one, new Set()));
+  return (
+    patterns.length === values.length && patterns.every((pattern) => assign(pattern, new Set()))
+  );
 };
 
 /**

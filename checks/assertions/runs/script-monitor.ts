@@ -46,18 +46,22 @@ export class ScriptMonitor {
   constructor(interpreter: Interpreter, properties: readonly CheckedProperty[]) {
     this.#interpreter = interpreter;
     this.#properties = properties;
-    this.#prefixWatches = new Map(properties.map((one) => [one, badPrefixWatch(interpreter, one)]));
+    this.#prefixWatches = new Map(
+      properties.map((property) => [property, badPrefixWatch(interpreter, property)]),
+    );
   }
 
   /** The properties that nothing so far could have violated, each with the step that checks it. */
   get unchecked(): readonly { readonly property: string; readonly step: string }[] {
     // A temporal formula may be violated by a prefix, so every step checks it.
     return this.#properties
-      .filter((one) => propertyScope(one) === "run" && one.definition.kind !== "temporal")
-      .filter((one) => !this.#ended.has(one))
-      .map((one) => ({
-        property: one.name,
-        step: isPossibility(one) ? "run.assertPossible()" : "run.forever()",
+      .filter(
+        (property) => propertyScope(property) === "run" && property.definition.kind !== "temporal",
+      )
+      .filter((property) => !this.#ended.has(property))
+      .map((property) => ({
+        property: property.name,
+        step: isPossibility(property) ? "run.assertPossible()" : "run.forever()",
       }));
   }
 

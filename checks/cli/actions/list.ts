@@ -19,7 +19,8 @@ export const runList = (word: string | undefined, flags: Flags<"list">): Promise
     const { model, module } = await loadModel(word);
     const entry = await describe(model, module);
     const isCopyable =
-      module === null && (await allEntries()).some((one) => one.name === word && isRecipe(one));
+      module === null &&
+      (await allEntries()).some((candidate) => candidate.name === word && isRecipe(candidate));
     return listing([entry], () => modelText(entry) + (isCopyable ? `\n${copyHint(word)}` : ""));
   });
 

@@ -156,7 +156,7 @@ const messageCasesOf = (
   { receives = {} }: Role,
   stores: readonly DeclaredStore[],
 ): readonly string[] => {
-  const replies = Object.fromEntries(stores.flatMap((one) => Object.entries(replyFields(one))));
+  const replies = Object.fromEntries(stores.flatMap((store) => Object.entries(replyFields(store))));
   const unhandled = Object.keys(replies).filter((tag) => !(tag in receives));
   const omit = (fields: object, names: readonly string[]) =>
     Object.fromEntries(Object.entries(fields).filter(([name]) => !names.includes(name)));

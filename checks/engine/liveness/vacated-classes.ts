@@ -45,7 +45,9 @@ export const vacatedClasses = (
 
   const inFlight = cells
     .flatMap((table, node) => Array.from(table.messagesOf(from[node]!)))
-    .filter((one) => versionsOfMessage(envelopes, one).some((rank) => vacated.includes(rank)));
+    .filter((message) =>
+      versionsOfMessage(envelopes, message).some((rank) => vacated.includes(rank)),
+    );
   const strong = strongClassesOf(tables);
   return [
     ...inFlight.flatMap((envelope) => fairness.classesOfMessage(envelope)),

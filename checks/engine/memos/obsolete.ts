@@ -195,7 +195,7 @@ export class ObsoleteMessages implements Journalled {
     const own = this.#declarations.filter((declaration) => declaration.node === node);
     return own.map(({ tag, results }) => {
       const received = sent.filter(
-        (one) => envelopes.receiver(one) === node.index && envelopes.tag(one) === tag,
+        (message) => envelopes.receiver(message) === node.index && envelopes.tag(message) === tag,
       );
       for (;;) {
         const { version } = results;
@@ -203,7 +203,7 @@ export class ObsoleteMessages implements Journalled {
         const byClass = new Map<number, readonly string[]>();
         const statusesIn = (local: number) =>
           byClass.getOrInsertComputed(results.leftClass(local), () =>
-            messages.map((one) => results.result(local, one)),
+            messages.map((message) => results.result(local, message)),
           );
         const rows = locals.map((local) => (local < 0 ? [] : statusesIn(local)));
         if (results.version === version) return (from, to) => isRefutedBy(rows[from]!, rows[to]!);

@@ -145,7 +145,9 @@ export class VersionNormaliser {
     if (table === undefined) return versionsIn(this.historyShape, history.value(id));
     return [
       ...versionsIn(instance.nodes[column]!.shape, steps.state(column, table.local(id))),
-      ...Array.from(table.messagesOf(id)).flatMap((one) => versionsOfMessage(envelopes, one)),
+      ...Array.from(table.messagesOf(id)).flatMap((message) =>
+        versionsOfMessage(envelopes, message),
+      ),
     ];
   }
 

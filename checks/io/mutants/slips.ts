@@ -287,7 +287,9 @@ class SlipFinder {
   #volatileFields(member: BabelNode): readonly Slip[] {
     const elements: readonly BabelNode[] = withoutTypes(member.value).elements ?? [];
     const without = (field: string): readonly string[] =>
-      elements.filter((one) => constantStringOf(one) !== field).map((one) => this.#codeOf(one));
+      elements
+        .filter((element) => constantStringOf(element) !== field)
+        .map((element) => this.#codeOf(element));
     return elements
       .flatMap((element) => constantStringOf(element) ?? [])
       .map((field) => ({

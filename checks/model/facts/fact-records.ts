@@ -119,7 +119,9 @@ const factRecorderOf =
   };
 
 const without = (facts: readonly Observed[], others: readonly Observed[]): readonly Observed[] =>
-  facts.filter((fact, at) => !equal(fact, others[at]) && !others.some((one) => equal(fact, one)));
+  facts.filter(
+    (fact, at) => !equal(fact, others[at]) && !others.some((other) => equal(fact, other)),
+  );
 
 type RoleRecorders = Recorder | Readonly<Record<string, Recorder>>;
 

@@ -61,8 +61,8 @@ export const ruleCall = (
   const { name, tag } = handler;
   // The check for forged signatures encodes signed values, and so computes with their versions.
   const rule = uncheckedOf(handler.rule);
-  const store = versionedStoresOf(instance).find((one) => one.name === node.role);
-  const updates = Object.keys(store?.updates ?? {}).flatMap((one) => [one, lateTag(one)]);
+  const store = versionedStoresOf(instance).find((candidate) => candidate.name === node.role);
+  const updates = Object.keys(store?.updates ?? {}).flatMap((update) => [update, lateTag(update)]);
   if (store !== undefined && !updates.includes(tag)) return null;
 
   return {

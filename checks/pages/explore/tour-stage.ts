@@ -59,10 +59,11 @@ export const withMessagesOf = ({ inFlight = [] }: Stop, position: PositionView):
     fate === "delivered" && !view.trace.traitors.includes(to);
   const flights = [
     ...view.flights.filter(
-      (flight) => hasArrived(flight) || !kept.some((one) => isSame(one, flight)),
+      (flight) => hasArrived(flight) || !kept.some((keptFlight) => isSame(keptFlight, flight)),
     ),
     ...kept.filter(
-      (one) => !view.flights.some((flight) => hasArrived(flight) && isSame(one, flight)),
+      (keptFlight) =>
+        !view.flights.some((flight) => hasArrived(flight) && isSame(keptFlight, flight)),
     ),
   ];
   return { ...position, view: { ...view, flights } };

@@ -52,7 +52,10 @@ export class SizeChecker {
       guided: false,
     };
     const report = await simulate(this.#family.model, options).catch(nullIfMisused);
-    return report?.coverage.witnesses.some((one) => one.property === name && one.runs > 0) ?? false;
+    return (
+      report?.coverage.witnesses.some((witness) => witness.property === name && witness.runs > 0) ??
+      false
+    );
   }
 
   /**

@@ -56,7 +56,7 @@ const valuesText = (correct: Json, actual: Json): string => {
 
 const itemsOnlyIn = (list: Json, other: Json): readonly Json[] =>
   isList(list) && isList(other)
-    ? list.filter((item) => !other.some((one) => equal(one, item)))
+    ? list.filter((item) => !other.some((otherItem) => equal(otherItem, item)))
     : [];
 
 /** @param others what the other rules send instead. */

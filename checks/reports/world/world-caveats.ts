@@ -15,8 +15,8 @@ export const withoutRefused = (
 ): readonly string[] =>
   texts.filter(
     (text) =>
-      !refused.some((one) =>
-        [text, `${ASSUMES} ${text}`].some((it) => `${it}:`.startsWith(`${one.text}:`)),
+      !refused.some((refusal) =>
+        [text, `${ASSUMES} ${text}`].some((it) => `${it}:`.startsWith(`${refusal.text}:`)),
       ),
   );
 

@@ -35,7 +35,9 @@ export const faultyStepOf = (
   // Rules with other parameters may be unable to continue from each other's states.
   const { property: name } = trace.why;
   const decisive = orNull(() => {
-    const property = propertiesOf(faulty, [name], false).find((one) => one.name === name)!;
+    const property = propertiesOf(faulty, [name], false).find(
+      (candidate) => candidate.name === name,
+    )!;
     return decisiveStepOf({ faulty, correct, property }, trace, first);
   });
   return decisive ?? first;

@@ -141,7 +141,7 @@ export class Application {
     const isNamed = (host: string): boolean =>
       Object.values(env).some((value) => value === host || value.includes(`@${host}:`));
     const [host, other] = [...databases.keys()].filter(
-      (one) => databases.size === 1 || isNamed(one),
+      (database) => databases.size === 1 || isNamed(database),
     );
     if (host === undefined || other !== undefined)
       throw new UsageError(

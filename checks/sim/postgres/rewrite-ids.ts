@@ -85,7 +85,9 @@ const redirectColumns = (
   const parsed = code.isProcedural ? null : columnOffsets(code.text, tokens);
 
   if (code.isProcedural && names.includes("execute"))
-    for (const token of tokens.filter((one) => one.kind === "string" && !code.nested.has(one)))
+    for (const token of tokens.filter(
+      (candidate) => candidate.kind === "string" && !code.nested.has(candidate),
+    ))
       for (const word of token.word.split(/\W+/)) if (columns.has(word)) missed.add(word);
 
   return names.flatMap((name, at) => {

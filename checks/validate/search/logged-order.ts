@@ -111,7 +111,7 @@ class Replay {
       const seen = line?.clocks?.vector?.[index];
       if (!seen) continue;
       const cause = queue.findLast(
-        (one) => (one.move.line?.clocks?.writerEntry ?? Infinity) <= seen,
+        (entry) => (entry.move.line?.clocks?.writerEntry ?? Infinity) <= seen,
       );
       if (cause !== undefined) waiting.causes.push(cause);
     }

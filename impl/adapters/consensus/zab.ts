@@ -73,13 +73,13 @@ export default adapt(() => zab({ election: "external" }), {
         stage: role?.stage ?? "discovery",
         leader: node.idOf(following?.leader ?? null),
         informed: node.mapOf(isInformed ? [[node.self, ledger.acceptedEpoch], ...informed] : []),
-        agreed: node.mapOf(isAgreed ? [] : known, (one) => ({
-          zxid: numberOf(one.last!),
-          counts: one.isCounted,
+        agreed: node.mapOf(isAgreed ? [] : known, (learner) => ({
+          zxid: numberOf(learner.last!),
+          counts: learner.isCounted,
         })),
-        followers: node.mapOf(isAgreed ? known : [], (one) => ({
-          zxid: numberOf(one.last!),
-          isReady: one.isReady,
+        followers: node.mapOf(isAgreed ? known : [], (learner) => ({
+          zxid: numberOf(learner.last!),
+          isReady: learner.isReady,
         })),
         acceptedEpoch: ledger.acceptedEpoch,
         currentEpoch: ledger.currentEpoch,

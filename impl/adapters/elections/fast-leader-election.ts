@@ -55,7 +55,7 @@ const state = ({ elector }: ElectionNode, node: Node) => ({
   clock: elector.round,
   vote: vote.toModel(elector.vote, node),
   received: node.mapOf(elector.receivedVotes, ({ leader }) => node.idOf(leader)),
-  settled: node.mapOf(elector.settled, (one) => node.idOf(one.vote.leader)),
+  settled: node.mapOf(elector.settled, (notification) => node.idOf(notification.vote.leader)),
   isDeciding: elector.isFinal,
 });
 

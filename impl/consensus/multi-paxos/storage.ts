@@ -90,7 +90,7 @@ export class Storage {
 
   #restore(record: DiskRecord, pieces: SnapshotReceiver): void {
     match(record)
-      .with({ kind: "accepted" }, { kind: "promised" }, (one) => this.acceptor.restore(one))
+      .with({ kind: "accepted" }, { kind: "promised" }, (entry) => this.acceptor.restore(entry))
       .with({ kind: "chosen" }, ({ first, last }) => this.#restoreChosen(first, last))
       .with({ kind: "learned" }, (entry) => this.log.learn(entry))
       .with({ kind: "snapshot" }, ({ piece }) => {

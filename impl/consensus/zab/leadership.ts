@@ -71,7 +71,7 @@ export class Leadership {
 
   /** Whether a quorum is connected and has acknowledged the new epoch. */
   get hasQuorum(): boolean {
-    return this.#isQuorum((one) => one.feed !== null);
+    return this.#isQuorum((learner) => learner.feed !== null);
   }
 
   /** The size of the transactions that are uncommitted, or not yet on this server's disk. */
@@ -167,7 +167,7 @@ export class Leadership {
       reads.beginRound();
       this.ping();
     }
-    const confirmed = reads.takeConfirmed(this.#reached(reads.round, (one) => one.round));
+    const confirmed = reads.takeConfirmed(this.#reached(reads.round, (learner) => learner.round));
     for (const { site, ...read } of confirmed)
       if (site !== this.#self) this.#send(site, { kind: "read-index", ...read });
     return confirmed.filter(({ site }) => site === this.#self);
@@ -216,13 +216,14 @@ export class Leadership {
   /** Enters each phase whose quorum is complete. A single server passes through all at once. */
   #advance(): void {
     if (this.#epoch === null && this.#isQuorum(() => true)) this.#proposeEpoch();
-    if (this.#stage === "discovery" && this.#isQuorum((one) => one.isCounted)) this.#enter();
-    if (this.#stage === "synchronization" && this.#isQuorum((one) => one.isReady))
+    if (this.#stage === "discovery" && this.#isQuorum((learner) => learner.isCounted))
+      this.#enter();
+    if (this.#stage === "synchronization" && this.#isQuorum((learner) => learner.isReady))
       this.#establish();
   }
 
   #proposeEpoch(): void {
-    const acceptedEpochs = [...this.#learners.values()].map((one) => one.acceptedEpoch);
+    const acceptedEpochs = [...this.#learners.values()].map((learner) => learner.acceptedEpoch);
     const epoch = Math.max(this.#ledger.acceptedEpoch, ...acceptedEpochs) + 1;
     this.#epoch = epoch;
     this.#ledger.accept(epoch);
@@ -260,7 +261,7 @@ export class Leadership {
 
   /** Whether this leader and the followers that match the predicate form a majority. */
   #isQuorum(predicate: (learner: Learner) => boolean): boolean {
-    return this.#reached(1, (one) => Number(predicate(one))) === 1;
+    return this.#reached(1, (learner) => Number(predicate(learner))) === 1;
   }
 
   /** Returns the highest value that a majority has reached. Absent followers are at 0. */

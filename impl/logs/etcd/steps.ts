@@ -100,7 +100,7 @@ export class Steps {
   #receiveOwn(message: Message, state: State): readonly LogStep[] {
     const { from, type, term, index } = message;
     const at = this.#own.findIndex(
-      (one) => one.type === type && one.term === term && one.index === index,
+      (own) => own.type === type && own.term === term && own.index === index,
     );
     // No node of the model sends to itself, so this step is rejected as a message that is not sent.
     if (at === -1) return [{ on: messageOf(message)?.tag ?? "Notice", from, fields: { term } }];

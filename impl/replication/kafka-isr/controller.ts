@@ -81,7 +81,9 @@ export class Controller implements Core<KafkaTypes> {
   /** While the leader's link is down, a timer runs for the first in-sync replica that is up. */
   #flush(): Output<KafkaTypes> {
     const { leader, isr } = this.#partition;
-    const next = this.#group.isUp(leader) ? undefined : isr.find((one) => this.#group.isUp(one));
+    const next = this.#group.isUp(leader)
+      ? undefined
+      : isr.find((replica) => this.#group.isUp(replica));
     const wanted = next === undefined ? [] : [[`elect:${next}`, this.#timeout] as const];
     return output({ timers: this.#timeouts.update(wanted) });
   }

@@ -49,7 +49,9 @@ export class BankParticipant implements Role {
     this.#output = output;
     this.#forwarder = new Forwarder(boot.incarnation, options, output);
     this.#total = options.accounts * options.balance;
-    const own = [...Array(options.accounts).keys()].filter((one) => bankOf(one) === boot.self);
+    const own = [...Array(options.accounts).keys()].filter(
+      (account) => bankOf(account) === boot.self,
+    );
     this.#accounts = new Accounts(own.map((account) => [account, options.balance]));
     for (const record of boot.records)
       if (record.kind === "state") {

@@ -36,7 +36,7 @@ interface Change {
 export const recorded = (history: History, { self, before, after }: Change): History => {
   const { elected, committed } = history;
   const isKnown = (index: number, term: number): boolean =>
-    [...committed].some((one) => one.index === index && one.term === term);
+    [...committed].some((entry) => entry.index === index && entry.term === term);
   const isElected =
     after.phase === "leader" && (before.phase !== "leader" || before.term < after.term);
   const fresh = after.log
@@ -68,7 +68,7 @@ export const isStateMachineSafe = (
   committed: readonly (typeof Committed.Type)[],
 ): boolean =>
   isDistinct(committed.map(({ index }) => index)) &&
-  applied.every((one) => applied.every((other) => logsAgree(one, other)));
+  applied.every((first) => applied.every((other) => logsAgree(first, other)));
 
 export const isDistinct = (numbers: readonly number[]): boolean =>
   new Set(numbers).size === numbers.length;

@@ -114,15 +114,17 @@ const restartElection = (node: Server): Outcome<Server> =>
 /** The messages that synchronize a follower: old history, `NewLeader`, this epoch's proposals. */
 const sync = (leader: Server, follower: NodeId, zxid: number): readonly Send[] => {
   const { log, currentEpoch: epoch } = leader;
-  const after = log.findLast((one) => one <= zxid) ?? 0;
+  const after = log.findLast((entry) => entry <= zxid) ?? 0;
   const isInEpoch = epochOf(after) === epochOf(zxid);
   const by = after === zxid ? "DIFF" : isInEpoch ? "TRUNC" : "SNAP";
-  const missing = by === "SNAP" ? log : log.filter((one) => one > after);
+  const missing = by === "SNAP" ? log : log.filter((entry) => entry > after);
   const isOld = (one: number): boolean => epochOf(one) < epoch;
   return [
     to(follower, "Sync", { epoch, by, after, entries: missing.filter(isOld) }),
     to(follower, "NewLeader", { epoch }),
-    ...missing.filter((one) => !isOld(one)).map((one) => to(follower, "Proposal", { zxid: one })),
+    ...missing
+      .filter((entry) => !isOld(entry))
+      .map((entry) => to(follower, "Proposal", { zxid: entry })),
   ];
 };
 

@@ -31,8 +31,8 @@ export const replicate = <Node extends Server>(replica: Node, master: Node, id: 
 
 /** Whether a failover is over, and no running server has the write. Null is a crashed server. */
 export const isLost = (servers: readonly (Omit<Server, "master"> | null)[]): boolean =>
-  servers.some((one) => one !== null && one.configEpoch > 0) &&
-  !servers.some((one) => one?.hasWrite === true);
+  servers.some((server) => server !== null && server.configEpoch > 0) &&
+  !servers.some((server) => server?.hasWrite === true);
 
 export const areDistinct = (epochs: readonly number[]): boolean =>
   new Set(epochs).size === epochs.length;

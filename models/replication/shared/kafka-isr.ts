@@ -110,7 +110,7 @@ const idle = { version: 0, isr: empty, proposed: empty, ends: new Map<NodeId, nu
 
 /** The end offset of a leader epoch: the offset after the last record of that epoch or earlier. */
 export const endOf = (log: Replica["log"], epoch: number): number =>
-  log.findLastIndex((one) => one <= epoch) + 1;
+  log.findLastIndex((entry) => entry <= epoch) + 1;
 
 /** The epoch and end offset at which a follower's log diverges from the leader's; null if none. */
 const divergence = (log: Replica["log"], offset: number, lastEpoch: number) => {

@@ -184,7 +184,7 @@ export const accept = (
   context: Place,
   ...sends: Send[]
 ) => {
-  const votes = orders.map((one) => ({ ...one, by: context.self }));
+  const votes = orders.map((unsigned) => ({ ...unsigned, by: context.self }));
   const accepted = orders.map(({ slot, request }) => [slot, request] as const);
   return become(
     {

@@ -34,7 +34,7 @@ const after = <T>(slot: number, all: ReadonlyMap<number, T>): ReadonlyMap<number
 export const forgetting = (node: Replica, slot: number): Replica => ({
   ...node,
   accepted: after(slot, node.accepted),
-  committed: new Set([...node.committed].filter((one) => one > slot)),
+  committed: new Set([...node.committed].filter((other) => other > slot)),
   prepared: after(slot, node.prepared),
   prepares: dropVotes(node.prepares, (vote) => vote.slot <= slot),
   commits: dropVotes(node.commits, (vote) => vote.slot <= slot),

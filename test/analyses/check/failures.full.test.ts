@@ -89,7 +89,7 @@ describe("the replay of a property that has failed", () => {
   it("still fails if the property is renamed, or fails earlier in the run", async () => {
     const report = await check(failingAt("bounded", 2));
     const edited = [failingAt("renamed", 2), failingAt("bounded", 1), failingAt("bounded", 3)];
-    expect(edited.map((one) => outcomeOn(one, report))).toEqual(["fails", "fails", "holds"]);
+    expect(edited.map((text) => outcomeOn(text, report))).toEqual(["fails", "fails", "holds"]);
   });
 });
 

@@ -66,7 +66,7 @@ const raceAll = (resetsAt: number, limits: CheckAllOptions = {}) =>
     {},
     (checks, signal) =>
       runSequentially(
-        checks.map((one) => ({ ...one, options: { ...one.options, ...LEMMAS_FIRST } })),
+        checks.map((entry) => ({ ...entry, options: { ...entry.options, ...LEMMAS_FIRST } })),
         signal,
       ),
   );

@@ -14,7 +14,7 @@ const SCRIPTED = Object.entries(HARMFUL_SLIPS).flatMap(([name, slips]) =>
 it.for(SCRIPTED)(
   "$name violates $property with the slip $key",
   async ({ name, key, scenario, parameters = {}, property, script }) => {
-    const model = catalogue.find((one) => one.name === name)!;
+    const model = catalogue.find((entry) => entry.name === name)!;
     const source = await sourceOfModel(model);
     const site = source.sites.find(({ rule, change }) => `${rule}: ${change}`.startsWith(key))!;
     const mutant = await mutantOf(model, source, site);
@@ -25,7 +25,7 @@ it.for(SCRIPTED)(
 );
 
 it.for(Object.keys(ACCEPTED_SLIPS))("%s has each slip that a table names", async (name) => {
-  const { sites } = await sourceOfModel(catalogue.find((one) => one.name === name)!);
+  const { sites } = await sourceOfModel(catalogue.find((entry) => entry.name === name)!);
   const slips = sites.map(({ rule, change }) => `${rule}: ${change}`);
   const keys = [ACCEPTED_SLIPS, IMPOSSIBLE_SLIPS, HARMFUL_SLIPS].flatMap((table) =>
     Object.keys(table[name] ?? {}),

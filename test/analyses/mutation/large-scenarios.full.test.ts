@@ -59,7 +59,8 @@ const mutated = async (scenarios: string, ...flags: readonly string[]) => {
     projectOf(scenarios),
   );
   const mutation = report.mutation!;
-  const mutantWith = (change: string) => mutation.mutants.find((one) => one.change === change);
+  const mutantWith = (change: string) =>
+    mutation.mutants.find((mutant) => mutant.change === change);
   return { status, report, mutation, mutantWith };
 };
 

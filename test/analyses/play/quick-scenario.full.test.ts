@@ -42,7 +42,9 @@ it("leaves a bug its own scenario", async () => {
 
 it("opens the editor in a passing scenario that shows the most bugs", async () => {
   const { models } = await explorePage(undefined, {});
-  expect(Object.fromEntries(models.map((one) => [one.name, one.editorScenario]))).toMatchObject({
+  expect(
+    Object.fromEntries(models.map((model) => [model.name, model.editorScenario])),
+  ).toMatchObject({
     "oral-messages": "four-generals-one-traitor",
     paxos: "two-ballots",
     raft: "two-terms",

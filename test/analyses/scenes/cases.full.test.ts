@@ -100,7 +100,7 @@ const allSaid = (
           tag,
           payload,
         }));
-        return known.flatMap((before) => [before, ...said.map((one) => [...before, one])]);
+        return known.flatMap((before) => [before, ...said.map((value) => [...before, value])]);
       },
       [[]],
     );
@@ -132,7 +132,7 @@ describe("the case analysis of four generals with one traitor", () => {
   it("has five cases, and each run belongs to exactly one", async () => {
     const ends = [...endsOf(instanceOf(model, { parameters: { nodes: 4, traitors: 1 } }))];
     const cases = (await casesOf({ nodes: 4, traitors: 1 })) as readonly Case[];
-    const images = cases.map((one) => imagesOf(factsOfCase(one)));
+    const images = cases.map((sceneCase) => imagesOf(factsOfCase(sceneCase)));
     const found = ends.map((end) => images.flatMap((some, at) => (some.has(end) ? [at] : [])));
     expect(found.filter(({ length }) => length !== 1)).toEqual([]);
     const counts = cases.map((_, at) => found.filter(([one]) => one === at).length);
@@ -158,7 +158,7 @@ describe("the case analysis", () => {
     "covers all runs of %i generals with %i traitors and m = %i",
     async (nodes, traitors, m, runs) => {
       const cases = await casesOf({ nodes, traitors, m });
-      expect((cases as readonly Case[]).map((one) => one.runs)).toEqual(runs);
+      expect((cases as readonly Case[]).map((sceneCase) => sceneCase.runs)).toEqual(runs);
     },
   );
 

@@ -156,10 +156,10 @@ DONE  whatever the traitors do: oral-messages holds: its 32 runs make 5 cases
 
   it("omits the explanation of agreement if the votes do not support it", async () => {
     const report = await scenes(model, { parameters: { nodes: 4, traitors: 1 } });
-    const cases = report.cases!.map((one) => {
-      const { lieutenant1, ...others } = one.votes;
+    const cases = report.cases!.map((sceneCase) => {
+      const { lieutenant1, ...others } = sceneCase.votes;
       const { commander: _, ...counts } = lieutenant1!.counts;
-      return { ...one, votes: { ...others, lieutenant1: { ...lieutenant1!, counts } } };
+      return { ...sceneCase, votes: { ...others, lieutenant1: { ...lieutenant1!, counts } } };
     });
     const text = wholeText({ ...report, cases }, {});
     expect(text).toContain("traitor commander\n  votes from");
@@ -187,7 +187,10 @@ DONE  whatever the traitors do: oral-messages holds: its 32 runs make 5 cases
   it("escapes control characters", async () => {
     const report = await scenes(model, { parameters: { nodes: 4, traitors: 1 } });
     const ballot = { counts: { "\u001b[2J": "\u0007" }, decides: ["\u202e"] };
-    const cases = report.cases!.map((one) => ({ ...one, votes: { "\u202ename": ballot } }));
+    const cases = report.cases!.map((sceneCase) => ({
+      ...sceneCase,
+      votes: { "\u202ename": ballot },
+    }));
     expect(wholeText({ ...report, cases }, {})).not.toMatch(/\p{Cf}|(?!\n)\p{Cc}/u);
   });
 });

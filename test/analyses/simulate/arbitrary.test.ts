@@ -9,7 +9,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { avoids, counter, graph, mail } from "../../support/toys.ts";
 import { shrunk } from "../../support/shrunk.ts";
 
-const named = (name: string): Model => catalogue.find((one) => one.name === name)!;
+const named = (name: string): Model => catalogue.find((entry) => entry.name === name)!;
 const twoPhase = named("two-phase-commit");
 
 describe("random schedules", () => {

@@ -8,7 +8,7 @@ import { catalogue } from "../../../models/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { IS_NIGHTLY, isInThisRun } from "../../support/tiers.ts";
 
-const named = (name: string): Model => catalogue.find((one) => one.name === name)!;
+const named = (name: string): Model => catalogue.find((entry) => entry.name === name)!;
 
 /**
  * Bugs that 1,000 schedules of seed 1 do not find: they need many actions in a specific order, or

@@ -17,7 +17,7 @@ const cases = violations
 
 describe("replaying the path of a counterexample", () => {
   it.each(cases)("gives the same trace and outcome: %s, %o", async (name, of) => {
-    const model = catalogue.find((one) => one.name === name)!;
+    const model = catalogue.find((entry) => entry.name === name)!;
     const { property, counterexample } = await cachedCheck(model, of);
     const { minimal, path, trap } = counterexample!;
     // In asynchronous models, a trace with traitors has a replayable path only if the checker could

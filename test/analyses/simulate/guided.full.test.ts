@@ -10,7 +10,7 @@ import { catalogue } from "../../../models/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { runs } from "../../support/tiers.ts";
 
-const named = (name: string): Model => catalogue.find((one) => one.name === name)!;
+const named = (name: string): Model => catalogue.find((entry) => entry.name === name)!;
 
 /** All liveness bugs, and one safety bug for each feature of models. */
 const BUGS: readonly (readonly [model: string, bug: string])[] = [

@@ -5,7 +5,7 @@ import { catalogue } from "../../../models/index.ts";
 import { always, atQuiescence, within, type Model } from "../../../models/language/protocol.ts";
 import { avoids, counted, counter, graph, seen } from "../../support/toys.ts";
 
-const named = (name: string): Model => catalogue.find((one) => one.name === name)!;
+const named = (name: string): Model => catalogue.find((entry) => entry.name === name)!;
 
 describe("an unguided simulation", () => {
   it("reports the violation, and after how many schedules it was found", async () => {

@@ -27,7 +27,7 @@ const CASES = [
 it.each(CASES)(
   "the test of %s %j has %s and fails at its last step",
   async (name, options, word) => {
-    const model = catalogue.find((one) => one.name === name)!;
+    const model = catalogue.find((entry) => entry.name === name)!;
     const report = await cachedCheck(model, options);
     const text = exportedTest(model, report);
     expect(text).toContain(word);

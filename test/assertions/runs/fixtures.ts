@@ -53,7 +53,7 @@ return model({
   rules: { saga: { Place: place, GiveUp: giveUp, Done: (node) => become(node) }, bank: { Charge: charge } },
   history: { initial: { placed: 0 }, record: { saga: { Place: ({ placed }) => ({ placed: placed + 1 }) } } },
   properties: {
-    refunded: always(seen, (all) => [...all.bank[0]].every((one) => !all.saga[0].has(one))),
+    refunded: always(seen, (all) => [...all.bank[0]].every((id) => !all.saga[0].has(id))),
     charges: sometimes(seen, (all) => all.bank[0].size > 0),
   },
   scenarios: {
@@ -77,7 +77,7 @@ const { model, observe, rules, to } = vocabulary({
     },
   },
 });
-const tell = (node, peers) => [0, 1].map((one) => to(peers, "Bit", { bits: new Set([one]) }));
+const tell = (node, peers) => [0, 1].map((bit) => to(peers, "Bit", { bits: new Set([bit]) }));
 return model({
   name: "peers",
   source: "a test",

@@ -157,7 +157,7 @@ describe("an exported test", () => {
     [
       "a property",
       "[...all.bank[0]].every(",
-      "[...all.bank[0]].every((one) => one.no.field) && [].every(",
+      "[...all.bank[0]].every((id) => id.no.field) && [].every(",
     ],
   ])("fails for as long as %s of the model does", async (_, before, after) => {
     const broken = modelOf(SAGA, [before, after]);

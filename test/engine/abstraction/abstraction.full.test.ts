@@ -133,7 +133,7 @@ describe("an abstraction of rounds", () => {
 
 describe("a check by abstraction", () => {
   const areTorn = ({ guard }: { readonly guard: readonly { heard: boolean | null }[] }): boolean =>
-    [true, false].every((one) => guard.some(({ heard }) => heard === one));
+    [true, false].every((isHeard) => guard.some(({ heard }) => heard === isHeard));
   const inboxes = observe({ guard: (_, { inboxEmpty }) => inboxEmpty });
 
   it.each([

@@ -66,7 +66,10 @@ export const expectSameWhenResumed = async (model: Model, options: CheckOptions,
     // The second time, the search is already finished.
     for (let time = 0; time < 2; time++)
       deepStrictEqual(timeless(await check(model, { ...options, checkpoints })), timeless(whole));
-    return { whole, resumes: checkpoints.notes.filter((one) => one.startsWith("resuming")).length };
+    return {
+      whole,
+      resumes: checkpoints.notes.filter((note) => note.startsWith("resuming")).length,
+    };
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -29,7 +29,9 @@ const flawed = (own: number, attacks: number, others: number): Vote => ({
   orders: 2,
   vote: (mine, said) => {
     const isFlaw =
-      mine === own && said.length === others && said.filter((one) => one === 0).length === attacks;
+      mine === own &&
+      said.length === others &&
+      said.filter((value) => value === 0).length === attacks;
     return Math.abs(majority.vote(mine, said) - Number(isFlaw));
   },
 });
@@ -47,9 +49,9 @@ const refuted = (vote: Vote, nodes: number): readonly RecursiveCall[] => {
   return proved.filter((call) => {
     const reached = [...finished(outcomes, call).values()];
     const isAllowed = (outcome: readonly number[]): boolean =>
-      outcome.every((one) => one === (call.commander === "loyal" ? call.order : outcome[0]));
+      outcome.every((value) => value === (call.commander === "loyal" ? call.order : outcome[0]));
     const isFree = reached.some(
-      ({ outcome, lies }) => lies === 0 && outcome.every((one) => one === call.order),
+      ({ outcome, lies }) => lies === 0 && outcome.every((value) => value === call.order),
     );
     return !isFree || !reached.every(({ outcome }) => isAllowed(outcome));
   });

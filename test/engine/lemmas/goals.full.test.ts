@@ -83,7 +83,7 @@ const isProved = (...given: Parameters<typeof outcomeOf>): boolean =>
 
 const values = observe({ follower: ({ value }) => value });
 const pairwise = always(values, ({ follower }) =>
-  follower.every((one) => follower.every((other) => one * other === 0 || one === other)),
+  follower.every((first) => follower.every((other) => first * other === 0 || first === other)),
 );
 const bySet = always(values, ({ follower }) => new Set(follower.filter(Boolean)).size <= 1);
 
@@ -137,7 +137,7 @@ describe("an opaque predicate", () => {
     const hidden = always(values, ({ follower }) => {
       let fives = 0;
       const count = (one: number): number => (fives += Number(one === 5));
-      return follower.every((one) => count(one) < 3);
+      return follower.every((value) => count(value) < 3);
     });
     expect(isProved(hidden, 9)).toBe(false);
   });
@@ -184,7 +184,7 @@ describe("the history variable", () => {
   it("justifies a value only if each step that sends the value is recorded", () => {
     const offers = observe({ follower: ({ value }) => value, history: ({ offered }) => offered });
     const validity = always(offers, ({ follower, history }) =>
-      follower.every((one) => one === 0 || history.has(one)),
+      follower.every((value) => value === 0 || history.has(value)),
     );
     expect([isProved(validity), isProved(validity, 2, 1)]).toEqual([true, false]);
   });

@@ -30,8 +30,8 @@ export const provedByLemmas = (model: Model, options: Options = {}) => {
   const poll = (): void => {
     if (polls-- < 0) throw new OutsideLocalGraphs("it takes too long");
   };
-  let open = propertiesOf(instance, options.properties, false).map((one) => ({
-    ...one,
+  let open = propertiesOf(instance, options.properties, false).map((property) => ({
+    ...property,
     outOfReach: true,
   }));
   const names = () => open.map(({ name }) => name);

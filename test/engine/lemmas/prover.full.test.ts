@@ -73,7 +73,9 @@ describe("the prover of local lemmas", () => {
       const prover = decide(system);
       const proof = prover.proof();
       const wrong = proof.steps.filter(({ clause }) =>
-        outcomes.some((mask) => clause.every((one) => ((mask >> (one >> 1)) & 1) === (one & 1))),
+        outcomes.some((mask) =>
+          clause.every((literal) => ((mask >> (literal >> 1)) & 1) === (literal & 1)),
+        ),
       );
       expect(wrong, `seed ${seed}`).toEqual([]);
       for (const { kind } of proof.steps) kinds.add(kind);

@@ -64,7 +64,8 @@ export const allOutcomes = ({ atoms, nodes }: LocalSystem): number[] => {
     let mask = emitted;
     atoms.forEach((source, atom) => {
       if (source.kind !== "gate") return;
-      if (source.among.filter((one) => mask & (1 << one)).length >= source.count) mask |= 1 << atom;
+      if (source.among.filter((index) => mask & (1 << index)).length >= source.count)
+        mask |= 1 << atom;
     });
     states.set(`${vertices.join()} ${mask}`, { vertices, mask });
   };

@@ -61,7 +61,7 @@ const counting = (
         Vote: (node, { from, value }, { parameters }) => {
           if (node.decided !== null) return null;
           const votes = add(node.votes, { by: from, value });
-          if ([...votes].filter((one) => one.value === value).length >= parameters.quorum)
+          if ([...votes].filter((vote) => vote.value === value).length >= parameters.quorum)
             return become({ decided: value, votes: empty });
           return below === "declines"
             ? null

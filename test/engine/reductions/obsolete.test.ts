@@ -33,7 +33,7 @@ const node = rules.node({
     term < state.term || state.heard ? null : become({ term, heard: true }),
 });
 const terms = observe({ node: ({ term }) => term });
-const heard = observe({ node: (one) => one.heard });
+const heard = observe({ node: (state) => state.heard });
 
 const terming = model({
   name: "terms",
@@ -86,8 +86,8 @@ describe("an obsolete message", () => {
 
   it("is kept in a queue, where it blocks later messages", async () => {
     const scenarios = { only: { parameters: { nodes: 2 }, network: "queue" } } as const;
-    const [whole, lean] = [terming, declaring(older)].map((one) => ({
-      ...one,
+    const [whole, lean] = [terming, declaring(older)].map((variant) => ({
+      ...variant,
       scenarios,
       bugs: {},
     }));

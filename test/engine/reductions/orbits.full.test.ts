@@ -49,7 +49,7 @@ const sumOfOrbitSizes = ({ found, tables: { symmetry } }: CheckingSearch): numbe
         const image = symmetry!.image(member, permutation);
         orbit.set(image.join(), image);
       }
-    expect(new Set(Array.from(orbit.values(), (one) => found.rowOf(one)))).toEqual(new Set([row]));
+    expect(new Set(Array.from(orbit.values(), (id) => found.rowOf(id)))).toEqual(new Set([row]));
     sum += orbit.size;
   }
   return sum;
@@ -128,13 +128,13 @@ describe("the sizes of the stored orbits add up to the states of the plain searc
   const isSmall = (expected: Scenario["expect"]): boolean =>
     expected?.verdict === "holds-within-bounds" &&
     (expected.states ?? Infinity) < runs({ usual: 1_000, nightly: 20_000 });
-  const scenarios = catalogue.flatMap((one) =>
-    Object.entries(one.scenarios)
+  const scenarios = catalogue.flatMap((entry) =>
+    Object.entries(entry.scenarios)
       // These searches ignore `reduce`, so the states pinned with it say nothing about their size.
       .filter(([, { symmetric, reduce, expect }]) => symmetric && !reduce && isSmall(expect))
-      .filter(([scenario]) => hasSymmetricStart(instanceOf(one, { scenario })))
+      .filter(([scenario]) => hasSymmetricStart(instanceOf(entry, { scenario })))
       .slice(0, runs({ usual: 1, nightly: Infinity }))
-      .map(([scenario]) => [one.name, scenario, one] as const),
+      .map(([scenario]) => [entry.name, scenario, entry] as const),
   );
 
   it.each(scenarios)("in %s, %s", (_, scenario, one) => expectSum(one, scenario));

@@ -47,7 +47,7 @@ const calling = model({
     record: { node: ({ first }, _, { self }) => ({ first: first ?? self }) },
   },
   properties: {
-    "two-are-silent": always(called, (seen) => seen.node.filter((one) => !one).length >= 2),
+    "two-are-silent": always(called, (seen) => seen.node.filter((flag) => !flag).length >= 2),
     "one-is-deaf": always(heard, (seen) => seen.node.includes(0)),
     "hears-one-at-a-time": alwaysStep(heard, (_, after) => {
       const total = (some: readonly number[]): number => some.reduce((sum, one) => sum + one, 0);

@@ -21,7 +21,7 @@ describe("a state limit that is reached while expanding a state", () => {
     const fired = await Promise.all(
       upTo(70).map(async (maxStates) => {
         const { rules } = await check(binary(20), { maxStates });
-        return rules.filter((one) => one.fired).map(({ rule }) => rule);
+        return rules.filter((rule) => rule.fired).map(({ rule }) => rule);
       }),
     );
     const climbs = ["climber.Left", "climber.Right"];

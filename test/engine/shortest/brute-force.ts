@@ -171,7 +171,7 @@ const isWithin = (interpreter: Interpreter, world: GlobalState): boolean => {
     interpreter.instance.scenario;
   const inboxes = world.inboxes.map((inbox) => [...inbox]);
   const counts = inboxes.flatMap((inbox) =>
-    inbox.map((one) => inbox.filter((other) => other === one).length),
+    inbox.map((message) => inbox.filter((other) => other === message).length),
   );
   if (inboxes.flat().length > inFlight || counts.some((count) => count > copies)) return false;
   return (

@@ -31,7 +31,7 @@ describe("the reported counterexample", () => {
   ])(
     "of %s with %s has the minimal cost among all %i of its length",
     async (name, bug, count, cost) => {
-      const model = catalogue.find((one) => one.name === name)!;
+      const model = catalogue.find((entry) => entry.name === name)!;
       const { counterexample } = await check(model, { bug });
       const { length } = counterexample!;
       const property = model.bugs[bug]!.breaks;

@@ -75,7 +75,10 @@ export const compareLiveness = async (model: Model, engine: Engine): Promise<Com
 
 const verdictOn = (graph: readonly Vertex[], property: Property): string => {
   const isPossibility = property.kind === "alwaysPossible";
-  if ("due" in property && !graph.some((one) => one.isTrigger && !(isPossibility && one.isOutside)))
+  if (
+    "due" in property &&
+    !graph.some((vertex) => vertex.isTrigger && !(isPossibility && vertex.isOutside))
+  )
     return "never triggered";
   if (isPossibility) return checkAlwaysPossible(graph);
   return property.kind === "eventuallyAlways" ? checkEventuallyAlways(graph) : checkLeadsTo(graph);

@@ -49,7 +49,7 @@ export const formulaOver = (
 const satisfies = (tree: Tree, word: readonly string[], loop: number, at = 0): boolean => {
   if (typeof tree === "string") return word[at]!.includes(tree);
   const [op, left, right = left] = tree;
-  const [p, q] = [left, right].map((one) => (to: number) => satisfies(one, word, loop, to));
+  const [p, q] = [left, right].map((operand) => (to: number) => satisfies(operand, word, loop, to));
   const all = [...word.keys()];
   const future = [...all.slice(at), ...all.slice(loop)];
   const release = (): number | undefined => future.find((to) => q!(to) || !p!(to));
@@ -108,7 +108,9 @@ const NAMES = ["p", "q", "r"];
 export const compareFormulas = async (prng: Prng, engine: Engine) => {
   const walk = randomGraph(prng);
   const places = [0, 1, 2, 3, 4, 5, 6];
-  const predicates = Object.fromEntries(NAMES.map((one) => [one, isIn(...prng.some(places, 0.5))]));
+  const predicates = Object.fromEntries(
+    NAMES.map((name) => [name, isIn(...prng.some(places, 0.5))]),
+  );
   const trees = Array.from({ length: 6 }, () => randomTree(prng, NAMES));
   const properties = Object.fromEntries(
     trees.map((tree, at) => [`f${at}`, formulaOver(seen, treeText(tree), predicates)]),

@@ -19,7 +19,7 @@ export const traceError = (model: Model, report: CheckReport): string | null => 
   const coalition = [...arena.nodes.keys()].filter((at) =>
     trace.traitors.includes(arena.nodes[at]!.self),
   );
-  if (!arena.coalitions.some((one) => one.join() === coalition.join()))
+  if (!arena.coalitions.some((other) => other.join() === coalition.join()))
     return "trace: these nodes cannot be the traitors";
   const starts = startsOf(arena, coalition).filter(({ states }) =>
     arena.nodes.every(({ self }, at) => isSame(states[at], trace.initial[self])),
@@ -105,7 +105,7 @@ const isSame = (ours: unknown, theirs: unknown): boolean => {
     return (
       Array.isArray(theirs) &&
       theirs.length === ours.size &&
-      [...ours].every((one) => theirs.some((other) => isSame(one, other)))
+      [...ours].every((own) => theirs.some((other) => isSame(own, other)))
     );
   if (typeof ours !== "object" || ours === null) return ours === theirs;
   if (typeof theirs !== "object" || theirs === null) return false;

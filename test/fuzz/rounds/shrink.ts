@@ -45,7 +45,7 @@ function* simplerRoles(role: RoleRecipe): Generator<RoleRecipe> {
   for (const [tag, byPhase] of Object.entries(rules))
     for (const [phase, reactions] of byPhase.entries())
       for (const [at, reaction] of reactions.entries())
-        for (const less of [[], ...simplerReactions(reaction).map((one) => [one])]) {
+        for (const less of [[], ...simplerReactions(reaction).map((variant) => [variant])]) {
           const rest = reactions.toSpliced(at, 1, ...less);
           yield { ...role, rules: { ...rules, [tag]: byPhase.with(phase, rest) } };
         }

@@ -178,7 +178,7 @@ const sequencesAfter = (start: Reading, link: Link, limits: Limits): readonly Re
       }
 
       const open = said.filter(({ slot }) => mayBeTrue(said, link.meant, slot));
-      const wrong = new Set(said.filter((one) => !open.includes(one)).map(({ slot }) => slot));
+      const wrong = new Set(said.filter((lie) => !open.includes(lie)).map(({ slot }) => slot));
       const key = [resultOf(heard), keyOf(wrong), ...open.map(({ key }) => key)].join("\n");
       if (!found.has(key)) found.set(key, heard);
     }
@@ -211,7 +211,7 @@ const isTried = (
   if (talk === "felt") return hasEffect;
   const isDue = mayBeTrue(said, meant, last.slot);
   if (talk === "once" && earlier.includes(last)) return isDue;
-  if (talk === "sorted" && earlier.some((one) => menu.indexOf(one) > menu.indexOf(last)))
+  if (talk === "sorted" && earlier.some((previous) => menu.indexOf(previous) > menu.indexOf(last)))
     return false;
   return hasEffect || isDue;
 };

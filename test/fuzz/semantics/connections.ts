@@ -58,10 +58,10 @@ const closesFirst = (arena: Arena, node: NodeId, peer: NodeId): boolean => {
   if (scenario.connections?.closesFirst) return scenario.connections.closesFirst.includes(own);
   const eagerness = (role: string, towards: string): number => {
     const greeted = nodes
-      .flatMap((one) => (one.role === role ? model.initial[role]!(one.context) : []))
+      .flatMap((member) => (member.role === role ? model.initial[role]!(member.context) : []))
       .flatMap(({ sends }) => sends.flatMap(({ to }) => to));
     const { requests = {}, timers = {} } = model.vocabulary.roles[role]!;
-    if (greeted.some((one) => roleOf(arena, one) === towards)) return 3;
+    if (greeted.some((id) => roleOf(arena, id) === towards)) return 3;
     return Object.keys(requests).length > 0 ? 2 : Math.sign(Object.keys(timers).length);
   };
   return eagerness(own, other) > eagerness(other, own);

@@ -48,7 +48,7 @@ export const mapCountdowns = (
   if (!AST.isDeclaration(ast)) return inside(item, value);
   return value instanceof Map
     ? new Map([...value].map(([key, one]) => [key, inside(item, one)]))
-    : new Set([...(value as ReadonlySet<unknown>)].map((one) => inside(item, one)));
+    : new Set([...(value as ReadonlySet<unknown>)].map((element) => inside(item, element)));
 };
 
 export const countdownsIn = (ast: AST.AST, value: unknown): readonly number[] => {

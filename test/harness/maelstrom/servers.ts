@@ -69,10 +69,11 @@ export const broker = (commit: (before: number, offset: number) => number = Math
       const log = (logs[key] ??= []);
       return { offset: log.push([log.length, msg]) - 1 };
     }
-    if (type === "list_committed_offsets") return { offsets: byKey(keys, (one) => committed[one]) };
+    if (type === "list_committed_offsets")
+      return { offsets: byKey(keys, (name) => committed[name]) };
     const asked = Object.keys(offsets);
     if (type === "poll")
-      return { msgs: byKey(asked, (one) => (logs[one] ?? []).slice(offsets[one]).slice(0, 3)) };
+      return { msgs: byKey(asked, (name) => (logs[name] ?? []).slice(offsets[name]).slice(0, 3)) };
     for (const one of asked) committed[one] = commit(committed[one] ?? 0, offsets[one]);
     return {};
   };

@@ -19,7 +19,7 @@ describe("a run of transactions", () => {
     });
     const { verdict, conflict, transactions } = await checkRun(recorder, { workload }, []);
     expect([verdict, conflict]).toEqual(["violated", [4, 6]]);
-    expect(transactions.map((one) => one.verdict)).toEqual(["possible", "excluded"]);
+    expect(transactions.map((report) => report.verdict)).toEqual(["possible", "excluded"]);
   });
 
   it.each([

@@ -99,7 +99,7 @@ const runOf = (defect: Defect) => (seed: number) => {
           return null;
         }
         if (defect === "never-reaches-n2" && node === "n2")
-          return elements.filter((one) => one % 3);
+          return elements.filter((element) => element % 3);
         return elements.slice(0, defect === "lags" && !isFinal ? -random.below(6) : undefined);
       },
       *finalReads() {

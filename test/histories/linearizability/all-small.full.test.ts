@@ -60,7 +60,9 @@ function* historiesFrom(
   const at = all.length + all.filter(({ end }) => end !== null).length;
   const clients = Math.min(CLIENTS, new Set(all.map(({ client }) => client)).size + 1);
   for (const client of Array.from({ length: clients }, (_, index) => `c${index}`)) {
-    const open = all.findIndex((one) => one.client === client && one.end === null);
+    const open = all.findIndex(
+      (operation) => operation.client === client && operation.end === null,
+    );
     for (const [call, answers] of CALLS[object]) {
       const next = { client, key: "k", call, answer: undefined, start: at, end: null, line: at };
       if (open === -1 && all.length < most) yield* historiesFrom([...all, next], object, most);

@@ -50,8 +50,10 @@ describe("a linearizable queue history with two responses swapped", () => {
     const all = simulated(seed, { object: "queue", clients: 4, calls });
     const taken = all.filter(({ call }) => call.do === "dequeue");
     const pair = [taken[seed % taken.length], taken[(seed + 2) % taken.length]];
-    return all.map((one) =>
-      pair.includes(one) ? { ...one, answer: pair[1 - pair.indexOf(one)]!.answer } : one,
+    return all.map((operation) =>
+      pair.includes(operation)
+        ? { ...operation, answer: pair[1 - pair.indexOf(operation)]!.answer }
+        : operation,
     );
   };
   const seeds = Array.from(

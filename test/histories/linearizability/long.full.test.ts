@@ -92,7 +92,7 @@ it("does not try every choice among pending writes whose values nobody reads", (
   const pending = inTurn(
     Array.from({ length: 80 }, (_, at) => [{ do: "write", value: 100 + at }]),
     { key: null, since: 0 },
-  ).map((one) => ({ ...one, answer: undefined, end: null }));
+  ).map((operation) => ({ ...operation, answer: undefined, end: null }));
   // Only a pending write explains each refusal, and nothing explains the last read.
   const refusals = [1, 2, 3, 4, 5, 6].flatMap((value) => [
     [{ do: "write", value }] as const,
@@ -111,7 +111,7 @@ it("frees the search state of each finished key, however many keys there are", a
     inTurn([[{ do: "add", amount: 1 }]], { key: `k${at}`, since: 2 * at }),
   ).flat();
   const hard = simulated(1, { object: "counter", clients: 8, calls: 1_000 });
-  const all = [...hard.map((one) => ({ ...one, key: "hard" })), ...operations];
+  const all = [...hard.map((operation) => ({ ...operation, key: "hard" })), ...operations];
   expect(await checkHistory(all, { object: "counter", memory: 1 })).toMatchObject({
     verdict: "yes",
   });

@@ -20,16 +20,16 @@ describe("the sweep for lost data", () => {
       await fc.assert(
         fc.property(historyOf(object, { most: 7, clients: 3 }), fc.nat(2), (given, shift) => {
           // A coarse clock makes events simultaneous.
-          const coarse = given.map((one) => ({
-            ...one,
-            start: one.start >> (shift >> 1),
-            end: one.end === null ? null : one.end >> (shift >> 1),
+          const coarse = given.map((operation) => ({
+            ...operation,
+            start: operation.start >> (shift >> 1),
+            end: operation.end === null ? null : operation.end >> (shift >> 1),
           }));
           const { all, originalsOf } = normalOf(coarse, spec);
           const conflict = refuteWithoutSearch(byKey(all), spec)?.conflict;
           if (conflict === undefined) return true;
           if (conflict.length > 1) overwritten++;
-          return !subsetsOf(all.filter((one) => !conflict.includes(one))).some((more) =>
+          return !subsetsOf(all.filter((operation) => !conflict.includes(operation))).some((more) =>
             holdsByBruteForce(originalsOf([...conflict, ...more]), spec),
           );
         }),

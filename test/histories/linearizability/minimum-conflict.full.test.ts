@@ -22,9 +22,9 @@ const conflictsOf = (given: Operations, spec: HistorySpec): readonly Operations[
     .filter(
       (some) =>
         some
-          .flatMap((one) => subsets.sourcesOf(one))
+          .flatMap((operation) => subsets.sourcesOf(operation))
           .every((group) => group.some((source) => some.includes(source))) &&
-        !kept.some((larger) => some.every((one) => larger.includes(one))),
+        !kept.some((larger) => some.every((operation) => larger.includes(operation))),
     )
     .map(originalsOf);
 };

@@ -90,7 +90,8 @@ export const verdictOf = (all: readonly Operation[], holds: boolean): string => 
 /** A history in the form that the algorithms take, and the way back for any subset of it. */
 export const normalOf = (given: readonly Operation[], spec: HistorySpec) => {
   const all = normalFormOf(given, spec);
-  const originalsOf = (some: readonly Operation[]) => some.map((one) => given[all.indexOf(one)]!);
+  const originalsOf = (some: readonly Operation[]) =>
+    some.map((operation) => given[all.indexOf(operation)]!);
   return { all, originalsOf };
 };
 

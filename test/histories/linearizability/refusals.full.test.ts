@@ -36,7 +36,7 @@ it.each(ORDERS)("the reason for a refusal is checked: %s", async (guarantee) => 
       });
       expect(conflict === null).toBe(holds(all));
       if (conflict === null) return;
-      const others = all.filter((one) => !conflict.includes(one));
+      const others = all.filter((operation) => !conflict.includes(operation));
       expect(subsetsOf(others).some((more) => holds([...conflict, ...more]))).toBe(false);
       if (conflict.some(({ answer }) => typeof answer === "string")) decisive++;
     }),

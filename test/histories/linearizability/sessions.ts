@@ -7,10 +7,10 @@ const isBefore = (one: Operation, other: Operation): boolean =>
   one.client === other.client && one.end !== null && one.end < other.start;
 
 const sourceOf = ({ answer }: Operation, all: readonly Operation[]): Operation | undefined =>
-  all.find((one) => isWrite(one) && one.call["value"] === answer);
+  all.find((operation) => isWrite(operation) && operation.call["value"] === answer);
 
 const readsBefore = (operation: Operation, all: readonly Operation[]): readonly Operation[] =>
-  all.filter((one) => !isWrite(one) && isBefore(one, operation));
+  all.filter((other) => !isWrite(other) && isBefore(other, operation));
 
 /** All writes that must be visible to a read under a session guarantee. */
 const seenBy = (
@@ -36,7 +36,7 @@ const seenBy = (
 };
 
 export const holdsByDefinition = (all: readonly Operation[], guarantee: Guarantee): boolean => {
-  const reads = all.filter((one) => !isWrite(one) && one.end !== null);
+  const reads = all.filter((operation) => !isWrite(operation) && operation.end !== null);
   for (const read of reads) {
     const source = sourceOf(read, all);
     if (read.answer !== 0 && (source === undefined || source.start > read.end!)) return false;
@@ -44,14 +44,17 @@ export const holdsByDefinition = (all: readonly Operation[], guarantee: Guarante
   const seen = reads.map((read) => ({ read, writes: seenBy(read, all, guarantee) }));
   const isAllowedNext = (write: Operation, placed: readonly Operation[]): boolean => {
     const before = new Set(
-      all.filter((one) => isWrite(one) && one.key === write.key && isBefore(one, write)),
+      all.filter(
+        (operation) =>
+          isWrite(operation) && operation.key === write.key && isBefore(operation, write),
+      ),
     );
     if (guarantee === "monotonic-writes")
       for (const one of all) if (isWrite(one) && isBefore(one, write)) before.add(one);
     if (guarantee === "writes-follow-reads")
       for (const read of readsBefore(write, all))
         for (const one of seenBy(read, all, guarantee)) before.add(one);
-    return [...before].every((one) => placed.includes(one));
+    return [...before].every((operation) => placed.includes(operation));
   };
   const isRight = (order: readonly Operation[]): boolean =>
     seen.every(({ read, writes }) => {

@@ -6,7 +6,7 @@ import { committed, inSession, inTurn, operation, type Operation } from "./notat
 /** The weakest isolation level that a history violates, followed by the names of all anomalies. */
 const foundIn = (history: readonly Operation[]): string => {
   const { anomalies, excluded, alsoExcluded = [] } = transactions(history);
-  const weakest = LEVELS.find((one) => excluded.includes(one) || alsoExcluded.includes(one));
+  const weakest = LEVELS.find((level) => excluded.includes(level) || alsoExcluded.includes(level));
   return [weakest, ...anomalies.map(({ name }) => name)].join(" ");
 };
 
@@ -48,7 +48,7 @@ describe("a history of registers", () => {
 
   it("that no order explains is reduced to the transactions that matter", () => {
     const [anomaly] = transactions(committed("x<3 y<1", ...CROSSED, "y>1 x>3")).anomalies;
-    expect(anomaly?.transactions.map((one) => one.operation)).toEqual([1, 2, 3, 4]);
+    expect(anomaly?.transactions.map((transaction) => transaction.operation)).toEqual([1, 2, 3, 4]);
   });
 
   it("starts with null if it is native, as that of a test is", () => {
@@ -72,7 +72,7 @@ describe("a history of registers", () => {
 
   it("names the transactions that prove an order of writes", () => {
     const [anomaly] = transactions(committed("x<1 y<1", "x<2 y<2", "x>1 y>2")).anomalies;
-    expect(anomaly?.transactions.map((one) => one.operation)).toEqual([0, 1, 2]);
+    expect(anomaly?.transactions.map((transaction) => transaction.operation)).toEqual([0, 1, 2]);
     expect(anomaly?.why).toEqual([
       "T1 before T2: T1 wrote 1 to y, and T2 wrote the newer 2: T3 read 2, and saw another write of T1",
       "T2 before T1: T2 wrote 2 to x, and T1 wrote the newer 1: T3 read 1, and saw another write of T2",

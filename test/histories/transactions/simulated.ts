@@ -45,7 +45,7 @@ export function* simulated({ writes, transactions, store }: Simulation): Generat
       return [
         does,
         key,
-        writes === "w" ? (seen.at(-1)?.value ?? null) : seen.map((one) => one.value),
+        writes === "w" ? (seen.at(-1)?.value ?? null) : seen.map((element) => element.value),
       ];
     });
     return { type: "ok", value };

@@ -79,7 +79,7 @@ const DEFECTS: readonly Defect[] = [
     of: "zab",
     name: "enters-an-epoch-without-a-quorum",
     part: "consensus/zab/leadership.ts",
-    find: "this.#isQuorum((one) => one.isCounted)",
+    find: "this.#isQuorum((learner) => learner.isCounted)",
     replace: "this.#epoch !== null",
     reason: { kind: "guard", rule: "server.Enter" },
   },

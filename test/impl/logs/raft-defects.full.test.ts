@@ -180,7 +180,8 @@ const DEFECTS: readonly Defect[] = [
     probabilities: CRASHES,
     when: ({ view }, _, lines) =>
       receivedIn(lines).some(
-        (one) => one.kind === "vote" && one.campaignType === "vote" && one.term === view.term,
+        (message) =>
+          message.kind === "vote" && message.campaignType === "vote" && message.term === view.term,
       ),
   },
   {
@@ -283,7 +284,7 @@ describe("validate rejects, at the line that shows it, a Raft that", () => {
     const { log } = await raftsWith({
       name: "applies-other-commands",
       find: "committed: log.takeCommitted(),",
-      replace: `committed: log.takeCommitted().map((one) =>
+      replace: `committed: log.takeCommitted().map((entry) =>
         server.leadership === null ? { ...one, command: "another" } : one),`,
     });
     for (let seed = 3; seed < SEEDS_MAX; seed++) {
@@ -292,7 +293,7 @@ describe("validate rejects, at the line that shows it, a Raft that", () => {
         ({ node, view, events = [] }) =>
           node === 0 &&
           view.role !== "leader" &&
-          events.some((one) => one.kind === "apply" && one.commands.length > 0),
+          events.some((event) => event.kind === "apply" && event.commands.length > 0),
       );
       if (at === -1) continue;
       return expect((await validated(lines)).violation).toMatchObject({
@@ -344,7 +345,7 @@ describe("validate rejects, at the line that shows it, a Raft that", () => {
       const { term, last } = restart.view;
       const at = lines.indexOf(restart);
       const isLost = receivedIn(lines.slice(0, at)).some(
-        (one) => one.kind === "appended" && one.term === term && one.index > last,
+        (message) => message.kind === "appended" && message.term === term && message.index > last,
       );
       return isLost ? { lines, at } : null;
     });

@@ -129,7 +129,7 @@ export class PbftChecker {
     for (const [slot, latest] of votes.commits)
       assert(
         slot <= (stable?.slot ?? 0) ||
-          prepared.some((one) => one.slot === slot && one.view >= latest),
+          prepared.some((proof) => proof.slot === slot && proof.view >= latest),
         `node ${node} omits its certificate of ${slot}`,
       );
   }

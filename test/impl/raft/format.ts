@@ -99,9 +99,9 @@ export const formatOutput = (
     return /^(?:propose|compact)/.test(request) ? [] : [`answers ${request}: done`];
   };
   return [
-    ...records.map((one) => `writes ${record(one)}`),
-    ...later.map((one) => `writes later ${record(one)}`),
-    ...(checkpoint === undefined ? [] : checkpoint.map((one) => `checkpoints ${record(one)}`)),
+    ...records.map((entry) => `writes ${record(entry)}`),
+    ...later.map((entry) => `writes later ${record(entry)}`),
+    ...(checkpoint === undefined ? [] : checkpoint.map((entry) => `checkpoints ${record(entry)}`)),
     ...messages.map(message),
     ...events.flatMap(event),
   ];

@@ -59,7 +59,7 @@ export class ScriptRunner {
 
   /** Runs a Raft test script. Returns it with the actual outputs in place of the recorded ones. */
   play(text: string): string {
-    for (const line of text.split("\n").filter((one) => !one.startsWith("  "))) {
+    for (const line of text.split("\n").filter((row) => !row.startsWith("  "))) {
       this.#lines.push(line);
       if (line !== "" && !line.startsWith("#")) this.#take(line.split(" "));
     }
@@ -69,11 +69,11 @@ export class ScriptRunner {
   #take([first = "", second = "", ...words]: readonly string[]): void {
     if (first === "cluster") return this.#quietly(() => this.#begin([second, ...words]));
     const cluster = this.#cluster!;
-    const selected = cluster.inFlight.filter((one) => matches(one, second));
+    const selected = cluster.inFlight.filter((message) => matches(message, second));
     if (first === "deliver") while (this.#deliverNext(second));
     else if (first === "next") this.#deliverNext(second);
     else if (first === "lose")
-      cluster.inFlight = cluster.inFlight.filter((one) => !selected.includes(one));
+      cluster.inFlight = cluster.inFlight.filter((message) => !selected.includes(message));
     else if (first === "repeat") cluster.inFlight.push(...selected);
     else if (first === "wait") cluster.now += Number(second);
     else this.#give(cluster.node(Number(first)), second, words);
@@ -147,7 +147,7 @@ export class ScriptRunner {
 
   #deliverNext(which: string): boolean {
     const cluster = this.#cluster!;
-    const at = cluster.inFlight.findIndex((one) => matches(one, which));
+    const at = cluster.inFlight.findIndex((message) => matches(message, which));
     if (at === -1) return false;
     const next = cluster.inFlight.splice(at, 1)[0]!;
     cluster.deliver(next);

@@ -20,7 +20,7 @@ const held = async (farm: Farm, settings = "") => {
 };
 
 const times = (farm: Farm, nodes: number): number =>
-  farm.begun().filter((one) => one === nodes).length;
+  farm.begun().filter((size) => size === nodes).length;
 
 describe.concurrent("a run in a queue", () => {
   it("loses nothing with a killed worker, and leaves nothing behind", async ({ farm, expect }) => {

@@ -31,7 +31,7 @@ const having = (fits: Property): Model => ({ ...line, properties: { fits } });
 const messageOf = async (fits: Property) =>
   (await check(having(fits))).counterexample?.why?.message;
 const logOf = (...lines: readonly object[]) => ({
-  log: lines.map((one) => JSON.stringify(one)).join("\n"),
+  log: lines.map((entry) => JSON.stringify(entry)).join("\n"),
 });
 
 describe("a violation names the facts and their nodes", () => {

@@ -120,7 +120,7 @@ const successorsOf = ({ onGo, onPush }: Walk, world: World): readonly World[] =>
     if (!self.isUp) return [moved(0)];
 
     const [go, push] = [onGo[self.at] ?? null, onPush[self.at] ?? null];
-    const pushed = walkers.map((one) => ({ ...one, isPushed: true }));
+    const pushed = walkers.map((walker) => ({ ...walker, isPushed: true }));
     const down = walkers.with(index, { ...self, isUp: false });
     return [
       ...(go !== null && requests > 0 ? [{ ...moved(go, pushed), requests: requests - 1 }] : []),

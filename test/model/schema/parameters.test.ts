@@ -150,7 +150,7 @@ test("parameter ranges are listed in command-line syntax", () => {
   ]);
   expect(
     rangesOf(model)
-      .filter((one) => one.default)
+      .filter((range) => range.default)
       .map(({ name }) => name),
   ).toEqual(["m"]);
   expect(rangesOf(modelOf(S.Struct({ a: S.NonNegativeInt, b: S.Int })))).toEqual([

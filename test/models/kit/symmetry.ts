@@ -35,7 +35,7 @@ const textOf = (
 ): string => {
   if (outcome === null) return "not enabled";
   if (isChoice(outcome)) {
-    const texts = outcome.oneOf.map((one) => textOf(instance, one.outcome, rename, node));
+    const texts = outcome.oneOf.map((option) => textOf(instance, option.outcome, rename, node));
     return texts.toSorted().join();
   }
   const { indexOf, nodes } = instance;

@@ -23,6 +23,8 @@ export const isLinearizable = <State, Call, Answer>(
     const effect = object.apply(state, first.call);
     if (effect === null) return false;
     if (first.answer !== undefined && effect.answer !== first.answer) return false;
-    const others = operations.filter((one) => one !== first && one.end >= first.begin);
+    const others = operations.filter(
+      (operation) => operation !== first && operation.end >= first.begin,
+    );
     return isLinearizable(object, others, effect.state);
   });

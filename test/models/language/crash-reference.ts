@@ -68,7 +68,7 @@ const updateOf = ({ names, data }: Image, call: Call, fresh: string): Update | n
 function* imagesOf(image: Image, updates: Update[], missing: string[]): Generator<Image> {
   const [update, ...rest] = updates;
   if (update === undefined) return yield image;
-  const isFree = !update.touches.some((one) => missing.includes(one));
+  const isFree = !update.touches.some((sector) => missing.includes(sector));
   const applied = (isTorn: boolean): Image => {
     const copy = structuredClone(image);
     update.apply(copy, isTorn);

@@ -272,24 +272,27 @@ describe("a pass names where no crash was tried", () => {
       ? null
       : {
           node: become({ ...twice(node), done: true }),
-          partners: partners.map((one) => become(one)),
+          partners: partners.map((partner) => become(partner)),
         };
   const written = () => [become({ done: false, ...fs.create(fs.initial(), "d/f") })];
 
   it.each<[string, (scenario: object) => object]>([
-    ["no crash falls between the file changes of store.Save", (one) => plain(one, unknownOrder)],
+    ["no crash falls between the file changes of store.Save", (base) => plain(base, unknownOrder)],
     [
       "no crash falls between the file changes of initial.store",
-      (one) => ({ ...plain(one), initial: { ...plain(one).initial, store: written } }),
+      (base) => ({ ...plain(base), initial: { ...plain(base).initial, store: written } }),
     ],
     [
       "no crash falls between the file changes of joint.Copy",
-      (one) => ({ ...plain(one), joint: { Copy: { role: "store", with: "client", rule: copy } } }),
+      (base) => ({
+        ...plain(base),
+        joint: { Copy: { role: "store", with: "client", rule: copy } },
+      }),
     ],
     [
       "the history records nothing of store.Save if a crash interrupts it",
-      (one) => ({
-        ...plain(one),
+      (base) => ({
+        ...plain(base),
         properties: { any: always({ history: (h: object) => h } as never, () => true) },
       }),
     ],

@@ -19,7 +19,9 @@ const blocksIn = (disk: Disk, path: Path): readonly (number | "torn")[] | null =
   const text = disk.read(`/${path}`);
   if (text === null) return null;
   const sectors = text.match(new RegExp(`.{1,${SECTOR}}`, "gs")) ?? [];
-  return sectors.map((one) => (one === bytesOf(Number(one[0])) ? Number(one[0]) : "torn"));
+  return sectors.map((sector) =>
+    sector === bytesOf(Number(sector[0])) ? Number(sector[0]) : "torn",
+  );
 };
 
 const run = (real: Fs, call: Call): void => {
@@ -52,7 +54,7 @@ it("allows all that a power loss leaves in the simulator, and hides write-backs 
     );
     expect(await crashStatesOf(FILES, [calls])).toEqual(expect.arrayContaining(all));
     expect(afterPowerLoss(node)).toEqual(expect.arrayContaining(finished));
-    const seen = new Set(writtenBack(node).map((one) => textOf((path) => fs.read(one, path))));
+    const seen = new Set(writtenBack(node).map((state) => textOf((path) => fs.read(state, path))));
     expect(seen.size).toBe(1);
     expect(finished).toContain([...seen][0]);
     outcomes += all.length;

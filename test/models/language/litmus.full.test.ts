@@ -85,8 +85,8 @@ describe.each([
 ])("%s", (_, split) => {
   it.each(TESTS)("%s needs the sync", async (_name, files, program, surprise) => {
     const surprises = async (isFixed: boolean) =>
-      (await crashStatesOf(files, split(callsOf(program, isFixed)))).filter((one) =>
-        surprise.test(one),
+      (await crashStatesOf(files, split(callsOf(program, isFixed)))).filter((state) =>
+        surprise.test(state),
       );
     expect(await surprises(false)).not.toEqual([]);
     expect(await surprises(true)).toEqual([]);

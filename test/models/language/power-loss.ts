@@ -31,8 +31,8 @@ export const writtenBack = (start: Node): readonly Node[] => {
 };
 
 export const afterPowerLoss = (node: Node): readonly string[] => {
-  const texts = writtenBack(node).map((one) =>
-    textOf((path) => fs.read({ ...one, dirty: [] }, path)),
+  const texts = writtenBack(node).map((state) =>
+    textOf((path) => fs.read({ ...state, dirty: [] }, path)),
   );
   return [...new Set(texts)].toSorted();
 };

@@ -57,7 +57,9 @@ export default model({
   },
   rules: { controller, user },
   properties: {
-    converges: atQuiescence(names, (all) => all.controller.every((one) => equal(one, all.pods[0]))),
+    converges: atQuiescence(names, (all) =>
+      all.controller.every((cache) => equal(cache, all.pods[0])),
+    ),
     "sees-b": sometimes(names, (all) => all.controller.some((cache) => cache.has("b"))),
   },
   scenarios: {

@@ -234,7 +234,7 @@ describe("partial-order reduction", () => {
     const reduced = await Promise.all(
       ["[a=1] found 1", "[b=2] missing", "[a=1] missing"].map(async (end) => {
         const { verdict } = await check(
-          modelOf(script, (one) => one !== end),
+          modelOf(script, (event) => event !== end),
           { reduce: true },
         );
         return [ends.includes(end), verdict];

@@ -310,7 +310,7 @@ describe("flows agree with the search", () => {
     const bug = toy.flaws && { bug: "flawed" };
     const family = new Family(toyModelOf(toy), { ...bug });
     const allows = await openGoal(family, "safe");
-    for (const size of [violated, safe].filter((one) => one !== null)) {
+    for (const size of [violated, safe].filter((scenario) => scenario !== null)) {
       const [n, t] = size;
       const report = await check(family.model, { ...bug, parameters: { nodes: n, traitors: t } });
       expect(report.problem).toBeNull();

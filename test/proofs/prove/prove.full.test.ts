@@ -114,7 +114,7 @@ describe("prove", () => {
   });
 
   it("counts nodes for a property", async () => {
-    const few = always(seen, ({ replica }) => replica.filter((one) => one.switched).length < 3);
+    const few = always(seen, ({ replica }) => replica.filter((peer) => peer.switched).length < 3);
     const report = await prove(withProperty(few), { assume: "t = 0" });
     expect(report.properties[0]).toMatchObject({
       status: "violated",
@@ -218,7 +218,7 @@ describe("a model outside the fragment", () => {
     ["it acts otherwise", unless((_, { from }, { everyone: [leader] }) => from === leader)],
     [
       "for a node other than",
-      unless(({ votes }, _, { peers }) => peers.some((one) => votes.has(one))),
+      unless(({ votes }, _, { peers }) => peers.some((peer) => votes.has(peer))),
     ],
   ])("is refused with its rule and line: %s", async (reason, rule) => {
     const refusal = await prove(withRule(rule)).catch((error: Error) => error.message);

@@ -18,7 +18,7 @@ const PUBLISHED = [
   ["phase-king-three-rounds", "n > 3t"],
 ] as const;
 
-const modelOf = (name: string) => catalogue.find((one) => one.name === name)!;
+const modelOf = (name: string) => catalogue.find((entry) => entry.name === name)!;
 
 /** `prove` and `resilience` cross-check one model with the same searches and queries, which run once. */
 const shareWork = async (): Promise<void> => {

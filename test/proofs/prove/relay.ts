@@ -57,13 +57,13 @@ const relay: Model = model({
   properties: {
     wanted: always(
       seen,
-      ({ replica }) => replica.some((one) => one.wants) || !replica.some((one) => one.switched),
+      ({ replica }) => replica.some((peer) => peer.wants) || !replica.some((peer) => peer.switched),
     ),
     together: atQuiescence(
       seen,
-      ({ replica }) => new Set(replica.map((one) => one.switched)).size === 1,
+      ({ replica }) => new Set(replica.map((peer) => peer.switched)).size === 1,
     ),
-    "all-switch": sometimes(seen, ({ replica }) => replica.every((one) => one.switched)),
+    "all-switch": sometimes(seen, ({ replica }) => replica.every((peer) => peer.switched)),
   },
   scenarios: { four: { parameters: { nodes: 4, traitors: 1 }, symmetric: true } },
 });

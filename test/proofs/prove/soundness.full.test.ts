@@ -274,7 +274,7 @@ describe("a threshold of the catalogue that is off by one", () => {
 
   it("has an expected failure", () => {
     const declared = models.flatMap(({ name, thresholds }) =>
-      Object.keys(thresholds!).map((one) => `${name} ${one}`),
+      Object.keys(thresholds!).map((threshold) => `${name} ${threshold}`),
     );
     expect(new Set(cases.map(([name, threshold]) => `${name} ${threshold}`))).toEqual(
       new Set(declared),
@@ -284,7 +284,7 @@ describe("a threshold of the catalogue that is off by one", () => {
   it.each(cases)(
     "%s with %s %s violates %s at n = %i, t = %i",
     async (name, threshold, shift, property, n, t) => {
-      const of = models.find((one) => one.name === name)!;
+      const of = models.find((entry) => entry.name === name)!;
       const text = of.thresholds![threshold]!;
       // `min` and `max` must be the whole threshold, so each of their arguments is shifted.
       const shifted = text.replaceAll(/^m(?:in|ax)\(/.test(text) ? /,|\)$/g : /$/g, ` ${shift}$&`);

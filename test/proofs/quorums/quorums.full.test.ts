@@ -117,7 +117,9 @@ describe("the lemma", () => {
     const [n, t] = [Number(parameters["nodes"]), Number(parameters["traitors"])];
     const sets = quorums.map((name) => subsetsOfSize(range(n), Number(parameters[name])));
     if (kind === "available") return !sets[0]!.some((set) => set.every((node) => node >= t));
-    return [...combinations(sets)].some((one) => sharedBy(one).length <= (kind === "any" ? 0 : t));
+    return [...combinations(sets)].some(
+      (combination) => sharedBy(combination).length <= (kind === "any" ? 0 : t),
+    );
   };
 
   const nodesOf = (ranges: QuorumFailure["faulty"]): readonly number[] =>
@@ -143,7 +145,9 @@ describe("the lemma", () => {
       expect(failure && { n: failure.n, t: failure.t }, quorums.join()).toEqual(first ?? null);
       if (failure === null || kind === "available") continue;
       const members = failure.members.map(nodesOf);
-      expect(members.map(({ length }) => length)).toEqual(quorums.map((one) => failure.sizes[one]));
+      expect(members.map(({ length }) => length)).toEqual(
+        quorums.map((quorum) => failure.sizes[quorum]),
+      );
       expect(sharedBy(members)).toEqual(nodesOf(failure.faulty));
       expect(sharedBy(members).length).toBeLessThanOrEqual(kind === "any" ? 0 : failure.t);
     }

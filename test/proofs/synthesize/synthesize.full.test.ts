@@ -96,12 +96,12 @@ describe("the fewest rounds", () => {
 // A run or a demand too many would make "no algorithm" false.
 describe("the solver's conditions and the model checker", () => {
   const isCorrect = (question: SynthesisQuestion, tables: readonly BitTable[]): boolean =>
-    [...adversaryRunsOf(question, tables)].every((one) => {
-      const decisions = decisionsIn(one, tables, (head, view) => {
+    [...adversaryRunsOf(question, tables)].every((adversaryRun) => {
+      const decisions = decisionsIn(adversaryRun, tables, (head, view) => {
         const { ones } = tables.find((table) => table === head)!;
         return ones.some((pattern) => fitsPattern(view.join(""), pattern)) ? "1" : "0";
       });
-      return decisions.every((bit) => bit === (one.demanded ?? decisions[0]));
+      return decisions.every((bit) => bit === (adversaryRun.demanded ?? decisions[0]));
     });
 
   /** The table without one of its patterns, or with one symbol changed. */

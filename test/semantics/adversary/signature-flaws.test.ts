@@ -45,7 +45,7 @@ describe("passesFor", () => {
     held: readonly [keyof typeof SCHEMAS, object],
     shown: typeof held,
   ): boolean => {
-    const shape = (tag: string) => messages.find((one) => one.tag === tag)!.shape;
+    const shape = (tag: string) => messages.find((message) => message.tag === tag)!.shape;
     const known = signatures.withLookalikes(signatures.within(shape(held[0]), held[1]));
     const keys = new Set(known.map(signatures.keyOf));
     return signatures.within(shape(shown[0]), shown[1]).every((signed) =>

@@ -207,7 +207,7 @@ describe("signed values", () => {
     const shape = shapeOf(mixedCertificate(Choice, 3), {});
     const signatures = new Signatures([shape], ["liar", "one", "other"]);
     const canMake = (...values: readonly number[]): boolean => {
-      const value = new Set(values.map((one) => ({ value: one })));
+      const value = new Set(values.map((item) => ({ value: item })));
       const [certificate] = signatures.within(shape, value);
       const loyal = ["one", "other"].flatMap((by) =>
         signatures.within(shapeOf(Choice, {}), { value: 2, by }),

@@ -82,7 +82,7 @@ export const election = ({
     if (node.proved.has(vote.value) || [...node.votes].some(isKnown)) return null;
     const votes = add(node.votes, vote);
     const { value } = vote;
-    const voters = new Set([...votes].flatMap((one) => (one.value === value ? [one.by] : [])));
+    const voters = new Set([...votes].flatMap((cast) => (cast.value === value ? [cast.by] : [])));
     if (voters.size !== parameters.needed) return become({ ...node, votes });
     const proof = { value, by: named(voters, self) };
     return become(

@@ -80,7 +80,7 @@ const talk = (
   });
 };
 const hears = (...all: readonly string[]): Property =>
-  sometimes(heard, ({ listener }) => all.every((one) => listener[0]?.includes(one) === true));
+  sometimes(heard, ({ listener }) => all.every((value) => listener[0]?.includes(value) === true));
 const statusOf = async (property: Property, scenario?: Parameters<typeof talk>[1]) =>
   (await check(talk({ property }, scenario))).properties[0]!.status;
 
@@ -123,7 +123,7 @@ describe("a traitor in an asynchronous network", () => {
 describe("a lie", () => {
   const never = (...all: readonly string[]) =>
     always(heard, ({ listener }) =>
-      listener.every((log) => !all.every((one) => log.includes(one))),
+      listener.every((log) => !all.every((value) => log.includes(value))),
     );
   const traceOf = async (property: Property) => {
     const report = await check(talk({ property }));

@@ -44,7 +44,7 @@ describe("a traitor", () => {
 
   it("sends each listener any set of messages, or none", async () => {
     const variants = [[], ["speaker:0"], ["speaker:1"], ["speaker:0", "speaker:1"]];
-    const pairs = variants.flatMap((one) => variants.map((other) => [one, other]));
+    const pairs = variants.flatMap((variant) => variants.map((other) => [variant, other]));
     const properties = Object.fromEntries(pairs.map((pair, at) => [`way-${at}`, seen(...pair)]));
     const report = await check(calls({ notes: [[1]], listeners: 2, traitors: 1, properties }));
     expect(report.properties.filter(({ status }) => status === "met")).toHaveLength(16);
@@ -67,7 +67,7 @@ describe("a traitor", () => {
       until: 2,
       properties: {
         again: sometimes(heard, ({ listener }) =>
-          listener.some((log) => log.filter((one) => one === "speaker2:1").length === 2),
+          listener.some((log) => log.filter((entry) => entry === "speaker2:1").length === 2),
         ),
       },
     });

@@ -69,7 +69,9 @@ test("a set network holds the set of sent messages, in canonical order", async (
 test("FIFO is one queue for each sender, in the order of senders", async () => {
   await fc.assert(
     fc.property(arrivals, (sent) => {
-      const queues = [0, 1, 2].flatMap((from) => sent.filter((one) => sender(one) === from));
+      const queues = [0, 1, 2].flatMap((from) =>
+        sent.filter((message) => sender(message) === from),
+      );
       expect(filled("fifo", sent)).toEqual(queues);
     }),
   );
@@ -101,7 +103,9 @@ test("a bag or set network makes each distinct message deliverable once", async 
 test("a FIFO network makes only the oldest message of each sender deliverable", async () => {
   await fc.assert(
     fc.property(arrivals, (sent) => {
-      const heads = [0, 1, 2].flatMap((from) => sent.find((one) => sender(one) === from) ?? []);
+      const heads = [0, 1, 2].flatMap(
+        (from) => sent.find((message) => sender(message) === from) ?? [],
+      );
       expect(mayLeave("fifo", filled("fifo", sent))).toEqual(heads);
     }),
   );
@@ -111,7 +115,7 @@ test("a latest network keeps the newest message per sender and tag, in canonical
   await fc.assert(
     fc.property(arrivals, (sent) => {
       const register = (one: number): string => `${sender(one)} ${one % 4}`;
-      const newest = new Map(sent.map((one) => [register(one), one]));
+      const newest = new Map(sent.map((message) => [register(message), message]));
       const inOrder = [...newest.values()].toSorted(compare);
       expect(filled("latest", sent)).toEqual(inOrder);
       expect(mayLeave("latest", inOrder)).toEqual(inOrder);
@@ -127,8 +131,8 @@ test("with mixed networks, a sender's FIFO queue comes after its unordered messa
     fc.property(arrivals, (sent) => {
       const inbox = filledBy(envelopes, sent);
       const expected = [0, 1, 2].flatMap((from) => {
-        const own = sent.filter((one) => sender(one) === from);
-        const of = (kind: NetworkKind) => own.filter((one) => kindOf(one) === kind);
+        const own = sent.filter((message) => sender(message) === from);
+        const of = (kind: NetworkKind) => own.filter((message) => kindOf(message) === kind);
         const loose = [...of("bag"), ...new Set(of("set")), ...of("latest").slice(-1)];
         return [...loose.toSorted(compare), ...of("fifo")];
       });

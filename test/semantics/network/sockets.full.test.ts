@@ -73,7 +73,9 @@ const refused = (events: readonly string[]): readonly string[] | null => {
   for (const [at, event] of events.entries()) {
     const next = after([...worlds, ...after(worlds, "disconnect")], event);
     worlds = [
-      ...new Map(next.map((one) => [globalStateKey(instance, { ...one, left: [] }), one])).values(),
+      ...new Map(
+        next.map((state) => [globalStateKey(instance, { ...state, left: [] }), state]),
+      ).values(),
     ];
     if (worlds.length === 0) return events.slice(0, at + 1);
   }

@@ -198,7 +198,7 @@ describe("crypto agrees with Node on", () =>
         await subtle.digest("SHA-256", DATA),
         await subtle.sign("HMAC", hmac, DATA),
       ];
-      return [bytes.map((one) => Buffer.from(one)), key.algorithm, key.extractable];
+      return [bytes.map((chunk) => Buffer.from(chunk)), key.algorithm, key.extractable];
     },
     "invalid arguments": () =>
       failures(

@@ -41,7 +41,7 @@ const CALLS: Readonly<Record<string, (context: Context) => unknown>> = {
   rename: ({ fs, path, other }) =>
     fs.promises.rename(path, other).catch((error: NodeJS.ErrnoException) => {
       const isAmbiguous = ["ENOTDIR", "ENOTEMPTY", "EINVAL"].includes(error.code!);
-      if (isAmbiguous && [path, other].some((one) => one.endsWith("/"))) return "fails";
+      if (isAmbiguous && [path, other].some((operand) => operand.endsWith("/"))) return "fails";
       throw error;
     }),
   link: ({ fs, path, other }) => fs.linkSync(path, other),
@@ -63,7 +63,8 @@ const CALLS: Readonly<Record<string, (context: Context) => unknown>> = {
     return [fs.readSync(fd, buffer, 0, 3, position), buffer];
   },
   ftruncate: ({ fs, fd, position }) => fs.ftruncateSync(fd, position ?? 0),
-  fstat: ({ fs, fd }) => [fs.fstatSync(fd)].map((one) => one.isFile() && [one.size, one.nlink]),
+  fstat: ({ fs, fd }) =>
+    [fs.fstatSync(fd)].map((stats) => stats.isFile() && [stats.size, stats.nlink]),
   fsync: ({ fs, fd }) => fs.fsyncSync(fd),
 };
 

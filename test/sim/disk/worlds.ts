@@ -52,6 +52,6 @@ export async function recover(
   if (report.problem !== null || report.property !== null)
     throw new Error(report.problem?.message ?? report.reason ?? "");
   const sorted = (seen: Set<string>): unknown[] =>
-    [...seen].toSorted().map((one) => JSON.parse(one));
+    [...seen].toSorted().map((text) => JSON.parse(text));
   return { all: sorted(all), finished: sorted(finished) };
 }

@@ -16,7 +16,7 @@ const sending = (text: string | string[], isBad: (ends: readonly number[]) => bo
     });
     w.host("client", { start: 50 }, async (host) => {
       const socket = (await host.import("node:net")).connect(80, "server");
-      socket.on("connect", () => [text].flat().forEach((one) => socket.write(one)));
+      socket.on("connect", () => [text].flat().forEach((chunk) => socket.write(chunk)));
     });
     w.always("parsed", () => !isBad(ends));
   });

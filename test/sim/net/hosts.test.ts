@@ -117,7 +117,9 @@ describe("addresses", () => {
         dns.promises.resolve6("a"),
         dns.promises.lookup("b"),
       ]);
-      return results.map((one) => (one.status === "fulfilled" ? one.value : one.reason.message));
+      return results.map((result) =>
+        result.status === "fulfilled" ? result.value : result.reason.message,
+      );
     });
     expect(answers).toEqual([
       [null, "10.0.0.1", 4],

@@ -157,10 +157,10 @@ const SCRIPTS: Record<string, Script> = {
     }
     inherits(Legacy, net.Socket);
     const sockets: Socket[] = [new Modern(), Reflect.construct(Legacy, []), new net.Socket()];
-    const kinds = sockets.map((one) => [
-      one instanceof net.Socket,
-      one instanceof Modern,
-      one.pending,
+    const kinds = sockets.map((socket) => [
+      socket instanceof net.Socket,
+      socket instanceof Modern,
+      socket.pending,
     ]);
     return [kinds, http.createServer() instanceof net.Server, net.Socket.name];
   },

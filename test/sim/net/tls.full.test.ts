@@ -80,7 +80,9 @@ const SCRIPTS: Record<string, Script> = {
     return text(kit.tls.connect(await kit.serve(proxy), TRUST).end("a"));
   },
   "a server that hangs up in the handshake": async ({ net, tls, serve }) =>
-    eventsOf(tls.connect(await serve(net.createServer((one) => one.resume().end())), TRUST)),
+    eventsOf(
+      tls.connect(await serve(net.createServer((connection) => connection.resume().end())), TRUST),
+    ),
   "a TLS client of a plain server": async ({ http, tls, serve }) =>
     codeOf(tls.connect(await serve(http.createServer()), TRUST)),
   "a plain client of a TLS server": async ({ net, tls, serve }) => {

@@ -6,7 +6,7 @@ import { MODULES, type Modules, type Program, runProgram } from "./programs.ts";
 
 const loadedBy = async (load: (name: string) => Promise<unknown>): Promise<Modules> =>
   Object.fromEntries(
-    await Promise.all(MODULES.map(async (one) => [one, await load(`node:${one}`)])),
+    await Promise.all(MODULES.map(async (name) => [name, await load(`node:${name}`)])),
   );
 
 /** In ms: how long a run may be busy at the end of a callback, or before a call. */
@@ -59,7 +59,9 @@ export const compareOrders = async (program: Program, real: ReadonlySet<string>)
   const differences = [
     ...broken(real, "Node"),
     ...broken(new Set([calm!, ...reached]), "the simulator"),
-    ...[...real].filter((order) => !reached.has(order)).map((one) => `the search misses ${one}`),
+    ...[...real]
+      .filter((order) => !reached.has(order))
+      .map((order) => `the search misses ${order}`),
   ];
   return { differences, calm: calm!, reached };
 };

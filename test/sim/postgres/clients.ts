@@ -51,7 +51,7 @@ export const search = async (scene: Scene, options: WorldOptions, runner?: JobRu
             (results) =>
               [results]
                 .flat()
-                .map((one) => one.rows[0]?.[0] ?? one.command)
+                .map((result) => result.rows[0]?.[0] ?? result.command)
                 .at(-1),
             (error) => error.code ?? "closed",
           );

@@ -129,7 +129,9 @@ const CASES: Record<string, readonly [Scene, string[]]> = {
     {
       hosts: {
         a: ({ sql, client, see }) =>
-          sql("LISTEN c").then(() => client.on("notification", (one) => see(one.payload))),
+          sql("LISTEN c").then(() =>
+            client.on("notification", (notification) => see(notification.payload)),
+          ),
         b: async ({ sql, host }) => {
           await sql("BEGIN; NOTIFY c, 'lost'; ROLLBACK; BEGIN; NOTIFY c, 'sent'");
           await host.sleep(500);
@@ -174,8 +176,8 @@ describe("the search", () => {
     };
     const properties: Scene["properties"] = (w, db, seen) => {
       w.eventually("none is lost", () => db.query("SELECT n FROM t WHERE id = 1")[0]!["n"] === 4);
-      w.sometimes("in order", () => seen.some((one) => /^b .* 2$/.test(one)));
-      w.sometimes("overtaken", () => seen.some((one) => /^c .* 2$/.test(one)));
+      w.sometimes("in order", () => seen.some((line) => /^b .* 2$/.test(line)));
+      w.sometimes("overtaken", () => seen.some((line) => /^c .* 2$/.test(line)));
     };
     const report = await search(
       { hosts, properties },

@@ -33,7 +33,7 @@ describe("a server with a URL", () => {
     const wrong = { ...cluster.scratch, database: "shop", user: "scram" };
     const isRefused = () =>
       Backend.connect(wrong).then(
-        (one) => one.close(),
+        (backend) => backend.close(),
         () => true,
       );
     await vi.waitUntil(isRefused, { timeout: 60_000 });

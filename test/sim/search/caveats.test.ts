@@ -107,7 +107,7 @@ describe("the source of a module", () => {
     ["const state = { busy: false }; export const f = () => Object.assign(state, { busy: true });"],
     ["const t = { a: { n: 0 } }; export const f = () => { const { a } = t; a.n++; };"],
     ["const t = Object.freeze({ queue: [] }); export const f = () => t.queue.push(1);"],
-    ["const t = [{ n: 0 }]; export const f = () => t.forEach((one) => one.n++);"],
+    ["const t = [{ n: 0 }]; export const f = () => t.forEach((item) => item.n++);"],
     ["export const f = (() => { let n = 0; return () => n++; })();"],
     ["class Lock { take() { this.busy = true; } } export const lock = new Lock();"],
     ["export class Lock { static busy = false; static take() { this.busy = true; } }"],

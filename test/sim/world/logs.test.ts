@@ -116,7 +116,10 @@ describe("the logs of hosts", () => {
   const WRONG = '{"on":"Read","state":{"reads":7}}';
   it.each<[string, (host: Host) => unknown]>([
     ["console.error", () => console.error(WRONG)],
-    ["pieces", () => [WRONG.slice(0, 9), WRONG.slice(9)].map((one) => process.stdout.write(one))],
+    [
+      "pieces",
+      () => [WRONG.slice(0, 9), WRONG.slice(9)].map((chunk) => process.stdout.write(chunk)),
+    ],
     ["a descriptor", async (host) => (await host.import("node:fs")).writeSync(1, `${WRONG}\n`)],
     ["node:process", async (host) => (await host.import("node:process")).stderr.write(WRONG)],
   ])("include what is printed by %s", async (_, main) => {

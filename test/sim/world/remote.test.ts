@@ -57,7 +57,11 @@ it("calls nested objects, connections and callbacks remotely, 1 ms each way", as
   };
   const result = await inHost(async (host) => {
     const db = host.remote("db", pool);
-    return [await db.users.count(), await db.transaction((one) => one.query()), performance.now()];
+    return [
+      await db.users.count(),
+      await db.transaction((transaction) => transaction.query()),
+      performance.now(),
+    ];
   });
   expect(result).toEqual([2, ["row"], 8]);
 });

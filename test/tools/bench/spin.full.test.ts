@@ -58,7 +58,7 @@ describe.skipIf(!hasSpin).each(PROTOCOLS)("the Promela model of $name", (protoco
   const counts = { states: tiny.states, generated: tiny.generated };
 
   it("has the engine's counts", async () => {
-    const model = catalogue.find((one) => one.name === name)!;
+    const model = catalogue.find((entry) => entry.name === name)!;
     const report = await check(unreduced(model, protocol, tiny));
     expect(report).toMatchObject({ verdict: "holds-within-bounds", ...counts });
     const found = await search(spin.PROMELA_FOLDER, spin.ONE_CORE);
@@ -94,7 +94,7 @@ describe.skipIf(!hasSpin).each(FIVE_NODES)(
 
     it("has the engine's counts", async () => {
       const counts = { states: tiny.states, generated: tiny.generated };
-      const model = catalogue.find((one) => one.name === name)!;
+      const model = catalogue.find((entry) => entry.name === name)!;
       expect(await check(unreduced(model, { ...protocol, full: tiny }, tiny))).toMatchObject(
         counts,
       );

@@ -99,7 +99,7 @@ describe("the built package", () => {
   it("has the types of every module", () => {
     const names = Object.keys(modelFiles()).map((name) => basename(name));
     const read = (path: string): string => readFileSync(join(inject("installed"), path), "utf8");
-    for (const path of Object.keys(exports).filter((one) => !one.endsWith("*")))
+    for (const path of Object.keys(exports).filter((key) => !key.endsWith("*")))
       for (const target of targetsOf(exports[path])) expect(read(target)).not.toBe("");
     const withDefault = names.filter((name) =>
       /\bdefault\b[^:\n]*;$/m.test(read(`dist/models/${name}.d.ts`)),

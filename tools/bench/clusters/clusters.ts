@@ -130,19 +130,21 @@ const computedMessages = (root: string, name: string): number | null => {
 };
 
 const loadTexts = (loads: readonly MedianLoad[]): readonly string[] => {
-  const rows = loads.map((one) => {
-    const etcd = loads.find(({ system, clients }) => system === "etcd" && clients === one.clients);
+  const rows = loads.map((measured) => {
+    const etcd = loads.find(
+      ({ system, clients }) => system === "etcd" && clients === measured.clients,
+    );
     const beside = (name: "writesPerSecond" | "cpuMicrosPerWrite") =>
-      `${Math.round(one[name])} (${etcd === undefined ? "no etcd" : (one[name] / etcd[name]).toFixed(2)})`;
+      `${Math.round(measured[name])} (${etcd === undefined ? "no etcd" : (measured[name] / etcd[name]).toFixed(2)})`;
     return [
-      `${one.system}, ${one.clients}`,
+      `${measured.system}, ${measured.clients}`,
       beside("writesPerSecond"),
       beside("cpuMicrosPerWrite"),
-      `${one.medianMs.toFixed(1)}, ${one.p99Ms.toFixed(1)}`,
-      one.messagesPerWrite === null
+      `${measured.medianMs.toFixed(1)}, ${measured.p99Ms.toFixed(1)}`,
+      measured.messagesPerWrite === null
         ? ""
-        : `${one.messagesPerWrite.toFixed(2)} (${one.computedMessages})`,
-      String(one.failed),
+        : `${measured.messagesPerWrite.toFixed(2)} (${measured.computedMessages})`,
+      String(measured.failed),
     ];
   });
   const heading = [

@@ -62,9 +62,9 @@ const fieldsText = (fields: readonly Field[], names: Names): string => {
  * a part of the member before.
  */
 const unionText = (members: readonly Shape[], names: Names): string => {
-  const literals = members.flatMap((one) => (one.kind === "literal" ? one.values : []));
+  const literals = members.flatMap((member) => (member.kind === "literal" ? member.values : []));
   const others = members.filter(({ kind }) => kind !== "literal");
-  const parts = others.map((one) => wordsOf(one, names));
+  const parts = others.map((member) => wordsOf(member, names));
   const isSimple = others.every(({ kind }) => kind === "node" || kind === "int");
   const all = [...parts, ...literals.map(literalCode)];
   return listed(isSimple ? all : [...literals.map(literalCode), ...parts], "or");

@@ -20,7 +20,7 @@ export const outrunsWatchers = (probe: GrowthProbe): boolean => {
     interpreter.envelopes.type(envelope).isWatchEvent === true;
   const keyWithoutEvents = (world: GlobalState): string | null => {
     const inboxes = world.inboxes.map((inbox) =>
-      Int32Array.from(inbox).filter((one) => !isEvent(one)),
+      Int32Array.from(inbox).filter((message) => !isEvent(message)),
     );
     return unlessThrows(OutsideSchema, () =>
       globalStateKey(instance, withRankedVersions(interpreter, { ...world, inboxes })),
@@ -41,7 +41,8 @@ export const outrunsWatchers = (probe: GrowthProbe): boolean => {
     }
 
     const enabled = probe.actionsIn(world);
-    const actions = enabled instanceof InvalidModel ? [] : enabled.filter((one) => !isFault(one));
+    const actions =
+      enabled instanceof InvalidModel ? [] : enabled.filter((action) => !isFault(action));
     const others = actions.filter(({ kind, subject }) => kind !== "deliver" || !isEvent(subject));
     const choices = others.length > 0 ? others : actions;
     if (choices.length === 0) return false;

@@ -64,8 +64,8 @@ export const decideByLemmas = async (
   // A later attempt that has got no further must not hide what an earlier one has found, or why it failed.
   const last = attempts.at(-1)!;
   const preferred = early === null && last.stopped === null ? attempts.toReversed() : attempts;
-  const best = preferred.find((one) =>
-    attempts.every((other) => decidedBy(one) >= decidedBy(other)),
+  const best = preferred.find((attempt) =>
+    attempts.every((other) => decidedBy(attempt) >= decidedBy(other)),
   )!;
   return Object.assign(isFinal(task, last) && last.stopped === null ? last : best, {
     stopped: last.stopped,
@@ -86,6 +86,6 @@ const isFinal = (
   );
   return (
     findings.hasEndedProofs &&
-    wanted.every((one) => findings.proved.has(one) || findings.settled.has(one))
+    wanted.every((property) => findings.proved.has(property) || findings.settled.has(property))
   );
 };

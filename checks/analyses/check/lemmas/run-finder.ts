@@ -120,7 +120,7 @@ export class RealRunFinder {
         // A local graph has one edge for a crash and the restart after it.
         return to ?? (table.isUp(cell) ? undefined : from);
       });
-      if (!waypoints.every((one) => one !== undefined)) return;
+      if (!waypoints.every((waypoint) => waypoint !== undefined)) return;
       const distance = waypoints.reduce((sum, one) => sum + (one?.distance ?? 0), 0);
       if (seen.size < seen.add(`${keyOf(end)} ${distance}`).size)
         (byDistance[distance] ??= []).push([end, waypoints]);

@@ -164,8 +164,10 @@ export class LemmaSession {
     this.enter("evaluating the properties on local states", traitors);
     // A witness that random runs have missed becomes a goal too: a proposal then leads to it, or a
     // proof shows that it is never met.
-    const sought = open.map((one) => (isWitness(one) ? { ...one, outOfReach: true } : one));
-    const settled = this.task.properties.filter((one) => !open.includes(one));
+    const sought = open.map((property) =>
+      isWitness(property) ? { ...property, outOfReach: true } : property,
+    );
+    const settled = this.task.properties.filter((property) => !open.includes(property));
     const goals = await this.runPhase(() =>
       withPropertyGoals(instance, built, sought, poll, settled, !this.replacesSearch),
     );

@@ -130,8 +130,11 @@ class StepChecker {
     };
     const cannotBeFirst = ({ atom, given }: LoopMember): boolean =>
       (given.length === 0 && isNeverEarly(atom)) ||
-      this.#opens(atom, (one) => !postponed.includes(one) && !avoided.includes(one)) === false ||
-      (given.every((one) => premises.includes(one)) &&
+      this.#opens(
+        atom,
+        (received) => !postponed.includes(received) && !avoided.includes(received),
+      ) === false ||
+      (given.every((givenAtom) => premises.includes(givenAtom)) &&
         this.#hasNoPath({ emitted: [atom, ...given], avoided, postponed }));
     return premises.some((atom) => postponed.includes(atom)) && members.every(cannotBeFirst);
   }

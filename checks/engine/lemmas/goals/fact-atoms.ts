@@ -94,19 +94,19 @@ export class FactAtoms {
     if (source.kind === "gate")
       return this.atLeast(
         source.count,
-        source.among.map((one) => earlier[one]!),
+        source.among.map((index) => earlier[index]!),
       );
 
     const { kind, members, first } = this.#factOfAtom.get(atom)!;
     const { node, vertices } = this.#described.images[symmetry]!(source.node);
     const size = vertices.length;
-    const images = [...members].map((one) =>
+    const images = [...members].map((member) =>
       kind === "takes" || kind === "avoids"
-        ? vertices[Math.floor(one / size)]! * size + vertices[one % size]!
-        : vertices[one]!,
+        ? vertices[Math.floor(member / size)]! * size + vertices[member % size]!
+        : vertices[member]!,
     );
     const rank = this.#sharers.get(this.#described.system.nodes[source.node]!.graph)!.indexOf(node);
-    const isSameFact = rank >= 0 && images.every((one) => members.has(one));
+    const isSameFact = rank >= 0 && images.every((image) => members.has(image));
     return isSameFact ? first + rank : this.fact(node, kind, images);
   }
 }

@@ -17,7 +17,7 @@ import {
 /** Returns `record[name]`. */
 export const guardedField = (run: GuardedRun, record: GuardedRecord, name: string): Guarded => {
   const field = record.fieldOf(name);
-  const missing = run.where(field, (one) => one === NOT_THERE);
+  const missing = run.where(field, (definite) => definite === NOT_THERE);
   if (missing === NEVER) return field;
 
   // A prototype may have the field, or may record the read as a misspelling.

@@ -196,7 +196,7 @@ export const expand = (
     const fields = fieldNamesIn(value).map((name) => {
       const field = value.fieldOf(name);
       return run.select(
-        run.where(field, (one) => one === NOT_THERE),
+        run.where(field, (definite) => definite === NOT_THERE),
         NOT_THERE,
         pair(name, field),
       );

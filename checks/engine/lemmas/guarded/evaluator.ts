@@ -71,7 +71,7 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
 
   /** @throws UnsupportedOperation, for which `run.sites` has the place. */
   call(callee: Guarded, given: readonly Guarded[]): Guarded {
-    return this.run.each(callee, (one) => this.#apply(one, arrayOf(given)));
+    return this.run.each(callee, (definite) => this.#apply(definite, arrayOf(given)));
   }
 
   arityOf(callee: Guarded): number {
@@ -83,7 +83,7 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
     this.run.log(node, value);
     if (!node.type.startsWith("Optional")) return value;
     return this.run.select(
-      this.run.where(value, (one) => one === SKIPPED),
+      this.run.where(value, (definite) => definite === SKIPPED),
       undefined,
       value,
     );
@@ -99,12 +99,12 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
    */
   member(target: Guarded, key: Guarded, isCalled = false): Guarded {
     const { run } = this;
-    return run.each(target, (one) =>
+    return run.each(target, (definite) =>
       run.each(key, (name) => {
-        const member = this.#member(one, fieldNameOf(name));
+        const member = this.#member(definite, fieldNameOf(name));
         const isMethod =
           member instanceof GuardedFunction &&
-          !(one instanceof GuardedRecord) &&
+          !(definite instanceof GuardedRecord) &&
           !Number.isInteger(Number(name));
         return isMethod && !isCalled
           ? giveUp(`it uses the method ${fieldNameOf(name)} without calling it`)
@@ -237,14 +237,14 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
         return this.#inChain(node, node.callee, scope, (callee) => {
           const given = this.#itemsOf(node.arguments, scope);
           run.visit(node);
-          return run.each(callee, (one) => this.#apply(one, given));
+          return run.each(callee, (definite) => this.#apply(definite, given));
         });
       case "NewExpression": {
         const callee = valueOf(node.callee);
         const [source, other] = node.arguments;
         if (source?.type === "SpreadElement" || other !== undefined) giveUpAt(node);
         const items = source && valueOf(source as Expression);
-        return run.each(callee, (one) => constructCollection(run, one, items));
+        return run.each(callee, (definite) => constructCollection(run, definite, items));
       }
       case "UnaryExpression":
         return unaryOperation(run, node.operator, valueOf(node.argument));

@@ -48,7 +48,7 @@ const collectionOf = (
 ): GuardedList => {
   const list = asOneList(run, value);
   return kinds.includes(list.kind) ||
-    !run.isPossible(run.where(value, (one) => one instanceof GuardedList))
+    !run.isPossible(run.where(value, (definite) => definite instanceof GuardedList))
     ? list
     : unusual(name);
 };
@@ -67,20 +67,20 @@ const onVotes = (
   );
 
 const withoutVoter = (run: GuardedRun, vote: Guarded): GuardedRecord => {
-  const fields = run.each(vote, (one) =>
-    typeof one === "string"
+  const fields = run.each(vote, (definite) =>
+    typeof definite === "string"
       ? null
-      : one instanceof GuardedRecord
-        ? one
+      : definite instanceof GuardedRecord
+        ? definite
         : unusual("a function for votes"),
   );
   return spreadInto(run, newRecord(run), fields, ["by", COPY_FIELD]);
 };
 
 export const voterIn = (run: GuardedRun, vote: Guarded): Guarded =>
-  run.each(vote, (one) => {
-    if (typeof one === "string") return one;
-    const voter = one instanceof GuardedRecord ? one.fieldOf("by") : NOT_THERE;
+  run.each(vote, (definite) => {
+    if (typeof definite === "string") return definite;
+    const voter = definite instanceof GuardedRecord ? definite.fieldOf("by") : NOT_THERE;
     return guardedCases(voter).every(([, id]) => typeof id === "string")
       ? voter
       : giveUp("it counts the voters of votes without a field by");
@@ -146,8 +146,8 @@ const selectedIn = (
   const { run } = calls;
   return entries.map(([guard, { value }]) => {
     const isSelected = run.under(guard, () =>
-      run.each(selector, (one) =>
-        run.each(value, (vote) => selects(calls, one, vote, takesValues)),
+      run.each(selector, (definite) =>
+        run.each(value, (vote) => selects(calls, definite, vote, takesValues)),
       ),
     );
     return run.bdd.and(guard, run.where(isSelected));
@@ -213,7 +213,7 @@ const highest: LanguageFunction = (calls, votes, report, rank) => {
       best.filter(([guard]) => guard !== NEVER),
     );
     return run.select(
-      run.where(chosen, (one) => one === undefined),
+      run.where(chosen, (definite) => definite === undefined),
       null,
       chosen,
     );
@@ -279,12 +279,15 @@ const oneOf: LanguageFunction = ({ run }, table) =>
       const outcome = chosenOutcomeOf(run, guardedField(run, outcomes as GuardedRecord, label));
       const isOutcome = run.where(
         outcome,
-        (one) => one instanceof GuardedRecord && "sends" in one.fields && "state" in one.fields,
+        (definite) =>
+          definite instanceof GuardedRecord &&
+          "sends" in definite.fields &&
+          "state" in definite.fields,
       );
       run.fail(
         "pass oneOf a value that is no outcome",
         run.bdd.unless(
-          run.where(outcome, (one) => one !== null),
+          run.where(outcome, (definite) => definite !== null),
           isOutcome,
         ),
       );
@@ -296,19 +299,21 @@ const oneOf: LanguageFunction = ({ run }, table) =>
   });
 
 const to: LanguageFunction = ({ run }, receivers, tag, payload) => {
-  const list = run.each(receivers, (one) => {
-    if (typeof one === "string") return arrayOf([one]);
-    return one instanceof GuardedList && one.kind === "array" ? one : run.fail("send to no node");
+  const list = run.each(receivers, (definite) => {
+    if (typeof definite === "string") return arrayOf([definite]);
+    return definite instanceof GuardedList && definite.kind === "array"
+      ? definite
+      : run.fail("send to no node");
   });
-  const fields = run.each(payload, (one) => {
-    if (one === undefined) return new GuardedRecord({});
-    return one === null || one instanceof GuardedRecord
-      ? one
+  const fields = run.each(payload, (definite) => {
+    if (definite === undefined) return new GuardedRecord({});
+    return definite === null || definite instanceof GuardedRecord
+      ? definite
       : run.fail("send a message that is no record");
   });
   run.fail(
     "send a message without a name",
-    run.where(tag, (one) => typeof one !== "string"),
+    run.where(tag, (definite) => typeof definite !== "string"),
   );
   return new GuardedRecord({ to: list, tag, payload: fields });
 };
@@ -319,14 +324,17 @@ const become = (run: GuardedRun, { entries, isOrdered }: GuardedList): Guarded =
   const state = first[1].value;
   run.fail(
     "pass become no state",
-    run.where(state, (one) => one === undefined),
+    run.where(state, (definite) => definite === undefined),
   );
   for (const [guard, { value }] of rest)
     run.fail(
       "pass become a value that is no message",
       run.bdd.and(
         guard,
-        run.where(value, (one) => !(one instanceof GuardedRecord && "to" in one.fields)),
+        run.where(
+          value,
+          (definite) => !(definite instanceof GuardedRecord && "to" in definite.fields),
+        ),
       ),
     );
   return new GuardedRecord({ state, sends: new GuardedList("array", rest, isOrdered) });

@@ -26,9 +26,9 @@ export const withSpread = (
   value: Guarded,
   use: (array: GuardedList) => Guarded,
 ): Guarded =>
-  run.each(value, (one) => {
-    if (one instanceof GuardedList) return use(spreadOf(run, one));
-    if (isNullish(one)) return run.fail(`iterate over ${one}`);
+  run.each(value, (definite) => {
+    if (definite instanceof GuardedList) return use(spreadOf(run, definite));
+    if (isNullish(definite)) return run.fail(`iterate over ${definite}`);
     return giveUp("it iterates over a value that is no collection");
   });
 
@@ -64,9 +64,9 @@ const listingOf = (run: GuardedRun, itemOf: (name: string, value: Guarded) => Gu
 
 const pairOf = (run: GuardedRun, pair: Guarded): readonly [key: Guarded, value: Guarded] => {
   const at = (index: number): Guarded =>
-    run.each(pair, (one) =>
-      one instanceof GuardedList && one.kind === "array"
-        ? itemAt(run, one, index)
+    run.each(pair, (definite) =>
+      definite instanceof GuardedList && definite.kind === "array"
+        ? itemAt(run, definite, index)
         : giveUp("it uses an entry that is no pair"),
     );
   return [at(0), at(1)];
@@ -111,7 +111,10 @@ export const libraryFunctionOf = (
       return new GuardedFunction(
         ([value]) =>
           run.boolean(
-            run.where(value, (one) => one instanceof GuardedList && one.kind === "array"),
+            run.where(
+              value,
+              (definite) => definite instanceof GuardedList && definite.kind === "array",
+            ),
           ),
         1,
       );
@@ -154,11 +157,11 @@ export const constructCollection = (
 ): Guarded => {
   if (callee !== Set && callee !== Map) return giveUp("it creates an object of a class");
   const kind = callee === Set ? "set" : "map";
-  return run.each(source, (one) => {
-    if (isNullish(one)) return created(run, new GuardedList(kind, []));
-    if (one instanceof GuardedList && one.kind === "map" && kind === "map")
-      return created(run, new GuardedList(kind, one.entries, one.isOrdered));
-    return withSpread(run, one, (array) =>
+  return run.each(source, (definite) => {
+    if (isNullish(definite)) return created(run, new GuardedList(kind, []));
+    if (definite instanceof GuardedList && definite.kind === "map" && kind === "map")
+      return created(run, new GuardedList(kind, definite.entries, definite.isOrdered));
+    return withSpread(run, definite, (array) =>
       created(run, kind === "set" ? setOfArray(run, array) : mapOfPairs(run, array)),
     );
   });

@@ -240,7 +240,7 @@ export const itemAt = (run: GuardedRun, array: GuardedList, index: number): Guar
       return entries[index]![1].value;
     const item = positionsOf(run, entries)[index];
     return run.select(
-      run.where(item, (one) => one === NOT_THERE),
+      run.where(item, (definite) => definite === NOT_THERE),
       undefined,
       item,
     );

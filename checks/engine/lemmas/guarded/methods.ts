@@ -166,9 +166,10 @@ const slice: Method = ({ run }, array, from = 0, to = Infinity) => {
   if (from === 0 && to === Infinity) return spreadOf(run, array);
   const length = countOf(run, array.entries);
   const [start, end] = [from, to].map((bound) =>
-    run.each(bound, (one) => {
-      if (one !== Infinity && !Number.isInteger(one)) giveUp("it slices at no whole number");
-      return (one as number) < 0 ? binaryOperation(run, "+", one, length) : one;
+    run.each(bound, (definite) => {
+      if (definite !== Infinity && !Number.isInteger(definite))
+        giveUp("it slices at no whole number");
+      return (definite as number) < 0 ? binaryOperation(run, "+", definite, length) : definite;
     }),
   );
   const entries = indexed(run, array).map(([[guard, item], index]): GuardedEntry => {
@@ -438,7 +439,7 @@ const requireCallback = (run: GuardedRun, name: string, callback: Guarded): void
     one === undefined ? isOptional : one instanceof GuardedFunction || typeof one === "function";
   run.fail(
     `pass ${name} no function`,
-    run.where(callback, (one) => !isValid(one)),
+    run.where(callback, (definite) => !isValid(definite)),
   );
 };
 

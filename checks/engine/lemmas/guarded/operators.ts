@@ -97,7 +97,9 @@ export const unaryOperation = (run: GuardedRun, operator: string, operand: Guard
   if (operator === "+") return binaryOperation(run, "-", operand, 0);
   if (operator === "~") return binaryOperation(run, "^", operand, -1);
   if (operator !== "typeof") return giveUp(`it uses ${operator}`);
-  return run.each(operand, (one) => (one instanceof GuardedFunction ? "function" : typeof one));
+  return run.each(operand, (definite) =>
+    definite instanceof GuardedFunction ? "function" : typeof definite,
+  );
 };
 
 /** Calls a real function without side effects on each real value of its arguments. */

@@ -31,7 +31,7 @@ export const setField = (
   const { bdd } = run;
   const isSet = bdd.and(
     when,
-    run.where(value, (one) => one !== NOT_THERE),
+    run.where(value, (definite) => definite !== NOT_THERE),
   );
   for (const [is, one] of guardedCases(key)) {
     if (!run.isPossible(bdd.and(isSet, is))) continue;
@@ -73,7 +73,7 @@ export const spreadInto = (
     );
   if (!lists.every(keepsOrder) || cases.some(([, one]) => !one.isOrdered)) record.isOrdered = false;
 
-  for (const name of names.filter((one) => !except.includes(one)))
+  for (const name of names.filter((key) => !except.includes(key)))
     setField(
       run,
       record,

@@ -23,7 +23,7 @@ export const sortedArray = (
       run.isPossible(
         bdd.and(
           guard,
-          run.where(value, (one) => one === undefined),
+          run.where(value, (definite) => definite === undefined),
         ),
       ),
     )

@@ -88,7 +88,7 @@ export class GuardedStatements {
         if (binding === "assign") return scope.write(run, pattern.name, value);
         return scope.declare(pattern.name, value, binding === "let" ? run.create() : null);
       case "AssignmentPattern": {
-        const missing = run.where(value, (one) => one === undefined);
+        const missing = run.where(value, (definite) => definite === undefined);
         const fallback = run.under(missing, () => expressions.evaluate(pattern.right, scope));
         return this.bind(pattern.left, run.select(missing, fallback, value), scope, binding);
       }

@@ -39,7 +39,9 @@ export class ClauseOrbits {
   find(literals: readonly AtomLiteral[]): ClauseRef | null {
     const clause = this.#known.get(hashOf(literals));
     if (clause === undefined) return null;
-    return this.#log.literals(clause).every((one) => literals.includes(one)) ? clause : null;
+    return this.#log.literals(clause).every((literal) => literals.includes(literal))
+      ? clause
+      : null;
   }
 
   /** Adds a clause's orbit, and returns the new clauses in it. */
@@ -53,7 +55,9 @@ export class ClauseOrbits {
       const literals = this.#log.literals(of);
       this.#symmetries.forEach((renaming, symmetry) => {
         // The prover's selector variable is no atom, and maps to itself.
-        const image = literals.map((one) => 2 * (renaming[one >> 1] ?? one >> 1) + (one & 1));
+        const image = literals.map(
+          (literal) => 2 * (renaming[literal >> 1] ?? literal >> 1) + (literal & 1),
+        );
         const hash = hashOf(image);
         if (this.#known.has(hash)) return;
         orbit.push(this.#log.append(image, { kind: "image", of, symmetry }));

@@ -27,7 +27,7 @@ export const findPathCore = (
 };
 
 const covers = (masks: readonly bigint[], mask: bigint) =>
-  masks.some((one) => (one & mask) === mask);
+  masks.some((other) => (other & mask) === mask);
 
 /**
  * Returns the maximal sets of atoms that paths emit, as bit masks. Returns null if a path emits
@@ -57,7 +57,7 @@ const maximalMasks = (
       if (to === vertex) continue;
       const next = mask | masks[emits[edge]!]! | ofSelfLoops[to]!;
       if (covers(antichains[to]!, next)) continue;
-      antichains[to] = [next, ...antichains[to]!.filter((one) => (one & next) !== one)];
+      antichains[to] = [next, ...antichains[to]!.filter((other) => (other & next) !== other)];
       queue.push({ vertex: to, mask: next });
     }
   }

@@ -230,7 +230,7 @@ export class BlockEncoder implements SchemaContext {
         const contents = presentValuesOf(blocks, read) as readonly object[];
         return signatures.keepsCounts
           ? multisetOf(contents)
-          : new Set(distinctBy(contents, (one) => rankOf(one).join()));
+          : new Set(distinctBy(contents, (candidate) => rankOf(candidate).join()));
       },
     };
   }

@@ -238,7 +238,7 @@ const recordEncoding = (run: GuardedRun, fields: readonly FieldEncoding[]): Digi
         const field = record.fieldOf(name);
         const has = run.bdd.and(
           is,
-          run.where(field, (one) => one !== NOT_THERE && one !== undefined),
+          run.where(field, (definite) => definite !== NOT_THERE && definite !== undefined),
         );
         if (presence !== undefined) sink.put(presence, 1, has);
         inner.write(field, has, sink);

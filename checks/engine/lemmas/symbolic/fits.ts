@@ -64,7 +64,8 @@ const whereOneFits = (context: SchemaContext, shape: Shape, value: Definite): Bd
         const field = record.fieldOf(name);
         const isAbsent = run.where(
           field,
-          (one) => one === NOT_THERE || one === undefined || one === COPY_NUMBER,
+          (definite) =>
+            definite === NOT_THERE || definite === undefined || definite === COPY_NUMBER,
         );
         return bdd.or(optional ? isAbsent : NEVER, fits(part, field));
       });
@@ -73,7 +74,9 @@ const whereOneFits = (context: SchemaContext, shape: Shape, value: Definite): Bd
       );
       return bdd.all([
         ...declared,
-        ...others.map((name) => run.where(record.fieldOf(name), (one) => one === NOT_THERE)),
+        ...others.map((name) =>
+          run.where(record.fieldOf(name), (definite) => definite === NOT_THERE),
+        ),
       ]);
     }
     case "tuple": {
@@ -81,7 +84,7 @@ const whereOneFits = (context: SchemaContext, shape: Shape, value: Definite): Bd
       const items = positionsOf(run, entriesInOrder(run, list));
       const hasNoMore =
         items.length > shape.items.length
-          ? run.where(items[shape.items.length], (one) => one === NOT_THERE)
+          ? run.where(items[shape.items.length], (definite) => definite === NOT_THERE)
           : ALWAYS;
       return bdd.all([hasNoMore, ...shape.items.map((item, at) => fits(item, items[at]))]);
     }

@@ -68,8 +68,10 @@ export const wiresOfRealStep = (
       signatures.within(envelopes.type(sent).shape, envelopes.event(sent)),
     ),
   ];
-  const ofSignatures = signed.map((one) =>
-    ((one.value as Fields)["by"] === node.id ? signsName : certifiesName)(signatures.keyOf(one)),
+  const ofSignatures = signed.map((signature) =>
+    ((signature.value as Fields)["by"] === node.id ? signsName : certifiesName)(
+      signatures.keyOf(signature),
+    ),
   );
   const ofVotes = Array.from(stored, ([slot, index]) =>
     graph.storesName(slot, index, graph.partsOf(state)),

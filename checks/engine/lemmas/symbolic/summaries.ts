@@ -141,7 +141,7 @@ export const summariesOf = (
 export const asStored = (run: GuardedRun, value: Guarded, old?: Guarded): Guarded => {
   const olds = guardedCases(old).map(([, one]) => one);
   // Several records belong to different members of a union, whose fields have different schemas.
-  const [oldRecord, another] = olds.filter((one) => one instanceof GuardedRecord);
+  const [oldRecord, another] = olds.filter((oldValue) => oldValue instanceof GuardedRecord);
   const storedField = (record: GuardedRecord, name: string): Guarded => {
     const field = asStored(
       run,
@@ -149,7 +149,7 @@ export const asStored = (run: GuardedRun, value: Guarded, old?: Guarded): Guarde
       another ? undefined : oldRecord?.fieldOf(name),
     );
     return run.select(
-      run.where(field, (one) => one === undefined),
+      run.where(field, (definite) => definite === undefined),
       NOT_THERE,
       field,
     );

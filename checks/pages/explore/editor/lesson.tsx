@@ -48,7 +48,7 @@ interface InvitationProps {
 
 export const Invitation = ({ page, model, isEdited }: InvitationProps) => {
   const showpieces = page.models.filter(({ mutants }) => mutants.length > 0);
-  const isShowpiece = showpieces.some((one) => one === model);
+  const isShowpiece = showpieces.some((showpiece) => showpiece === model);
   const smaller = showpieces.find(({ name }) => name.startsWith(`${model?.name}-`));
   return (
     <div class="invitation">

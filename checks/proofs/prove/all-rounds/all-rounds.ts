@@ -131,8 +131,8 @@ export class AllRoundsProver {
       status: "proved",
       lemmas: [...new Set(lemmas)],
       fixed: fixedLimitsOf(automaton.family, automaton.variables.fields.parameter),
-      confirmations: same!.filter((one) =>
-        later!.some((other) => other.technique === one.technique),
+      confirmations: same!.filter((confirmation) =>
+        later!.some((other) => other.technique === confirmation.technique),
       ),
     };
   }

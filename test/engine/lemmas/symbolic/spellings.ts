@@ -264,13 +264,13 @@ const OF_READS: Record<string, Spelling["read"]> = {
       .with({ value: 2 }, () => 3)
       .otherwise(() => 0),
   "equal members": ({ votes }) =>
-    [...votes].filter((one) =>
+    [...votes].filter((vote) =>
       [...votes].some(
-        (other) => equal({ ...one, by: 0 }, { ...other, by: 0 }) && one.by !== other.by,
+        (other) => equal({ ...vote, by: 0 }, { ...other, by: 0 }) && vote.by !== other.by,
       ),
     ).length,
   "members that are the same object": ({ votes }) =>
-    [...votes].filter((one) => [...votes].includes(one)).length,
+    [...votes].filter((vote) => [...votes].includes(vote)).length,
   "an index in a callback": ({ votes }) => sumOf([...votes].filter((_, at) => at % 2 === 1)),
   "a rest parameter": ({ votes }) =>
     ((first: number, ...others: number[]) => first + others.length + (others[0] ?? 0))(

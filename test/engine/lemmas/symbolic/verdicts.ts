@@ -69,7 +69,7 @@ export const compareWithSearch = async (model: Model, given: CheckOptions = {}) 
   }
 
   return lemmas.properties.map(({ name, status }) => {
-    const searched = search.properties.find((one) => one.name === name)?.status;
+    const searched = search.properties.find((property) => property.name === name)?.status;
     const isProved = status === "holds" || status === "not-met";
     if (!isProved && status !== "violated" && status !== "met") return "unknown";
     if (isProved)

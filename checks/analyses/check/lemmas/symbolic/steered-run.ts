@@ -290,7 +290,7 @@ export class SteeredRun {
     const action = dice.pick(
       new BulkEnvironment(this.#run, dice)
         .actionsAt(node)
-        .filter((one) => one.leaving === undefined && isWanted(one)),
+        .filter((candidate) => candidate.leaving === undefined && isWanted(candidate)),
     );
     if (action !== undefined) this.#run.act(action, LISTENER);
     return action !== undefined;

@@ -97,7 +97,7 @@ export class SatSolver {
    */
   strengthen(clause: ClauseRef, premises: readonly AtomId[]): ClauseRef {
     this.#assume(premises);
-    const kept = this.log.literals(clause).filter((one) => this.#state.values[one] !== -1);
+    const kept = this.log.literals(clause).filter((literal) => this.#state.values[literal] !== -1);
     return this.#analysis.resolve(clause, [...new Set(premises.map(negativeLiteral)), ...kept]);
   }
 

@@ -271,4 +271,4 @@ const NO_AGREEMENT = "it forbids more than conflicting decisions, so it is no fo
 const nodesWith = ({ index }: LabelKind): string => `nodes_${index}`;
 
 const pairsOf = (kinds: readonly LabelKind[]): readonly Conflict[] =>
-  kinds.flatMap((one) => kinds.map((other) => [one, other] as const));
+  kinds.flatMap((kind) => kinds.map((other) => [kind, other] as const));

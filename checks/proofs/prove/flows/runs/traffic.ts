@@ -212,7 +212,7 @@ export class Traffic {
     const canMix = cached((set: VoteSet) => this.#canMix(now, set));
     return cached(({ certificates, mixed }: FlowMessage) =>
       and(
-        certificates.map((one) => this.#hasCertificate(now, one)),
+        certificates.map((certificate) => this.#hasCertificate(now, certificate)),
         mixed ? canMix(mixed) : TRUE,
       ),
     );
@@ -242,7 +242,7 @@ export class Traffic {
           circuit.not(isMember),
           and(
             or(picks.map((ofSeat) => ofSeat[at]!)),
-            certificates.map((one) => this.#hasCertificate(now, one)),
+            certificates.map((certificate) => this.#hasCertificate(now, certificate)),
           ),
         ),
       ),

@@ -106,7 +106,7 @@ export class SeatTurn {
   /** Builds the condition that a test of the move sees a vote with these contents. */
   sees({ set, values, known }: CountTest, contents: object): Formula {
     if (known.some((vote) => equal(vote.contents, contents))) return TRUE;
-    const value = values.find((one) => equal(one.contents, contents));
+    const value = values.find((candidate) => equal(candidate.contents, contents));
     if (value === undefined) return FALSE;
     return set?.needed
       ? (this.members.get(value) ?? FALSE)
@@ -182,8 +182,9 @@ export class SeatTurn {
     const arrivals = this.#sendersOf(step).map((peer) =>
       and(
         this.isFrom(peer),
-        this.#receiptsOf.get(vote?.value)?.find((one) => one.peer === peer && handles(step, one))
-          ?.happens ?? TRUE,
+        this.#receiptsOf
+          .get(vote?.value)
+          ?.find((receipt) => receipt.peer === peer && handles(step, receipt))?.happens ?? TRUE,
         this.#passesLookups(step, peer),
         singlesOutSender(step) ? eq(peer.size, 1) : TRUE,
       ),
@@ -271,7 +272,7 @@ export class SeatTurn {
         if (isMet && step.from === step.to)
           return or(others.map((value) => this.#heldBefore(value, peer)));
         const held = others.map((value) => this.#holds(value)(peer));
-        return isMet ? or(held) : and(held.map((one) => this.#circuit.not(one)));
+        return isMet ? or(held) : and(held.map((literal) => this.#circuit.not(literal)));
       }),
     );
   }
@@ -321,7 +322,9 @@ export class SeatTurn {
   /** Whether the node holds a peer's votes for a value, once the turn's messages have arrived. */
   readonly #holds = cached((value: VoteValue) =>
     cached((peer: Peer): Formula => {
-      const receipts = (this.#receiptsOf.get(value) ?? []).filter((one) => one.peer === peer);
+      const receipts = (this.#receiptsOf.get(value) ?? []).filter(
+        (receipt) => receipt.peer === peer,
+      );
       return this.#circuit.define(
         or(
           this.#heldBefore(value, peer),
