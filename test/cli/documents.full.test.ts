@@ -1,82 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { JSONSchema, type Schema } from "@effect/schema";
 import { Ajv } from "ajv";
 import { describe, expect, it } from "vitest";
 import { cached } from "../../checks/base/collections.ts";
-import {
-  ListDocument,
-  GalleryDocument,
-} from "../../checks/reports/documents/catalogue-documents.ts";
-import {
-  AllDocument,
-  BoundsDocument,
-  CheckDocument,
-  CompareDocument,
-  ConformDocument,
-  CoverDocument,
-  InitDocument,
-  PathDocument,
-  QuorumsDocument,
-  ReplayDocument,
-  ProveDocument,
-  ResilienceDocument,
-  ScenesDocument,
-  SimulateDocument,
-  SplitBrainDocument,
-  SynthesizeDocument,
-  ValidateDocument,
-  WitnessDocument,
-  WorldDocument,
-} from "../../checks/reports/documents/documents.ts";
-import {
-  LinearizeDocument,
-  TransactionsDocument,
-  TestDocument,
-} from "../../checks/reports/documents/history-documents.ts";
-import { LogLineDocument } from "../../checks/reports/documents/log-document.ts";
 import { CYCLE, PASSING, runOf, STALE_READ } from "../reports/harness/runs.ts";
 import { runs } from "../support/tiers.ts";
 import { document, root, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
-
-const published: readonly [string, Schema.Schema.AnyNoContext][] = [
-  ["check", CheckDocument],
-  ["witness", WitnessDocument],
-  ["check-all", AllDocument],
-  ["bounds", BoundsDocument],
-  ["list", ListDocument],
-  ["replay", ReplayDocument],
-  ["scenes", ScenesDocument],
-  ["prove", ProveDocument],
-  ["resilience", ResilienceDocument],
-  ["quorums", QuorumsDocument],
-  ["synthesize", SynthesizeDocument],
-  ["conform", ConformDocument],
-  ["cover", CoverDocument],
-  ["replay-path", PathDocument],
-  ["simulate", SimulateDocument],
-  ["world", WorldDocument],
-  ["init", InitDocument],
-  ["log-line", LogLineDocument],
-  ["gallery", GalleryDocument],
-  ["split-brain", SplitBrainDocument],
-  ["transactions", TransactionsDocument],
-  ["linearize", LinearizeDocument],
-  ["compare", CompareDocument],
-  ["test", TestDocument],
-  ["validate", ValidateDocument],
-];
-
-describe("the published JSON Schemas", () => {
-  it.each(published)(
-    "%s is generated from the schema that the program uses",
-    async (name, schema) => {
-      const text = `${JSON.stringify(JSONSchema.make(schema), null, 2)}\n`;
-      await expect(text).toMatchFileSnapshot(`../../docs/schemas/${name}.schema.json`);
-    },
-  );
-});
 
 const validatorOf = cached((name: string) => {
   const schema = JSON.parse(readFileSync(join(root, `docs/schemas/${name}.schema.json`), "utf8"));

@@ -1,5 +1,5 @@
 // Builds `dist` if any input has changed: types, programs (bundle.mjs), the page for reports, and
-// the catalogue that `list` prints without loading any model.
+// the catalogue that `list` prints without loading any model. It also writes `docs/schemas`.
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
@@ -27,6 +27,7 @@ const INPUTS = [
   "tools/scripts/bundle.mjs",
   "tools/scripts/bundle-checker.mjs",
   "tools/scripts/declarations.mjs",
+  "tools/scripts/json-schemas.ts",
   "tools/scripts/licences.mjs",
   "package-lock.json",
   "tsconfig.json",
@@ -47,7 +48,10 @@ const PAGES = "node_modules/vite/bin/vite.js";
 // Scripts are no input: pack.mjs removes one for a moment, which must not start another build.
 const { scripts: _, ...manifest } = JSON.parse(readFileSync("package.json", "utf8"));
 const inputs = digestOf(INPUTS, JSON.stringify(manifest));
-if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
+if (
+  ![STAMP, "docs/schemas"].every((path) => existsSync(path)) ||
+  readFileSync(STAMP, "utf8") !== inputs
+) {
   const modules = [
     ...modulesByName("models", filesAt("models")),
     ...modulesByName("impl", filesAt("impl").filter(hasShortName)),
@@ -62,6 +66,7 @@ if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
     run("tools/scripts/bundle-checker.mjs"),
     run(PAGES, "build", "--config", "checks/pages/vite.config.ts"),
     run(PAGES, "build", "--config", "checks/pages/vite.config.ts", "--mode", "explore"),
+    run("tools/scripts/json-schemas.ts"),
   ]);
   writeLicences({ programs, checker, report, playground });
   for (const [name, file] of modules) if (file !== `${name}.ts`) writeReExport(name, file);

@@ -46,7 +46,7 @@ rmSync(join(out, "scenes"), { recursive: true });
 
 // Eleventy takes seconds to load, for which a wrong argument need not wait.
 const { writeManual } = await import("./manual.ts");
-const contents = collectContents([GALLERY]);
+const contents = collectContents([GALLERY, "docs/schemas"]);
 await writeManual(contents, out, base);
 const prose = [...contents.pages.values()].filter(({ isProse }) => isProse).map(({ path }) => path);
 // The search finds a page by its row in an index, so the index itself would be a second result.

@@ -12,6 +12,7 @@ const SCRIPTS = [
   "tools/scripts/bundle.mjs",
   "tools/scripts/bundle-checker.mjs",
   "tools/scripts/declarations.mjs",
+  "tools/scripts/json-schemas.ts",
   "tools/scripts/licences.mjs",
 ];
 
