@@ -1,5 +1,5 @@
 import { availableParallelism } from "node:os";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { WAIT_TIMEOUT_MS } from "./test/browser/timeouts.ts";
 import { NATIVE_SOURCE } from "./test/support/node-flags.mjs";
@@ -26,7 +26,7 @@ const batch = readBatch();
 export default defineConfig(({ mode }) => {
   const shared = {
     // The worlds of `examples` must use the same copy of the simulator as the tests that run them.
-    alias: { "strategos/sim": fileURLToPath(new URL("checks/sim.ts", import.meta.url)) },
+    alias: { "strategos/sim": join(import.meta.dirname, "checks/sim.ts") },
     // Workers and signals behave in a forked process as they do for users.
     pool: "forks",
     isolate: false,

@@ -61,7 +61,7 @@ export const callImplementation = <T>(field: string | null, call: () => T): T =>
   try {
     result = callUser(call, IMPLEMENTATION);
   } catch (error) {
-    if (!(error instanceof Error)) throw new InvalidResult(`it throws: ${String(error)}`, field);
+    if (!Error.isError(error)) throw new InvalidResult(`it throws: ${String(error)}`, field);
     const place = throwLocation(error);
     const where = place === null ? "" : ` (${place})`;
     throw new InvalidResult(`it throws: ${error.message}${where}`, field);

@@ -78,7 +78,7 @@ const runAll = async <T>(
         else if (hash !== null) passed.add(hash);
         return !differs(result);
       } catch (error) {
-        thrown ??= error instanceof Error ? error : new Error(String(error));
+        thrown ??= Error.isError(error) ? error : new Error(String(error));
         return false;
       }
     });

@@ -5,7 +5,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { defineConfig, type Plugin } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
 import { RELAY_SCRIPT } from "./explore/editor/relay.ts";
@@ -13,10 +12,10 @@ import { RELAY_SCRIPT } from "./explore/editor/relay.ts";
 const folderOf = (mode: string): string => (mode === "explore" ? "explore/" : "");
 
 export default defineConfig(({ mode }) => ({
-  root: fileURLToPath(new URL(`./${folderOf(mode)}`, import.meta.url)),
+  root: join(import.meta.dirname, folderOf(mode)),
   logLevel: "warn",
   build: {
-    outDir: fileURLToPath(new URL(`../../dist/pages/${folderOf(mode)}`, import.meta.url)),
+    outDir: join(import.meta.dirname, `../../dist/pages/${folderOf(mode)}`),
     emptyOutDir: false,
     target: "es2022",
     modulePreload: false,

@@ -68,7 +68,7 @@ export const withSessions = (machine: StateMachine, capacity = 10_000): StateMac
       return applyOnce(Number(id), Number(sequence), command.slice(prefix.length));
     },
     query: (query) => machine.query(query),
-    snapshot: () => concat(JSON.stringify([opened, [...sessions]]), machine.snapshot()),
+    snapshot: () => Iterator.concat([JSON.stringify([opened, [...sessions]])], machine.snapshot()),
     restore: ([table, ...chunks]) => {
       const [count, rows] = JSON.parse(table!) as [number, [number, Latest][]];
       opened = count;
@@ -77,8 +77,3 @@ export const withSessions = (machine: StateMachine, capacity = 10_000): StateMac
     },
   };
 };
-
-function* concat(first: string, rest: Iterable<string>): Iterable<string> {
-  yield first;
-  yield* rest;
-}

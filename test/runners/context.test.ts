@@ -56,3 +56,10 @@ it("catches the errors of hosts after a runner has replaced all listeners", asyn
   }
   expect((await search).property).toBe("no uncaught error");
 });
+
+it("locates an error of the context, which is no instance of the simulator's `Error`", async () => {
+  const place = { filename, lineOffset: 6 };
+  const throwing = runInContext("() => { throw new Error('oops'); }", context, place);
+  const report = simulator.simulate(simulator.world((w) => w.always("safe", throwing)));
+  expect(JSON.stringify(await report.catch(String))).toContain("claims.cjs:7");
+});

@@ -1,7 +1,7 @@
 /** Runs child processes, and terminates them when this process is interrupted. */
 import { spawn, type SpawnOptions } from "node:child_process";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { forwardProgress, printText, showProgress } from "./output.ts";
 
 interface ProcessResult {
@@ -70,7 +70,7 @@ export const succeeded = (
   throw new Error(`${what} failed (${signal ?? `exit status ${status}`}):\n${stdout}${stderr}`);
 };
 
-const COMPILER = fileURLToPath(new URL("../../node_modules/typescript/bin/tsc", import.meta.url));
+const COMPILER = join(import.meta.dirname, "../../node_modules/typescript/bin/tsc");
 
 /** Compiles a TypeScript project: running from sources is slower and takes more memory. */
 export const compile = async (project: string): Promise<void> => {

@@ -37,7 +37,7 @@
  *     service-heap    only by name: the heap over 1,000 runs of that service
  *     sizes           only by name, since it needs 12 GiB: TwoPhase with 9 to 11 managers
  */
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { baselineOf, commitOf, DEFAULT_BASELINE } from "./baseline.ts";
 import type { Benchmark, Context } from "./benchmark.ts";
@@ -64,7 +64,7 @@ import { measureStyles } from "./styles.ts";
 import { measureTransactions } from "./transactions.ts";
 import { measureValidation } from "./validate.ts";
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const ROOT = join(import.meta.dirname, "../..");
 
 /** A benchmark that runs in a process of its own, and prints its result. */
 const script =
@@ -157,7 +157,7 @@ try {
   statusOfError = 1;
   abortOnSignals();
   showProgress("compiling the benchmarks");
-  await compile(`${ROOT}tools/bench/tsconfig.build.json`);
+  await compile(join(ROOT, "tools/bench/tsconfig.build.json"));
   const build = { name: "now", root: ROOT };
   const baseline = async () => {
     if (commit === null) return null;

@@ -6,11 +6,10 @@
 import { mkdtempSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { run, succeeded } from "./command.ts";
 import type { Size } from "./protocols.ts";
 
-export const PROMELA_FOLDER = fileURLToPath(new URL("spin", import.meta.url));
+export const PROMELA_FOLDER = join(import.meta.dirname, "spin");
 
 export interface Variant {
   readonly name: string;

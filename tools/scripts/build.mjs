@@ -13,11 +13,10 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
-import { fileURLToPath } from "node:url";
 import { removeUnreachableDeclarations } from "./declarations.mjs";
 import { licencesOf } from "./licences.mjs";
 
-process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
+process.chdir(join(import.meta.dirname, "../.."));
 const STAMP = "dist/.inputs";
 const INPUTS = [
   "models",

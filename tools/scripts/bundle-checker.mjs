@@ -7,7 +7,7 @@ import { basename, dirname, join, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "rolldown";
 
-const root = fileURLToPath(new URL("../..", import.meta.url));
+const root = join(import.meta.dirname, "../..");
 
 // Of two modules with one name, the model wins over that in `shared`, which goes by its path.
 const files = readdirSync(join(root, "models"), { encoding: "utf8", recursive: true })

@@ -2,11 +2,10 @@
 // loads only what it needs. Prints the bundled files, whose licences build.mjs collects.
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { fileURLToPath } from "node:url";
 import { build } from "rolldown";
 import { minify } from "rolldown/utils";
 
-const root = fileURLToPath(new URL("../..", import.meta.url));
+const root = join(import.meta.dirname, "../..");
 
 /** The entry points that also get a CommonJS copy. */
 const required = ["checks/index", "checks/sim", "impl/adapter", ...modulesIn("models")];

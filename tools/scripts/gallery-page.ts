@@ -1,7 +1,6 @@
 /** Generates the gallery of famous bugs from the checker's counterexamples. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { packageRoot, shownPath } from "../../checks/base/host/paths.ts";
 import { check, type CheckReport } from "../../checks/index.ts";
 import { choiceOf, foundBug, fixedModelOf } from "../../checks/reports/gallery/found-bug.ts";
@@ -12,7 +11,7 @@ import { catalogue } from "../../models/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { fileOf } from "./without-lines.ts";
 
-export const GALLERY: string = fileURLToPath(new URL("../../docs/gallery.html", import.meta.url));
+export const GALLERY: string = join(import.meta.dirname, "../../docs/gallery.html");
 
 const modelOf = (name: string): Model => catalogue.find((model) => model.name === name)!;
 

@@ -6,7 +6,6 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { extname, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 
 const SHORT = "--nodes 3 --time-limit 5";
 const PARTITIONED = "--nodes 5 --time-limit 20 --rate 20 --fault partition";
@@ -54,7 +53,7 @@ if (checkout === "" || !existsSync(demos) || chosen.length === 0) {
   process.exit(2);
 }
 
-const cli = fileURLToPath(new URL("../../dist/checks/cli/main.js", import.meta.url));
+const cli = join(import.meta.dirname, "../../dist/checks/cli/main.js");
 const work = mkdtempSync(join(tmpdir(), "strategos-demos-"));
 const env = { ...process.env, GOPROXY: "off", GOTOOLCHAIN: "local", PYTHONDONTWRITEBYTECODE: "1" };
 

@@ -1,6 +1,6 @@
 /** Computes the margin of the playground's editor: the slips in each line of a showpiece. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { digestOf } from "../../checks/base/host/host.ts";
 import {
   editorTextOf,
@@ -16,7 +16,7 @@ import type { Model } from "../../models/language/protocol.ts";
 import { ACCEPTED_SLIPS, entryOf } from "../../test/analyses/mutation/accepted-slips.ts";
 import { findingOfSlip, NO_HARM, rankOfFinding, type SlipFinding } from "./slip-findings.ts";
 
-const FILE = fileURLToPath(new URL("../../checks/cli/playground/margins.json", import.meta.url));
+const FILE = join(import.meta.dirname, "../../checks/cli/playground/margins.json");
 
 export const SHOWPIECES = ["oral-messages", "paxos", "pbft-one-slot", "raft"];
 

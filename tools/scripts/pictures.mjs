@@ -4,11 +4,11 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 import { findChromium, NOT_FOUND } from "./chromium.mjs";
 
-const root = fileURLToPath(new URL("../..", import.meta.url));
+const root = join(import.meta.dirname, "../..");
 const executablePath = findChromium();
 if (executablePath === null) throw new Error(NOT_FOUND);
 const cwd = mkdtempSync(join(tmpdir(), "strategos-pictures-"));

@@ -1,7 +1,6 @@
 /** Generates `docs/protocols`: checks each model of the catalogue, and renders the index. */
 import { readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { fileURLToPath } from "node:url";
 import { boundsWith } from "../../checks/bounds/bounds.ts";
 import type { CheckRunner } from "../../checks/analyses/suite/runner.ts";
 import { fileNamed } from "../../checks/base/host/paths.ts";
@@ -22,9 +21,9 @@ import { leaderChangesText, statusOf, witnessesOf } from "./leader-changes.ts";
 import { indexOf } from "./protocol-page/index-page.ts";
 import type { Protocol, ScenarioReports, WitnessRun } from "./protocol-page/protocol.ts";
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const ROOT = join(import.meta.dirname, "../..");
 
-export const PAGES: string = `${ROOT}docs/protocols/`;
+export const PAGES: string = join(ROOT, "docs/protocols/");
 
 /** Renders `docs/protocols/README.md`. */
 export const indexPage = (protocols: readonly Protocol[]): string =>
@@ -46,7 +45,7 @@ export const checkProtocol = async (
   runCheck: typeof check = check,
   hasGrids = true,
 ): Promise<Protocol> => {
-  const file = relative(ROOT, fileNamed(`${model.name}.ts`, `${ROOT}models`));
+  const file = relative(ROOT, fileNamed(`${model.name}.ts`, join(ROOT, "models")));
   const scenarios: ScenarioReports[] = [];
   for (const [scenario, { nightly }] of Object.entries(model.scenarios))
     if (!nightly) scenarios.push(await scenarioReportsOf(model, scenario, runCheck));
@@ -58,7 +57,7 @@ export const checkProtocol = async (
   return {
     model,
     file,
-    source: sourceOf(`${ROOT}${file}`),
+    source: sourceOf(join(ROOT, file)),
     scenarios,
     bugs,
     success: await successOf(model, scenarios, runCheck),

@@ -10,9 +10,8 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 
-const main = fileURLToPath(new URL("../../dist/checks/cli/main.js", import.meta.url));
+const main = join(import.meta.dirname, "../../dist/checks/cli/main.js");
 const [folder] = process.argv.slice(2);
 if (folder === undefined) throw new Error("expected the folder of the data");
 

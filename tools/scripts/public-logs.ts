@@ -13,9 +13,8 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { fileURLToPath } from "node:url";
 
-const pathOf = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
+const pathOf = (path: string): string => join(import.meta.dirname, `../../${path}`);
 const [folder] = process.argv.slice(2);
 if (folder === undefined) throw new Error("expected the folder of the logs");
 

@@ -4,9 +4,9 @@
 // --site those that build the site.
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 
-const root = fileURLToPath(new URL("../..", import.meta.url));
+const root = join(import.meta.dirname, "../..");
 
 /**
  * Compares the lockfile with the copy that npm leaves in node_modules after every installation.
@@ -30,7 +30,7 @@ function isInstalled(folder) {
  */
 function packagesOf(lockfile) {
   try {
-    return JSON.parse(readFileSync(root + lockfile, "utf8")).packages ?? null;
+    return JSON.parse(readFileSync(join(root, lockfile), "utf8")).packages ?? null;
   } catch {
     return null;
   }
@@ -45,7 +45,7 @@ function packagesOf(lockfile) {
  */
 function run(what, command, args, folder = "") {
   const { status, signal, error } = spawnSync(command, args, {
-    cwd: root + folder,
+    cwd: join(root, folder),
     stdio: ["ignore", 2, 2],
   });
   if (status === 0) return;
@@ -65,6 +65,6 @@ function install(folder) {
 }
 
 install("");
-run("the build", process.execPath, [`${root}tools/scripts/build.mjs`]);
+run("the build", process.execPath, [join(root, "tools/scripts/build.mjs")]);
 if (process.argv.includes("--examples")) install("examples/");
 if (process.argv.includes("--site")) install("tools/site/");

@@ -3,7 +3,7 @@
  * in a network partition and the remedies for split brain, and a second page with example runs.
  */
 import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { checkSplitBrain } from "../../checks/analyses/compare/split-brain.ts";
 import { check, type CheckReport } from "../../checks/index.ts";
 import {
@@ -27,8 +27,7 @@ import { elections } from "../../models/split-brain.ts";
 import { GENERATED } from "./protocol-page/page.ts";
 import { withoutLines } from "./without-lines.ts";
 
-const pathOf = (name: string): string =>
-  fileURLToPath(new URL(`../../docs/generated/${name}`, import.meta.url));
+const pathOf = (name: string): string => join(import.meta.dirname, `../../docs/generated/${name}`);
 
 const RUNS_PAGE = "split-brain-runs.md";
 

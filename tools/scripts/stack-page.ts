@@ -1,11 +1,10 @@
 /** Generates `examples/stack/README.md` and the guide's table from a search of each world there. */
 import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { markdownTable } from "../../checks/reports/render/markdown.ts";
 import { simulate, type World } from "../../checks/sim.ts";
 
-const pathOf = (name: string): string =>
-  fileURLToPath(new URL(`../../examples/stack/${name}`, import.meta.url));
+const pathOf = (name: string): string => join(import.meta.dirname, `../../examples/stack/${name}`);
 
 export const STACK_PAGE: string = pathOf("README.md");
 

@@ -4,9 +4,9 @@
 // so that the story fits on two screens. The HTML pages that the commands write have the rest.
 // Exits with 0 if every result is as expected.
 import { spawnSync } from "node:child_process";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 
-const main = fileURLToPath(new URL("../../dist/checks/cli/main.js", import.meta.url));
+const main = join(import.meta.dirname, "../../dist/checks/cli/main.js");
 
 const INTRODUCTION = `The Byzantine generals: a commander sends an order, and the lieutenants relay it to each other.
 Traitors may say anything. The loyal lieutenants must agree (IC1), and must obey a loyal commander

@@ -5,7 +5,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { isatty } from "node:tty";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { NODE_FLAGS } from "../../test/support/node-flags.mjs";
 
 const VITEST = "node_modules/vitest/vitest.mjs run";
@@ -99,7 +99,7 @@ if (commands === undefined) {
   process.exit(2);
 }
 
-process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
+process.chdir(join(import.meta.dirname, "../.."));
 for (const [index, command] of commands.entries()) {
   const isLast = index === commands.length - 1;
   await runOrExit([...command.split(" "), ...(isLast ? userArgs : [])]);

@@ -4,7 +4,6 @@
 // needs no registry.
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { expectIn, projectCalled, run, runExpecting, work } from "./try-package/projects.mjs";
 import { tryCommonJs, tryFolders } from "./try-package/toolchains.mjs";
 import { tryWorkflows } from "./try-package/workflows.mjs";
@@ -12,7 +11,7 @@ import { tryWorkflows } from "./try-package/workflows.mjs";
 /** Size limits in bytes, with 5 to 20% headroom. */
 const LIMITS = { tarball: 9_200_000, installed: 72_000_000, page: 240_000, playground: 1_400_000 };
 
-const root = fileURLToPath(new URL("../..", import.meta.url));
+const root = join(import.meta.dirname, "../..");
 
 /**
  * @param {string} path

@@ -4,11 +4,10 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, posix, sep } from "node:path";
-import { fileURLToPath } from "node:url";
 import { targetsIn } from "./links.ts";
 import { createMarkdown, headingsIn } from "./markdown.ts";
 
-export const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+export const ROOT = join(import.meta.dirname, "../..");
 
 export interface Page {
   /** Its file in the repository, to which its links are relative. */

@@ -44,7 +44,7 @@ export const lineOfEntry = (text: string, name: string): number | null => {
   const table = text.search(/\bproperties\s*[:=]/);
   if (table < 0) return null;
 
-  const key = name.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&");
+  const key = RegExp.escape(name);
   const entries = text
     .slice(table)
     .matchAll(new RegExp(`(?:^|[{,])[ \\t]*(["']?)${key}\\1\\s*:`, "gm"));

@@ -213,10 +213,13 @@ const completionOf = async (perform: () => unknown): Promise<Completion> => {
  * cause.
  */
 const textOf = (error: unknown): string => {
-  if (!(error instanceof Error)) return typeof error === "string" ? error : describeInput(error);
+  if (!isError(error)) return typeof error === "string" ? error : describeInput(error);
   const text = error.message || error.name;
-  return error.cause instanceof Error ? `${text}: ${error.cause.message}` : text;
+  return isError(error.cause) ? `${text}: ${error.cause.message}` : text;
 };
+
+/** Accepts errors of another realm, and those of older libraries, which only inherit from `Error`. */
+const isError = (value: unknown): value is Error => Error.isError(value) || value instanceof Error;
 
 /** Converts a recorded call to the `Operation` that history checkers and diagrams take. */
 export const operationOf = (call: RecordedCall): Operation => {

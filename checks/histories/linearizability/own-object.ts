@@ -74,7 +74,7 @@ const callUserMethod = <T>(
       event: () => `${call.do} of line ${line}`,
     });
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = Error.isError(error) ? error.message : String(error);
     throw lineError(line, `the object's ${name}, for ${call.do}, threw: ${message}`);
   }
 };

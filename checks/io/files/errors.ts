@@ -2,7 +2,7 @@
 import { faultyLineOf, rewordUsageError, UsageError } from "../../base/errors.ts";
 
 const messageIn = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error);
+  Error.isError(error) ? error.message : String(error);
 
 /** Runs a file operation. @throws UsageError with the message `OPTION: WHY` if it fails */
 export const forOption = <T>(
@@ -22,7 +22,7 @@ export const inPath = <T>(path: string, act: () => T): T => forOption(path, act,
 
 /** Describes a file system error in a few words, such as "no such file". */
 export const whyUnreadable = (error: unknown): string => {
-  const code = error instanceof Error && "code" in error ? error.code : null;
+  const code = Error.isError(error) && "code" in error ? error.code : null;
   if (code === "ENOENT") return "no such file";
   if (code === "EISDIR") return "a folder, not a file";
   if (code === "EACCES") return "permission denied";

@@ -185,7 +185,7 @@ export const importUserModule = async (path: string): Promise<unknown> => {
  * code and not of the loader.
  */
 const loadFailure = async (error: unknown, path: string): Promise<string> => {
-  if (!(error instanceof Error)) return `${path}: throws ${String(error)} while loading`;
+  if (!Error.isError(error)) return `${path}: throws ${String(error)} while loading`;
   // The module loader puts the position of a syntax error on the line after its message.
   const syntaxError = /^ParseError: ([^]*?)\s*\n\s*(.+:\d+:\d+)/.exec(error.message);
   if (syntaxError !== null) return syntaxErrorText(syntaxError[2]!, syntaxError[1]!.trim());

@@ -85,7 +85,7 @@ const createRetryLoader = (error: unknown, options: JitiOptions): Jiti => {
   } catch (fault) {
     // The loader could not read tsconfig.json. Add that to the import's error, since the import may
     // need a path alias from that file.
-    if (error instanceof Error)
+    if (Error.isError(error))
       error.message = error.message.replace(/$/m, `; tsconfig.json: ${String(fault)}`);
     throw error;
   }
@@ -96,7 +96,7 @@ const createRetryLoader = (error: unknown, options: JitiOptions): Jiti => {
  * first attempt omits slow features that few modules need.
  */
 const retryOptions = (options: JitiOptions, error: unknown, file: string): JitiOptions | null => {
-  const code = error instanceof Error && "code" in error ? String(error.code) : "";
+  const code = Error.isError(error) && "code" in error ? String(error.code) : "";
   // Names that Node cannot resolve may be path aliases of a tsconfig.json.
   if (/^(?:ERR_)?MODULE_NOT_FOUND$/.test(code) && options.tsconfigPaths === undefined)
     return { ...options, tsconfigPaths: dirname(file) };

@@ -59,9 +59,9 @@ const exitOnUncaught = (reason: unknown): void => {
  * @param suffix a suffix for the one-line message.
  */
 const describeUncaught = (reason: unknown, suffix = "") => {
-  const error = reason instanceof Error ? reason : new Error(describeValue(reason));
+  const error = Error.isError(reason) ? reason : new Error(describeValue(reason));
   const place = throwLocation(error);
-  if (place !== null || !(reason instanceof Error)) {
+  if (place !== null || !Error.isError(reason)) {
     const line = `${place ?? "a module"}: ${error.name}: ${error.message}${suffix}`;
     return { text: lineOf(line), status: USER_ERROR };
   }
@@ -94,7 +94,7 @@ export const reportError = (error: unknown): number => {
 };
 
 const isNamed = (error: unknown, name: string): error is Error =>
-  error instanceof Error && error.name === name;
+  Error.isError(error) && error.name === name;
 
 const whereAndWhat = (error: Error & { rule?: unknown; field?: unknown }): string =>
   [error.rule, error.field, error.message]

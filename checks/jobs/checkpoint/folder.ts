@@ -172,7 +172,7 @@ class FileLog implements CheckpointLog {
       publish(draft, file);
       this.#intact.push({ format: CHECKPOINT_FORMAT, checksum, header });
     } catch (error) {
-      if (!(error instanceof Error && "code" in error)) throw error;
+      if (!(Error.isError(error) && "code" in error)) throw error;
       const why = error.code === "EEXIST" ? "another process writes there" : error.message;
       const text = `cannot write a checkpoint: ${why}; ${this.#lastGoodText}`;
       // If the search is finished, a failed write is only a warning: the user still gets the

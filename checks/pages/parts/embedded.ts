@@ -4,9 +4,7 @@
 export const readEmbedded = async <Document>(): Promise<Document> => {
   const written: unknown = JSON.parse(document.getElementById("document")!.textContent);
   if (typeof written !== "string") return written as Document;
-  const binary = atob(written);
-  // `Uint8Array.from` would take several times as long, and the playground has a million bytes.
-  const bytes = new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
+  const bytes = Uint8Array.fromBase64(written);
   const unpacked = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"));
   return (await new Response(unpacked).json()) as Document;
 };

@@ -60,7 +60,7 @@ export const propertyErrorIn = (
 
 /** Returns the line that has thrown, as a field of a `Problem`; no field if it is unknown. */
 export const thrownAtOf = ({ cause }: InvalidModel): Pick<Problem, "thrownAt"> => {
-  const thrownAt = cause instanceof Error ? throwLocation(cause) : null;
+  const thrownAt = Error.isError(cause) ? throwLocation(cause) : null;
   return thrownAt === null ? {} : { thrownAt };
 };
 

@@ -118,11 +118,10 @@ const stepTextOf = ({ envelopes }: Interned, world: GlobalState, action: Action)
 
   const bytes = isForged && envelopes.type(subject).payload.encode(envelopes.payload(subject));
   const label = choice === undefined ? "" : `=${encodeURIComponent(choice).replaceAll(".", "%2E")}`;
-  return [letter, node < 0 ? "" : node, ...fields, bytes ? `_${hexOf(bytes)}` : "", label].join("");
+  return [letter, node < 0 ? "" : node, ...fields, bytes ? `_${bytes.toHex()}` : "", label].join(
+    "",
+  );
 };
-
-const hexOf = (bytes: Uint8Array): string =>
-  Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 
 /**
  * Reads a path, and verifies each step but the last, whose rule may fail.
@@ -236,10 +235,10 @@ const forgedEnvelopeOf = (
   if (type === undefined || !traitors.includes(from)) return undefined;
 
   const input = new BoundedReader();
-  input.bytes = Uint8Array.from(hex.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16));
+  input.bytes = orNull(() => Uint8Array.fromHex(hex)) ?? new Uint8Array();
   // The decoder does not validate, so accept only the bytes that encode its result.
   const payload = orNull(() => decoderOf(type.payload.shape, type.payload.nodes)(input));
-  if (payload === null || hexOf(type.payload.encode(payload)) !== hex)
+  if (payload === null || type.payload.encode(payload).toHex() !== hex)
     throw new Impossible(`its bytes are no ${type.tag}`);
   return envelopes.intern(from, node, tag, payload);
 };

@@ -130,7 +130,7 @@ export class SetUp {
   #explainUncaught(): void {
     if (this.isOver || this.#run.uncaught === null) return;
     const { host, error } = this.#run.uncaught;
-    const stack = error instanceof Error ? error : null;
+    const stack = Error.isError(error) ? error : null;
     this.#fail(host, `${host} throws during set-up: ${String(error)}`, stack);
   }
 

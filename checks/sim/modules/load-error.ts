@@ -80,7 +80,7 @@ export const loadErrorCount = (incarnation: Incarnation): number =>
 const MAX_CAUSES = 8;
 
 const wraps = (outer: unknown, inner: Error): boolean => {
-  for (let depth = 0; outer instanceof Error && depth < MAX_CAUSES; depth++) {
+  for (let depth = 0; Error.isError(outer) && depth < MAX_CAUSES; depth++) {
     if (outer === inner || String(outer).includes(inner.message)) return true;
     outer = outer.cause;
   }

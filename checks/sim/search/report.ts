@@ -1,5 +1,5 @@
 /** Assembles the simulator's report on a world from the results of a search or a replay. */
-import { stripVTControlCharacters, types } from "node:util";
+import { stripVTControlCharacters } from "node:util";
 import { distinctBy } from "../../base/collections.ts";
 import { acceptsLine, type Caveat, refusalsOf } from "../../results/caveats.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
@@ -226,7 +226,7 @@ const describeFailure = ({ traced, runs, firstRun }: ListedFailure): WorldFailur
   return {
     property: traced.property!,
     reason: sentenceOf(traced),
-    source: types.isNativeError(error) ? throwPlaceOf(error) : null,
+    source: Error.isError(error) ? throwPlaceOf(error) : null,
     token: tokenOf(schedule),
     deviations: schedule.deviations.map(deviationText),
     runs,

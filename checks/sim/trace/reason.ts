@@ -2,7 +2,7 @@
  * Words the reason for a violation where the property's name does not say enough: the uncaught
  * error, the calls that have no valid order, or how long a liveness property stayed false.
  */
-import { inspect, types } from "node:util";
+import { inspect } from "node:util";
 import { counted, grouped, truncated } from "../../base/text.ts";
 import type { Operation } from "../../histories/linearizability/history.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
@@ -44,16 +44,16 @@ export const uncaughtReason = (uncaught: NonNullable<Run["uncaught"]>): string =
 };
 
 export const placeOfUncaught = ({ uncaught }: Pick<Run, "uncaught">): string | null =>
-  types.isNativeError(uncaught?.error) ? placeOf(uncaught.error) : null;
+  Error.isError(uncaught?.error) ? placeOf(uncaught.error) : null;
 
 /** Describes an error with its `cause`, since a wrapper such as `fetch failed` explains nothing. */
 const errorText = (error: unknown): string => {
-  const cause = types.isNativeError(error) ? error.cause : undefined;
+  const cause = Error.isError(error) ? error.cause : undefined;
   return thrownText(error) + (cause === undefined ? "" : `, caused by ${thrownText(cause)}`);
 };
 
 const thrownText = (thrown: unknown): string => {
-  const text = types.isNativeError(thrown)
+  const text = Error.isError(thrown)
     ? Error.prototype.toString.call(thrown)
     : inspect(thrown, { breakLength: Infinity, customInspect: false });
   return truncated(text.replaceAll(/\s*\n\s*/g, " "), MAX_TEXT);

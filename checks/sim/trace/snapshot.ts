@@ -110,7 +110,7 @@ export class ValueSnapshot {
     const descriptors = Object.entries(Object.getOwnPropertyDescriptors(value));
     const words = isPlain(value) ? null : this.#wordsFor(value);
     const isShown = (name: string): boolean =>
-      words === null || words.has(name) || (name === "message" && types.isNativeError(value));
+      words === null || words.has(name) || (name === "message" && Error.isError(value));
     return descriptors.flatMap(([name, field]) =>
       "value" in field && isShown(name) ? [[name, field.value]] : [],
     );

@@ -6,7 +6,7 @@
  * Past a violated invariant, the run continues without checking it. Past an uncaught error, the
  * host's process exits, as in Node. It restarts only in a world that lets the host crash.
  */
-import { inspect, types } from "node:util";
+import { inspect } from "node:util";
 import { NO_UNCAUGHT_ERROR, QUICK_RESTART } from "../../results/constants.ts";
 import { within } from "../kernel/context.ts";
 import { faultsOf } from "../kernel/faults.ts";
@@ -47,7 +47,7 @@ const errorKey = (uncaught: Run["uncaught"]): string =>
     // The watchdog interrupts a loop at any of its lines.
     if (uncaught?.isEndlessStep) return "endless step";
     const error = uncaught?.error;
-    const isError = types.isNativeError(error);
+    const isError = Error.isError(error);
     const site = isError ? throwSiteOf(error) : null;
     if (site !== null) return site;
 

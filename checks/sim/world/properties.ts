@@ -230,7 +230,7 @@ export class Properties implements Monitor {
       run.report(`the property "${name}" must return a boolean, not ${actual}`, null, null);
     } catch (error) {
       if (mayThrow || this.#reading?.isComplete === false) return null;
-      const stack = error instanceof Error ? error : null;
+      const stack = Error.isError(error) ? error : null;
       run.report(`the property "${name}" throws ${String(error)}`, null, stack);
     } finally {
       if (this.#reading?.isComplete) this.readings.set(name, this.#reading);

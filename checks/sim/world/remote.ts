@@ -175,7 +175,7 @@ const isPrimitive = (value: unknown): value is string | number | boolean | null 
 const describeBriefly = (value: unknown): string => {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value === "function") return "callback";
-  if (types.isNativeError(value)) return String(value);
+  if (Error.isError(value)) return String(value);
   if (types.isProxy(value)) return "a remote object";
   return inspect(value, { depth: 2, breakLength: Infinity, compact: true, maxArrayLength: 8 });
 };
@@ -284,7 +284,7 @@ class Transfer {
   }
 
   #assertCopyable(value: object): void {
-    if (types.isNativeError(value) || !hasHiddenState(value)) return;
+    if (Error.isError(value) || !hasHiddenState(value)) return;
     const instance = `an instance of ${value.constructor.name} has private state`;
     this.#from.refuse(`${instance}, which a remote call cannot copy: send plain data instead`);
   }
@@ -296,7 +296,7 @@ class Transfer {
    * writes to a copy would be lost silently.
    */
   #staysRemote(value: object): boolean {
-    if (Array.isArray(value) || types.isNativeError(value)) return false;
+    if (Array.isArray(value) || Error.isError(value)) return false;
 
     const isResult = this.#returned === null;
     return (
@@ -332,7 +332,7 @@ const isEnumerable = (value: object, key: PropertyKey): boolean =>
  * builders use for operators, and the `cause` and `errors` of an error.
  */
 const keysOf = (value: object): readonly PropertyKey[] => {
-  const hidden: readonly PropertyKey[] = types.isNativeError(value) ? ["cause", "errors"] : [];
+  const hidden: readonly PropertyKey[] = Error.isError(value) ? ["cause", "errors"] : [];
   return Reflect.ownKeys(value).filter((key) => isEnumerable(value, key) || hidden.includes(key));
 };
 
@@ -350,7 +350,7 @@ const hasHiddenState = (value: object): boolean => {
 const blankOf = (value: object): object => {
   if (Array.isArray(value)) return Array.from({ length: value.length });
   const prototype: object | null = Object.getPrototypeOf(value);
-  if (!types.isNativeError(value)) return Object.create(prototype);
+  if (!Error.isError(value)) return Object.create(prototype);
   const error = Object.assign(new Error(value.message), { stack: value.stack });
   return Object.setPrototypeOf(error, prototype);
 };

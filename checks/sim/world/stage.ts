@@ -130,7 +130,7 @@ export class Stage {
       }
       this.#attachRaces();
     } catch (error) {
-      const stack = error instanceof Error ? error : null;
+      const stack = Error.isError(error) ? error : null;
       this.#run.report(`the function of the world throws ${String(error)}`, null, stack);
     }
     this.#isSetUp = true;

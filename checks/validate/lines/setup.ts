@@ -177,7 +177,7 @@ export const callMapping = <T>(name: string, call: () => T): T => {
     return callUser(call, { rule: `the mapping's ${name}` });
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    const message = error instanceof Error ? error.message : String(error);
+    const message = Error.isError(error) ? error.message : String(error);
     throw new UsageError(`the mapping's ${name} throws: ${message}`, { cause: error });
   }
 };

@@ -237,7 +237,7 @@ export class LogSearch {
       return this.#take(direct[0]!);
 
     if (this.#pruneIfVisited()) return;
-    const choices = concat(direct, this.#moves.movesAfterUnlogged(node));
+    const choices = Iterator.concat(direct, this.#moves.movesAfterUnlogged(node));
     const first = choices.next().value;
     if (first === undefined) return this.#fail(node, run.tip.position);
     this.#addAlternative(run.tip, choices);
@@ -489,9 +489,4 @@ export class LogSearch {
     this.#callsAtBest = stepper.calls;
     if (run.points[0]!.violation !== null) this.outcome = "violated";
   }
-}
-
-function* concat(first: Iterable<LogMove>, then: Iterable<LogMove>): Generator<LogMove, void> {
-  yield* first;
-  yield* then;
 }

@@ -124,7 +124,7 @@ export class State {
       replies.map(([client, { incarnation, number }]) => [client, incarnation, number]),
     ];
     const own = [JSON.stringify(header), ...replies.map(([, { result }]) => result)];
-    const rest = concat(own, this.#service.snapshot());
+    const rest = Iterator.concat(own, this.#service.snapshot());
 
     this.#capture = { slot: this.#slot, rest, chunks: [], digest: ORIGIN };
     this.#logLength = 0;
@@ -148,9 +148,4 @@ export class State {
       this.#snapshotLength += next.value.length;
     }
   }
-}
-
-function* concat(first: Iterable<string>, rest: Iterable<string>): Iterator<string> {
-  yield* first;
-  yield* rest;
 }

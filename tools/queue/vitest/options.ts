@@ -1,12 +1,11 @@
 /** The options that make Vitest run a batch. */
-import { relative } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join, relative } from "node:path";
 import { BaseSequencer, type TestSpecification, type TestUserConfig } from "vitest/node";
 import { appendResult, finished, VITEST_FAILURE } from "../journal.ts";
 import type { Batch } from "./batch.ts";
 import { journalReporter } from "./reporter.ts";
 
-export const BATCH_RUNNER = fileURLToPath(new URL("runner.ts", import.meta.url));
+export const BATCH_RUNNER = join(import.meta.dirname, "runner.ts");
 
 export const optionsOfBatch = ({ files, journal }: Batch): TestUserConfig => {
   class InBatchOrder extends BaseSequencer {

@@ -95,9 +95,7 @@ export const packText = async (text: string): Promise<string> => {
   if (plain.size > MAX_BYTES) throw new UsageError(TOO_LARGE);
 
   const packed = new Response(plain.stream().pipeThrough(new CompressionStream("gzip")));
-  const bytes = new Uint8Array(await packed.arrayBuffer());
-  const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
-  return base64.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  return (await packed.bytes()).toBase64({ alphabet: "base64url", omitPadding: true });
 };
 
 /** @throws UsageError if the code is damaged, or its text is too long. */
@@ -112,7 +110,7 @@ export const unpackText = async (code: string): Promise<string> => {
   });
 
   try {
-    const packed = inPieces(atob(code.replaceAll("-", "+").replaceAll("_", "/")));
+    const packed = inPieces(Uint8Array.fromBase64(code, { alphabet: "base64url" }));
     const plain = packed.pipeThrough(new DecompressionStream("gzip")).pipeThrough(limit);
     return await new Response(plain).text();
   } catch {
@@ -120,12 +118,14 @@ export const unpackText = async (code: string): Promise<string> => {
   }
 };
 
+const PIECE_BYTES = 1024;
+
 /** A browser unpacks each piece whole, so only small pieces let the limit apply in time. */
-const inPieces = (binary: string) =>
+const inPieces = (bytes: Uint8Array) =>
   new ReadableStream<Uint8Array<ArrayBuffer>>({
     start: (output) => {
-      for (const [piece] of binary.matchAll(/.{1,1024}/gs))
-        output.enqueue(Uint8Array.from(piece, (character) => character.charCodeAt(0)));
+      for (let start = 0; start < bytes.length; start += PIECE_BYTES)
+        output.enqueue(bytes.slice(start, start + PIECE_BYTES));
       output.close();
     },
   });
