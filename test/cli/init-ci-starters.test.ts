@@ -93,6 +93,12 @@ it.for<[string | undefined, Record<string, string>, string, string]>([
     "pnpm@8",
     "pnpm install --frozen-lockfile",
   ],
+  [
+    undefined,
+    { "pnpm-lock.yaml": "lockfileVersion: '9.0'" },
+    "pnpm@12",
+    "pnpm install --frozen-lockfile",
+  ],
   [undefined, { "yarn.lock": "# yarn lockfile v1" }, "yarn@1", "yarn install --frozen-lockfile"],
   [undefined, { "yarn.lock": "__metadata:" }, "@yarnpkg/cli-dist", "yarn install --immutable"],
   ["yarn@4.5.0", {}, "corepack", "yarn install --immutable"],

@@ -83,7 +83,7 @@ const installationOf = (name: ManagerName, version?: string, locked = "") => {
   }
 
   const format = /^lockfileVersion: \D?(\d+)/m.exec(locked)?.[1] ?? "";
-  const major = name === "pnpm" ? (PNPM_FOR_FORMAT[format] ?? "10") : "1";
+  const major = name === "pnpm" ? (PNPM_FOR_FORMAT[format] ?? "12") : "1";
   const setUp = `npm install --global ${name}@${version ?? major}`;
   return { setUp, install: `${name} install --frozen-lockfile` };
 };

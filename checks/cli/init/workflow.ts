@@ -132,14 +132,14 @@ const workflowText = ({ folder, manager, packages, isCached, commands }: Job): s
   const install = `
       - run: sudo apt-get update && sudo apt-get install -y ${packages.join(" ")}`;
   const restore = `
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         id: restore
         with:
           path: ${cache}
           key: strategos-\${{ github.run_id }}-\${{ github.run_attempt }}
           restore-keys: strategos-`;
   const save = `
-      - uses: actions/cache/save@v5
+      - uses: actions/cache/save@v6
         if: \${{ !cancelled() }}
         with:
           path: ${cache}
@@ -169,8 +169,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: ${TIMEOUT_MINUTES}${folder === "" ? "" : defaults}
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: ${Number.parseInt(process.versions.node)}${managerSetUp}
       - run: ${manager.install}${steps.join("")}
