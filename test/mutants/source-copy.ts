@@ -7,7 +7,7 @@ import { applyMutant, type Mutant } from "./mutant.ts";
 /**
  * Folders that are not copied. A test that uses `dist` would miss the mutant, so it should fail.
  */
-const LEFT_OUT = new Set([".git", "node_modules", "dist", "out", "coverage", "templates"]);
+const LEFT_OUT = new Set([".git", "node_modules", "dist", "out", "coverage"]);
 
 /** The examples and the site have packages of their own, which would take a minute to copy. */
 const isSource = (path: string): boolean => basename(path) !== "node_modules";

@@ -29,7 +29,7 @@ export function readSources(root: string, folder = ""): Source[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = folder === "" ? entry.name : `${folder}/${entry.name}`;
     // Match by name, not type: in a linked git worktree, .git is a file.
-    if (GENERATED.has(entry.name) || path === "templates") return [];
+    if (GENERATED.has(entry.name)) return [];
     if (entry.isDirectory()) return readSources(root, path);
     if (!entry.isFile()) return [];
     const text = readFileSync(join(root, path), "utf8");

@@ -33,14 +33,6 @@ const INPUTS = [
   "tsconfig.build.json",
 ];
 
-/** The entry points with a CommonJS build, besides the models. */
-const TYPED_FOR_COMMONJS = [
-  "checks/index",
-  "checks/sim",
-  "impl/adapter",
-  "models/language/protocol",
-];
-
 const COMPILER = "node_modules/typescript/bin/tsc";
 const PAGES = "node_modules/vite/bin/vite.js";
 
@@ -69,11 +61,6 @@ if (
   ]);
   writeLicences({ programs, checker, report, playground });
   for (const [name, file] of modules) if (file !== `${name}.ts`) writeReExport(name, file);
-  for (const name of [
-    ...TYPED_FOR_COMMONJS,
-    ...modules.map(([path]) => path).filter((path) => path.startsWith("models")),
-  ])
-    writeCommonJsTypes(name);
   removeUnreachableDeclarations(join("dist", "checks"), publishedDeclarations());
   const program = "dist/checks/cli/main.js";
   // npm sets the executable bit only when it links a program for the first time.
@@ -176,20 +163,6 @@ function writeReExport(name, file) {
       `dist/cjs/${name}.cjs`,
       `module.exports = require("./${path.replace(/js$/, "cjs")}");\n`,
     );
-}
-
-/**
- * With `"module": "node16"`, TypeScript forbids a CommonJS file to import the types of an ES module.
- * So users import this `.d.cts` file, which re-exports those types under `ts-ignore`.
- *
- * @param {string} name
- */
-function writeCommonJsTypes(name) {
-  const hasDefault = /^export (?:\{ )?default/m.test(readFileSync(`dist/${name}.d.ts`, "utf8"));
-  const lines = ["*", ...(hasDefault ? ["{ default }"] : [])].map(
-    (names) => `// @ts-ignore\nexport ${names} from "./${basename(name)}.js";\n`,
-  );
-  writeFileSync(`dist/${name}.d.cts`, lines.join(""));
 }
 
 /**

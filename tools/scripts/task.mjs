@@ -53,9 +53,7 @@ const TASKS = {
   "package:check": [
     READY,
     "node_modules/publint/src/cli.js --strict",
-    // The `.d.cts` files describe the CommonJS build, whose condition `node-addons` this tool does
-    // not set. `try:package` tests those files with a real compiler.
-    `${ATTW} --pack . --profile esm-only --ignore-rules false-cjs`,
+    `${ATTW} --pack . --profile esm-only`,
   ],
   "try:package": [READY, "tools/scripts/try-package.mjs"],
 

@@ -261,7 +261,7 @@ try {
   const name = readdirSync(work).find((file) => file.endsWith(".tgz")) ?? "";
   const tarball = join(work, name);
   assertSize("the tarball", statSync(tarball).size, LIMITS.tarball);
-  expectIn(run(work, "tar", "-tzf", name), /^package\/templates\/models\/lock\.ts$/m);
+  expectIn(run(work, "tar", "-tzf", name), /^package\/checks\/templates\/models\/lock\.ts$/m);
   const { scripts } = JSON.parse(run(work, "tar", "-xzOf", name, "package/package.json"));
   const installScript = Object.keys(scripts).find((key) => /^prepare$|install$/.test(key));
   if (installScript !== undefined) throw new Error(`the tarball has a script ${installScript}`);
