@@ -11,6 +11,7 @@ import type { LogsOptions, LogsOrPaths } from "./io/logs/validate-any.ts";
 import type { WorldOptions } from "./results/world-report.ts";
 import type { ReproduceMatcherOptions } from "./vitest/conform-matchers.ts";
 import { matchers } from "./vitest/matchers.ts";
+import { assertVitestIsSupported } from "./vitest/version.ts";
 
 export type { MatcherOptions, TraceMatcherOptions };
 
@@ -146,4 +147,5 @@ type ModelOrWorldMatcher<
     ? (...args: WorldArgs) => Promise<void>
     : ModelMatcher<T, ModelArgs>;
 
+assertVitestIsSupported();
 expect.extend(matchers);

@@ -1,5 +1,5 @@
 /** The Vitest matchers for models, worlds, logs and implementations. */
-import { onTestFailed, type TestContext } from "vitest";
+import type { TestContext } from "vitest";
 import { checkReaches, type TraceMatcherOptions } from "../assertions/models.ts";
 import type { MatcherResult, AssertionContext, PropertyArguments } from "../assertions/outcome.ts";
 import { requireAwait } from "../assertions/require-await.ts";
@@ -14,7 +14,7 @@ import type { AnyAdapter } from "./conform-matchers.ts";
 interface MatcherState {
   /** Whether the matcher is negated with `.not`. Vitest leaves it undefined otherwise. */
   readonly isNot: boolean | undefined;
-  /** The running test; absent outside of tests, and before Vitest 4. */
+  /** The running test; absent outside of tests. */
   readonly task?:
     | { readonly context: Pick<TestContext, "onTestFailed" | "onTestFinished"> }
     | undefined;
@@ -24,9 +24,8 @@ const contextOf = ({ isNot, task }: MatcherState, name: string): AssertionContex
   name,
   isMatcher: true,
   isNot: isNot === true,
-  // Vitest's `onTestFailed` throws outside of a test, as in `beforeAll`. That error is ignored.
-  onTestFailed: (listener) =>
-    void orNull(() => (task?.context.onTestFailed ?? onTestFailed)(listener)),
+  // Vitest's `onTestFailed` throws once its test has ended. That error is ignored.
+  onTestFailed: (listener) => void orNull(() => task?.context.onTestFailed(listener)),
 });
 
 const runAdapterMatcher = async (

@@ -34,7 +34,7 @@ describe("init --ci", () => {
   it("writes at the root of the repository, and runs in the folder of the package", async () => {
     const project = new Project();
     mkdirSync(join(project.folder, ".git"));
-    project.write("lib/package.json", '{ "type": "module", "devDependencies": { "vitest": "4" } }');
+    project.write("lib/package.json", '{ "type": "module", "devDependencies": { "vitest": "5" } }');
     const cwd = join(project.folder, "lib");
     await strategosHere(["init"], { cwd });
     expect((await strategos(["init", "--ci"], { cwd })).out).toContain(`wrote ../${FILE}\n`);

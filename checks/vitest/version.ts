@@ -1,0 +1,15 @@
+/** Refuses an old Vitest, which pnpm and Yarn install in spite of our `peerDependencies`. */
+import { createRequire } from "node:module";
+import { UsageError } from "../base/errors.ts";
+
+const OLDEST_VITEST = 5;
+
+/** @throws UsageError if the installed Vitest is older than the matchers need. */
+export const assertVitestIsSupported = (): void => {
+  const { version } = createRequire(import.meta.url)("vitest/package.json");
+  if (Number.parseInt(version) >= OLDEST_VITEST) return;
+
+  throw new UsageError(
+    `strategos/vitest needs Vitest ${OLDEST_VITEST} or later, but this is Vitest ${version}: install vitest@latest`,
+  );
+};
