@@ -1,4 +1,5 @@
 /** Browser entry point: renders the report data that is embedded in the HTML file. */
+import "./parts/refuse-old-browser.ts";
 import { render } from "preact";
 import type { PageDocument } from "../reports/page-document.ts";
 import { BoundsPage } from "./bounds/bounds-page.tsx";

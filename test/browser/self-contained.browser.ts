@@ -3,6 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
 
+import { strategos } from "../cli/strategos.ts";
 import { useBrowser, useFolder } from "./browser.ts";
 import { stepOf, toEnd } from "./shown.ts";
 import { written } from "./written.ts";
@@ -122,3 +123,27 @@ const serve = async (html: string): Promise<{ url: string; requested: readonly s
   const { port } = server.address() as AddressInfo;
   return { url: `http://127.0.0.1:${port}/trace.html`, requested };
 };
+
+describe("a browser without the new methods of maps", () => {
+  const playground = async () => (await strategos(["explore", "--output-file", "-"])).out;
+
+  it.each([
+    ["a report", async () => html],
+    ["the playground", playground],
+  ])("is refused by %s in one sentence", async (_, htmlOfPage) => {
+    const { page, complaints } = await open(save(await htmlOfPage()));
+    onTestFinished(() => page.close());
+    await page.addInitScript(() => {
+      for (const { prototype } of [Map, WeakMap])
+        for (const name of ["getOrInsert", "getOrInsertComputed"])
+          Reflect.deleteProperty(prototype, name);
+    });
+    await page.reload();
+
+    const sentence =
+      "This browser is too old for this page: use Chrome 145, Firefox 144, Safari 26.2 or later.";
+    await expect.poll(() => complaints).toEqual([`error: ${sentence}`]);
+    expect(await page.getByRole("alert").innerText()).toBe(sentence);
+    expect(await page.locator("body").innerText()).toBe(sentence);
+  });
+});

@@ -1,4 +1,5 @@
 /** Browser entry point of the playground. */
+import "../parts/refuse-old-browser.ts";
 import { render } from "preact";
 import type { ExplorePage as Page } from "../../reports/explore/document.ts";
 import { readEmbedded } from "../parts/embedded.ts";
