@@ -7,11 +7,11 @@ import type { Model } from "../models/language/protocol.ts";
 import type { ConformOptions } from "./conform/conform.ts";
 import type { MatcherOptions, TraceMatcherOptions } from "./assertions/models.ts";
 import type { PropertyArguments } from "./assertions/outcome.ts";
+import { requireCurrentVitest } from "./assertions/require-vitest.ts";
 import type { LogsOptions, LogsOrPaths } from "./io/logs/validate-any.ts";
 import type { WorldOptions } from "./results/world-report.ts";
 import type { ReproduceMatcherOptions } from "./vitest/conform-matchers.ts";
 import { matchers } from "./vitest/matchers.ts";
-import { assertVitestIsSupported } from "./vitest/version.ts";
 
 export type { MatcherOptions, TraceMatcherOptions };
 
@@ -147,5 +147,5 @@ type ModelOrWorldMatcher<
     ? (...args: WorldArgs) => Promise<void>
     : ModelMatcher<T, ModelArgs>;
 
-assertVitestIsSupported();
+requireCurrentVitest();
 expect.extend(matchers);

@@ -1,12 +1,12 @@
 /** Refuses an old Vitest, which pnpm and Yarn install in spite of our `peerDependencies`. */
-import { createRequire } from "node:module";
 import { UsageError } from "../base/errors.ts";
+import { readVitestVersion } from "../base/host/vitest-version.ts";
 
 const OLDEST_VITEST = 5;
 
 /** @throws UsageError if the installed Vitest is older than the matchers need. */
-export const assertVitestIsSupported = (): void => {
-  const { version } = createRequire(import.meta.url)("vitest/package.json");
+export const requireCurrentVitest = (): void => {
+  const version = readVitestVersion();
   if (Number.parseInt(version) >= OLDEST_VITEST) return;
 
   throw new UsageError(
