@@ -101,8 +101,8 @@ export class StepMemo implements Journalled {
   onEntry: Journalled["onEntry"] = null;
   /** Called whenever a rule's result is memoised for a new local state and event. */
   onInput: ((node: number, local: number, event: number) => void) | null = null;
-  /** Called whenever payloads are scanned in a new local state; `onInput` misses their rejections. */
-  onScan: ((node: number, local: number) => void) | null = null;
+  /** Reports each scan of payloads in a new local state, whose rejections `onInput` above misses. */
+  readonly scans: { onInput: ((node: number, local: number) => void) | null } = { onInput: null };
   /**
    * For each node, looks up a local state, or a single field of it such as `term`, by the state's
    * id. Field values have ids too, which all nodes of one role share.
@@ -282,7 +282,7 @@ export class StepMemo implements Journalled {
     if (known !== undefined) return known;
 
     const found = this.#scan(this.#instance.nodes[node]!, local);
-    this.onScan?.(node, local);
+    this.scans.onInput?.(node, local);
     return found;
   }
 

@@ -107,7 +107,7 @@ export const verifyEquivariance = (sources: Sources, symmetry: Symmetry): void =
       () => nameOf(node, event),
       (generator) => generator.preservesStep(node, local, event),
     );
-  steps.onScan = (node, local) =>
+  steps.scans.onInput = (node, local) =>
     verify(
       () => `a timer or request of ${instance.nodes[node]!.role}`,
       (generator) => generator.preservesScan(node, local),

@@ -62,25 +62,19 @@ export const findMisusingRule = (tables: Tables): string | null => {
   });
 };
 
+type Listener<Input extends readonly unknown[]> = (...input: Input) => void;
+
 /** Adds a listener to a memo, after the one that symmetry may have set. */
 const listen = <Input extends readonly unknown[]>(
   memo: { onInput: Listener<Input> | null },
   listener: Listener<Input>,
 ): void => {
-  memo.onInput = chained(memo.onInput, listener);
-};
-
-type Listener<Input extends readonly unknown[]> = (...input: Input) => void;
-
-const chained =
-  <Input extends readonly unknown[]>(
-    earlier: Listener<Input> | null,
-    listener: Listener<Input>,
-  ): Listener<Input> =>
-  (...input) => {
+  const earlier = memo.onInput;
+  memo.onInput = (...input) => {
     earlier?.(...input);
     listener(...input);
   };
+};
 
 /** Makes each memo verify its new inputs, and throw `NotReducible` at a misuse of a version. */
 export const verifyVersionUse = (tables: Tables, unverified: Set<string>): void => {
@@ -112,7 +106,7 @@ export const verifyVersionUse = (tables: Tables, unverified: Set<string>): void 
       for (const step of steps.siblings(steps.cachedStep(node, local, event)))
         verifyRecorder(0, step);
   });
-  steps.onScan = chained(steps.onScan, (node, local) => {
+  listen(steps.scans, (node, local) => {
     for (const event of steps.scannedRejections(node, local))
       verify(ruleCallAt(tables, node, local, event));
   });
