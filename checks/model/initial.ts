@@ -34,11 +34,10 @@ export const initialOutcomes = (instance: Instance): readonly (readonly Outcome<
 type StartScope = Pick<Instance, "model" | "nodes" | "scenario">;
 export type StartFilter = (outcomes: readonly Outcome<object>[]) => boolean;
 
-/** Whether a combination of initial node states satisfies the model's `initially` predicate. */
-export const mayStart = (scope: StartScope, outcomes: readonly Outcome<object>[]): boolean =>
-  startFilterOf(scope)(outcomes);
-
-/** Like `mayStart`, for many combinations: each initial state of a node is observed only once. */
+/**
+ * Returns the test of whether a combination of initial node states satisfies the model's `initially`
+ * predicate. The test observes each initial state only once, so keep it for many combinations.
+ */
 export const startFilterOf = ({ model, nodes, scenario }: StartScope): StartFilter => {
   if (model.initially === undefined) return () => true;
 

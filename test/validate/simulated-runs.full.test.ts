@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { validateSources } from "../../checks/validate/validate.ts";
 import { InvalidModel, UsageError } from "../../checks/base/errors.ts";
-import { initialOutcomes, mayStart } from "../../checks/model/initial.ts";
+import { initialOutcomes, startFilterOf } from "../../checks/model/initial.ts";
 import { type Instance, instanceOf } from "../../checks/model/instance.ts";
 import { holdsCountdown } from "../../checks/model/schema/countdowns.ts";
 import { toJson } from "../../checks/model/schema/to-json.ts";
@@ -30,7 +30,7 @@ const runOf = (instance: Instance, prng: Prng): Logged[] => {
   const interpreter = new Interpreter(instance, false);
   const { envelopes } = interpreter;
   const outcomes = initialOutcomes(instance).map((all) => prng.pick(all));
-  if (!mayStart(instance, outcomes)) return [];
+  if (!startFilterOf(instance)(outcomes)) return [];
   let world = interpreter.start(outcomes);
   const [clocks, stamps] = [nodes.map(() => 1e9 + prng.below(1e6)), nodes.map(() => 0)];
   const lines: Logged[] = [];

@@ -5,7 +5,12 @@
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { combinations } from "../../base/combinatorics.ts";
 import { CannotHappen, UsageError } from "../../base/errors.ts";
-import { initialOutcomes, mayStart } from "../../model/initial.ts";
+import {
+  allowedStarts,
+  initialOutcomes,
+  type StartFilter,
+  startFilterOf,
+} from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
 import { sameJson, toJson } from "../../model/schema/to-json.ts";
@@ -51,6 +56,7 @@ export class Opening implements PlayedRun {
   readonly moves: readonly PlayMove[];
   readonly #instance: Instance;
   readonly #begin: StartRun;
+  readonly #mayStart: StartFilter;
   readonly #coalitions: ReadonlyMap<string, readonly number[]>;
   /** For each node, its initial states by name, beginning with the default. */
   readonly #outcomes: readonly ReadonlyMap<string, Outcome<object>>[];
@@ -59,6 +65,7 @@ export class Opening implements PlayedRun {
   constructor(instance: Instance, begin: StartRun) {
     this.#instance = instance;
     this.#begin = begin;
+    this.#mayStart = startFilterOf(instance);
     this.#coalitions = byName(
       coalitionsOf(instance).map((members) => [...members]),
       (members) =>
@@ -107,7 +114,7 @@ export class Opening implements PlayedRun {
     );
     for (const picked of combinations(candidates)) {
       const outcomes = picked.map(([, outcome]) => outcome);
-      if (mayStart(this.#instance, outcomes))
+      if (this.#mayStart(outcomes))
         yield picked.flatMap(([name], node) => (this.#outcomes[node]!.size > 1 ? [name] : []));
     }
   }
@@ -135,7 +142,7 @@ export class Opening implements PlayedRun {
       options.get(parts.find((namePart) => options.has(namePart)) ?? "") ??
       [...options.values()][0]!;
     const outcomes = this.#outcomes.map(chosen);
-    if (!mayStart(this.#instance, outcomes))
+    if (!this.#mayStart(outcomes))
       throw new CannotHappen("the model's `initially` excludes this combination of initial states");
     return this.#begin({ outcomes, traitors: chosen(this.#coalitions) });
   }
@@ -170,16 +177,16 @@ const choiceOf = (label: string, prefix: string, named: ReadonlyMap<string, unkn
  */
 const namedOutcomes = (instance: Instance): readonly ReadonlyMap<string, Outcome<object>>[] => {
   const outcomesByNode = initialOutcomes(instance);
-  for (const first of combinations(outcomesByNode)) {
-    if (!mayStart(instance, first)) continue;
-    return instance.nodes.map(({ id, index }) => {
-      const states = outcomesByNode[index]!.map(({ state }) => toJson(state));
-      const named = byName(outcomesByNode[index]!, ({ state }) =>
-        escapedNamePart("give", id, print(differingFields(toJson(state), states))),
-      );
-      const rank = (outcome: Outcome<object>): number => Number(outcome !== first[index]);
-      return new Map([...named].toSorted(([, a], [, b]) => rank(a) - rank(b)));
-    });
-  }
-  throw new UsageError("the model's `initially` excludes every combination of initial states");
+  const [first] = allowedStarts(instance, outcomesByNode);
+  if (first === undefined)
+    throw new UsageError("the model's `initially` excludes every combination of initial states");
+
+  return instance.nodes.map(({ id, index }) => {
+    const states = outcomesByNode[index]!.map(({ state }) => toJson(state));
+    const named = byName(outcomesByNode[index]!, ({ state }) =>
+      escapedNamePart("give", id, print(differingFields(toJson(state), states))),
+    );
+    const rank = (outcome: Outcome<object>): number => Number(outcome !== first[index]);
+    return new Map([...named].toSorted(([, a], [, b]) => rank(a) - rank(b)));
+  });
 };

@@ -3,9 +3,8 @@
  * traitor, this replays the same lies among four generals, and records how they vote.
  */
 import type { Model, Scenes } from "../../../models/language/protocol.ts";
-import { combinations } from "../../base/combinatorics.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
-import { initialOutcomes, mayStart } from "../../model/initial.ts";
+import { allowedStarts, initialOutcomes } from "../../model/initial.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
 import { textOf } from "../../model/observed.ts";
@@ -82,8 +81,7 @@ const reproduceScene = (instance: Instance, { order }: Scenes, scene: Scene): Ro
   );
   const [commander] = observedNodes(instance, order, "order");
 
-  for (const outcomes of combinations(initialOutcomes(instance))) {
-    if (!mayStart(instance, outcomes)) continue;
+  for (const outcomes of allowedStarts(instance, initialOutcomes(instance))) {
     const run = runWithLies(instance, { traitors, outcomes, said: [] }, scene);
     const isSame =
       run.hasEnded &&

@@ -15,7 +15,7 @@
 import { equal } from "../../../models/language/protocol.ts";
 import { optionError, OutsideSchema } from "../../base/errors.ts";
 import { orNull } from "../../base/values.ts";
-import { initialOutcomes, mayStart } from "../../model/initial.ts";
+import { initialOutcomes, startFilterOf } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import { ByteReader } from "../../model/schema/bytes.ts";
 import { decoderOf } from "../../model/schema/decoder.ts";
@@ -156,7 +156,7 @@ export const parsePathText = (instance: Instance, text: string) => {
     parts.length === choices.length &&
     outcomes.length === choices.length &&
     isCoalition(instance, traitors) &&
-    mayStart(instance, outcomes);
+    startFilterOf(instance)(outcomes);
   if (!isStart) throw pathError(`"${first}" is no initial state`);
   return { start: { outcomes, traitors }, steps };
 };

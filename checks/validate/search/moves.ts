@@ -6,7 +6,7 @@
  * send, it suffices to try that node's moves: they are a persistent set, as in partial-order
  * reduction. A log that gives all senders and fields then needs no interleavings to be tried.
  */
-import { initialOutcomes, mayStart } from "../../model/initial.ts";
+import { initialOutcomes, type StartFilter, startFilterOf } from "../../model/initial.ts";
 import type { Node } from "../../model/instance.ts";
 import {
   isJoint,
@@ -48,6 +48,7 @@ export class Moves {
   readonly #parts: SearchParts;
   readonly #onUndo: (from: RunPoint, move: LogMove) => void;
   readonly #outcomes;
+  readonly #mayStart: StartFilter;
   #starts: readonly (readonly LogMove[])[] | undefined;
   /**
    * The index of the node whose log was considered last. Nodes take turns, so that all logs advance
@@ -63,6 +64,7 @@ export class Moves {
     this.#parts = parts;
     this.#onUndo = onUndo;
     this.#outcomes = initialOutcomes(parts.setup.instance);
+    this.#mayStart = startFilterOf(parts.setup.instance);
   }
 
   /**
@@ -95,7 +97,7 @@ export class Moves {
     const earlier = run.points.slice(1).map(({ move }) => move!);
     const outcomeOf = (move: LogMove, node: number) =>
       this.#outcomes[node]![this.starts[node]!.indexOf(move)]!;
-    return moves.filter((move) => mayStart(instance, [...earlier, move].map(outcomeOf)));
+    return moves.filter((move) => this.#mayStart([...earlier, move].map(outcomeOf)));
   }
 
   nextLine(node: number): Line | undefined {

@@ -12,7 +12,7 @@ import {
 } from "../../../checks/semantics/interpreter/world.ts";
 import { isFault, type Action } from "../../../checks/semantics/actions.ts";
 import type { Counterexample, Json } from "../../../checks/index.ts";
-import { initialOutcomes, mayStart } from "../../../checks/model/initial.ts";
+import { initialOutcomes, startFilterOf } from "../../../checks/model/initial.ts";
 import { instanceOf, type Choice, type Instance } from "../../../checks/model/instance.ts";
 import {
   propertiesOf,
@@ -129,7 +129,7 @@ export const bruteForce = (model: Model, query: Query): Minimum | null => {
 
 function* startsOf(instance: Instance) {
   const choices = initialOutcomes(instance);
-  for (const outcomes of combinations(choices)) if (mayStart(instance, outcomes)) yield outcomes;
+  yield* combinations(choices).filter(startFilterOf(instance));
 }
 
 interface Trial {

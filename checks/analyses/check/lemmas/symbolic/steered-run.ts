@@ -17,7 +17,7 @@ import {
   BEFORE_START,
   type SymbolicEdge,
 } from "../../../../engine/lemmas/symbolic/symbolic-node.ts";
-import { mayStart } from "../../../../model/initial.ts";
+import { type StartFilter, startFilterOf } from "../../../../model/initial.ts";
 import type { MessageType } from "../../../../model/instance.ts";
 import type { Action } from "../../../../semantics/actions.ts";
 import { BulkEnvironment } from "../../../simulate/bulk/environment.ts";
@@ -57,12 +57,14 @@ const LISTENER: StepListener = {
 export class SteeredRun {
   readonly #runs: BulkRuns;
   readonly #steering: Steering;
+  readonly #mayStart: StartFilter;
   readonly #abstracted = new Map<number, (local: InternedState) => AbstractedState>();
   #run!: BulkRun;
 
   constructor(runs: BulkRuns, steering: Steering) {
     this.#runs = runs;
     this.#steering = steering;
+    this.#mayStart = startFilterOf(runs.stage.instance);
   }
 
   *search(isDone: () => boolean): Generator<void, void> {
@@ -94,7 +96,7 @@ export class SteeredRun {
       const trigger = dice.pick(edges)?.step.trigger;
       return trigger?.kind === "start" ? trigger.outcome : stage.drawInitial(node, dice);
     });
-    if (!mayStart(stage.instance, outcomes)) return null;
+    if (!this.#mayStart(outcomes)) return null;
 
     const run = new BulkRun(
       stage.memos,
