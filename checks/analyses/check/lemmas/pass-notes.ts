@@ -21,19 +21,10 @@ import { inactiveParts, rulesThatNeverFire } from "../unexercised/activity.ts";
 import { discardedValuesOf } from "../unexercised/discarded.ts";
 import { restartWarningsOf, sparedByFaults } from "../unexercised/faults.ts";
 import { isUnfailing, weakProperties } from "../unexercised/properties.ts";
-import {
-  callsOfBranches,
-  callsSending,
-  type RuleCall,
-  sampledCalls,
-} from "../unexercised/rule-calls.ts";
-import {
-  orderDependentObservations,
-  orderDependentRules,
-  statesInTables,
-} from "../unexercised/set-order.ts";
+import { callsOfBranches, sampledCalls } from "../unexercised/rule-calls.ts";
 import { mayProbe, notesOnStepsOf, unlistedPropertiesOf } from "../unexercised/unexercised.ts";
 import { unofferedOutcomeWarningsOf } from "../unoffered-outcomes.ts";
+import { confirmSetOrder } from "./confirm-set-order.ts";
 import type { RealRunFinder } from "./run-finder.ts";
 
 export type PassNotes = Pick<InstanceResult, "warnings" | "unexercised" | "unexamined">;
@@ -65,30 +56,20 @@ export const collectPassNotes = (
   ];
 
   const simulation = runs.simulate([], () => !hasTime());
-  let seen = certain;
   let taken = 0;
+  const takeRunsUpTo = (total: number): void => {
+    while (taken < total && simulation.next().done !== true) taken++;
+  };
+
+  let seen = certain;
   for (const review of REVIEWS) {
-    while (taken < review && simulation.next().done !== true) taken++;
+    takeRunsUpTo(review);
     seen = gapsOfRuns(task, runs);
     if (taken < review || doubtsIn(seen).length === 0) break;
   }
 
-  // The graphs have ties that no run has, such as two values for one ballot. So a dependence on the
-  // order of a set is only suspected there, and counts if it shows in any call of the random runs.
-  const orderDependence = (tables: Tables, calls: readonly RuleCall[]) => [
-    ...orderDependentRules(instance, calls, () => mayProbe(task)),
-    ...orderDependentObservations(instance, statesInTables(tables), properties, () =>
-      mayProbe(task),
-    ),
-  ];
-  const { sample } = callsOfBranches(graphs.tables, graphs.branches.all);
-  const suspects = orderDependence(graphs.tables, sample);
-  while (suspects.length > 0 && taken < REVIEWS.at(-1)! && simulation.next().done !== true) taken++;
-  const realCalls = [
-    ...sampledCalls(runs.tables),
-    ...suspects.flatMap(({ name }) => [...callsSending(runs.tables, name, [])]),
-  ];
-
+  const takeRest = (): void => takeRunsUpTo(REVIEWS.at(-1)!);
+  const setOrder = confirmSetOrder(task, graphs, { tables: runs.tables, takeRest, hasTime });
   const unexercised = [
     // The graphs run no recorders, so they cannot see that a rule's only effect is on the history.
     ...certain.unexercised.filter((entry) =>
@@ -99,7 +80,7 @@ export const collectPassNotes = (
     ...weakProperties(runs.tables, properties, () => mayProbe(task)).filter(
       (entry) => isUnfailing(entry) || isCertain(entry),
     ),
-    ...(hasTime() ? orderDependence(runs.tables, realCalls) : suspects),
+    ...setOrder,
     ...unlistedPropertiesOf(task),
   ];
 
