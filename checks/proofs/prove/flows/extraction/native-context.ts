@@ -1,6 +1,7 @@
 /** Builds the context with which JavaScript repeats an execution path of a rule. */
 import type { Context, NodeId } from "../../../../../models/language/protocol.ts";
 import type { Fields } from "../../../../base/values.ts";
+import { giveUp } from "../../../../model/functions/syntax/unsupported.ts";
 import type { NamedNode, Party } from "../automaton.ts";
 import type { Cast } from "./cast.ts";
 
@@ -10,6 +11,9 @@ export const UNREACHED = 10_000;
 /** Returns the id that a named node has in a native call. */
 export const nativeIdOf = ({ named }: Cast, name: NamedNode): NodeId =>
   named.get(name)!.id ?? (name as NodeId);
+
+/** The interpreter refuses `context.quorum`, so a native call of it has left the interpreted path. */
+const quorum = (): never => giveUp("it calls context.quorum");
 
 /** @param idsOf lists the nodes of a party that has any number of them. */
 export const nativeContextOf = (
@@ -27,5 +31,5 @@ export const nativeContextOf = (
   const self = nativeIdOf(cast, "self");
   const peers = nodes[named.get("self")!.role.name]!.filter((id) => id !== self);
   const everyone = Object.values(nodes).flat();
-  return { self, peers, nodes, everyone, parameters } as unknown as Context;
+  return { self, peers, nodes, everyone, quorum, parameters };
 };
