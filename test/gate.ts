@@ -145,6 +145,7 @@ const WRONG_PASSES = [
   "test/model/built-ins.test.ts",
   "test/model/certificate-size.test.ts",
   "test/model/functions/outer-writes.test.ts",
+  "test/model/functions/side-effects.test.ts",
   "test/model/identity-tables.test.ts",
   "test/model/memoised-helpers.test.ts",
   "test/model/refusals.test.ts",

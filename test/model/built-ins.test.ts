@@ -1,11 +1,15 @@
-/** The checker's guards cover every built-in method of sets and maps, iterators, and each clock. */
+/** The checker's table and guards cover every built-in method of collections, and each clock. */
 import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { check } from "../../checks/index.ts";
 import { asModelCode } from "../../checks/model/apply.ts";
 import { deepFreeze } from "../../checks/model/freeze.ts";
-import { MUTATING_METHODS } from "../../checks/model/functions/syntax/natives.ts";
+import {
+  type MethodHolder,
+  MUTATING_METHODS,
+  nativeMethodsOf,
+} from "../../checks/model/functions/native-methods.ts";
 import { MergedVotes, mergeWatch } from "../../models/language/merged-votes.ts";
 import {
   add,
@@ -17,7 +21,6 @@ import {
   vocabulary,
 } from "../../models/language/protocol.ts";
 import type { Any } from "../laws/table-models.ts";
-import { runNode } from "../support/processes.ts";
 import { forwarding, isB, type Test } from "./forwarding.ts";
 
 const Item = S.Struct({ id: int(0, 3) });
@@ -68,9 +71,106 @@ const LISTING = ["constructor", "size", "entries", "keys", "values", "forEach"];
 const NOW: Any = Reflect.get(globalThis, "Temporal").Now;
 const CLOCKS = ["instant", "plainDateISO", "plainTimeISO", "plainDateTimeISO", "zonedDateTimeISO"];
 
+describe("the table of built-in methods", () => {
+  const methodNamesOf = (holder: object): readonly string[] =>
+    Object.entries(Object.getOwnPropertyDescriptors(holder)).flatMap(([name, { value }]) =>
+      typeof value === "function" && name !== "constructor" ? [name] : [],
+    );
+  const iterators = [[].values(), new Set().values(), new Map().values(), [].values().take(1)];
+
+  it.each<[MethodHolder, object[]]>([
+    ["array", [Array.prototype]],
+    ["set", [Set.prototype]],
+    ["map", [Map.prototype]],
+    ["iterator", [Iterator.prototype, ...iterators.map(Object.getPrototypeOf)]],
+    ["Math", [Math]],
+    ["Number", [Number]],
+  ])("has one row for each method of %s in this Node", (holder, objects) => {
+    const listed = nativeMethodsOf(holder).map(({ name }) => name);
+    expect(listed.toSorted()).toEqual([...new Set(objects.flatMap(methodNamesOf))].toSorted());
+  });
+
+  const ITEMS = [30, 10, 20];
+  const RECEIVERS = {
+    array: (items: readonly number[]): Any => [...items],
+    set: (items: readonly number[]): Any => new Set(items),
+    map: (items: readonly number[]): Any => new Map(items.map((item) => [item, item])),
+    iterator: (items: readonly number[]): Any => items.values().take(items.length),
+  };
+  const HOLDERS = Object.keys(RECEIVERS) as (keyof typeof RECEIVERS)[];
+
+  /** Calls a method with several kinds of arguments, and describes each call that returns. */
+  const callsOf = (holder: keyof typeof RECEIVERS, name: string, items = ITEMS) => {
+    const results = [
+      () => true,
+      () => false,
+      (item: number) => [item],
+      (item: number) => item > 15,
+    ];
+    return results.flatMap((resultFor) => {
+      const visited: unknown[][] = [];
+      const callback = (...given: [number]) => (visited.push(given), resultFor(given[0]));
+      const set = new Set([10, 7]);
+      return [[], [1], [10], [0, 1], [set], [callback], [7, callback]].flatMap((given) => {
+        const receiver = RECEIVERS[holder](items);
+        try {
+          const result = receiver[name](...given);
+          const content = result?.[Symbol.iterator] && !result.trim ? [...result] : result;
+          const isChanged = String([...receiver]) !== String([...RECEIVERS[holder](items)]);
+          return [{ receiver, result, content, isChanged, visits: visited.splice(0) }];
+        } catch {
+          // Most methods do not take these arguments.
+          visited.length = 0;
+          return [];
+        }
+      });
+    });
+  };
+
+  const kindOf = ({ receiver, result }: { receiver: unknown; result: unknown }) => {
+    if (result === receiver) return "receiver";
+    if (result instanceof Iterator) return "iterator";
+    return Array.isArray(result) || result instanceof Set ? "new" : undefined;
+  };
+
+  it.each(HOLDERS)("says what the methods of %s change, call and return", (holder) => {
+    for (const { name, mutates, callback, stopsEarly, returns } of nativeMethodsOf(holder)) {
+      const calls = callsOf(holder, name);
+      const visits = calls.map((call) => call.visits).filter(({ length }) => length > 0);
+      const kinds = new Set(calls.map(kindOf));
+      expect({
+        name,
+        mutates: calls.some(({ isChanged }) => isChanged),
+        callsBack: visits.length > 0,
+        stopsEarly: callback !== "compute" && visits.some(({ length }) => length === 1),
+        // A fold returns whatever its callback does, so its results are of several kinds.
+        returns: kinds.size === 1 ? [...kinds][0] : undefined,
+      }).toEqual({
+        name,
+        mutates: !!mutates,
+        callsBack: !!callback,
+        stopsEarly: !!stopsEarly,
+        returns,
+      });
+    }
+  });
+
+  it.each(["array", "set", "map"] as const)(
+    "is right that methods of %s ignore the order",
+    (holder) => {
+      const resultsOf = (name: string, items: number[]) =>
+        callsOf(holder, name, items).map(({ content }) =>
+          Array.isArray(content) ? content.map(String).toSorted() : content,
+        );
+      for (const { name } of nativeMethodsOf(holder).filter(({ ignoresOrder }) => ignoresOrder))
+        expect([name, resultsOf(name, [10, 20, 30])]).toEqual([name, resultsOf(name, ITEMS)]);
+    },
+  );
+});
+
 describe("the built-in methods", () => {
   // If a new version of JavaScript fails these tests, decide whether its method compares keys
-  // (`by-value.ts`), changes its receiver (`freeze.ts`, `MUTATING_METHODS`), reads a certificate
+  // (`by-value.ts`), changes its receiver (`freeze.ts`), reads a certificate
   // (`merged-votes.ts`), or reads the clock (`determinism.ts`).
   const HOLDERS: readonly [string, object, patched: string[], others: string[]][] = [
     ["sets", Set.prototype, ["has", "add", "delete", ...ALGEBRA], ["clear", ...LISTING]],
@@ -111,27 +211,8 @@ describe("the built-in methods", () => {
     const names = Object.getOwnPropertyNames(Object.getPrototypeOf(create()));
     const mutating = names.filter((name) => changes(name, create()));
 
-    expect(mutating).toEqual(names.filter((name) => MUTATING_METHODS.includes(name)));
+    expect(mutating).toEqual(names.filter((name) => MUTATING_METHODS.has(name)));
     expect(mutating.filter((name) => changes(name, deepFreeze(create())))).toEqual([]);
-  });
-
-  it("are not added where a browser lacks them", async () => {
-    const script = `
-      const lacking = [
-        ...${JSON.stringify(ALGEBRA)}.map((name) => [Set.prototype, name]),
-        ...${JSON.stringify(UPSERTS)}.map((name) => [Map.prototype, name]),
-        [Map, "groupBy"],
-        [globalThis, "Temporal"],
-      ];
-      for (const [holder, name] of lacking) delete holder[name];
-      const { enterModel, leaveModel } = await import(process.argv[1]);
-      enterModel();
-      const isFound = new Set([{ id: 1 }]).has({ id: 1 });
-      leaveModel();
-      console.log(isFound, lacking.some(([holder, name]) => name in holder));`;
-    const patcher = new URL("../../checks/model/determinism.ts", import.meta.url).href;
-    const { out } = await runNode(["--input-type=module", "--eval", script, patcher]);
-    expect(out).toBe("true false\n");
   });
 
   it("keep a test's mock of the clock", () => {

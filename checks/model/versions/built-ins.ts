@@ -6,6 +6,7 @@ import { globalScope } from "../../base/host/host.ts";
 import { callModel } from "../apply.ts";
 import { cloneInModel } from "../determinism.ts";
 import { canonicalCopy } from "../freeze.ts";
+import { type NativeMethod, nativeMethodsOf } from "../functions/native-methods.ts";
 import type { AnyFunction } from "../functions/syntax/hooked-copy.ts";
 import type { VersionJudge } from "./judge.ts";
 import { UNKNOWN_MARK } from "./terms.ts";
@@ -137,23 +138,47 @@ const buildsList: Entry = (call) => {
   callsBack(1)(call);
 };
 
+/** Returns the entry of a method whose facts say all that it does with a version. */
+const entryOf = ({ holder, callback, searches }: NativeMethod): Entry | undefined => {
+  switch (callback) {
+    case "visit":
+    case "flatten":
+    case "fold":
+      return callsBack(0);
+    case "test":
+      return callsBack(0, Boolean);
+    case "compare":
+      return sorts;
+    case "compute":
+      return undefined;
+    case undefined:
+      return searches && (holder === "array" ? searchesList : searchesKeys);
+  }
+};
+
+type Row = readonly [holders: readonly object[], names: string, entry: Entry];
+
 const ITERATORS = [[].values(), new Set().values(), new Map().values()];
 const SEQUENCES = [Array.prototype, ...ITERATORS];
-const COLLECTIONS = [Set.prototype, Map.prototype];
+
+const rowsOf = (methods: readonly NativeMethod[], ...holders: readonly object[]): readonly Row[] =>
+  methods.flatMap((method): Row[] => {
+    const entry = entryOf(method);
+    return entry ? [[holders, method.name, entry]] : [];
+  });
 
 /** Each row has some objects, the names of their functions, and an entry. Later rows prevail. */
-const ROWS: readonly (readonly [readonly object[], string, Entry])[] = [
+const ROWS: readonly Row[] = [
+  ...rowsOf(nativeMethodsOf("array"), Array.prototype),
+  ...rowsOf(nativeMethodsOf("set"), Set.prototype),
+  ...rowsOf(nativeMethodsOf("map"), Map.prototype),
+  ...rowsOf(nativeMethodsOf("iterator"), ...ITERATORS),
   [SEQUENCES, "concat push unshift pop shift reverse toReversed next toArray", copies],
-  [[...SEQUENCES, ...COLLECTIONS, Object], "keys values entries clear", copies],
-  [[...SEQUENCES, ...COLLECTIONS], "forEach map flatMap reduce reduceRight", callsBack(0)],
-  [SEQUENCES, "filter find findIndex findLast findLastIndex some every", callsBack(0, Boolean)],
+  [[...SEQUENCES, Set.prototype, Map.prototype, Object], "keys values entries clear", copies],
   [SEQUENCES, "at slice flat take drop", computesWith(0)],
   [SEQUENCES, "with", computesWith(0, 1)],
   [SEQUENCES, "splice toSpliced", computesWith(0, 2)],
   [SEQUENCES, "fill", computesWith(1)],
-  [SEQUENCES, "sort toSorted", sorts],
-  [SEQUENCES, "includes indexOf lastIndexOf", searchesList],
-  [COLLECTIONS, "has get add set delete", searchesKeys],
   [[WeakMap.prototype], "has get set", copies],
   [[Array], "isArray of", copies],
   [[Array], "from", buildsList],

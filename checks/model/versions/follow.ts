@@ -6,13 +6,13 @@
  * all versions that have the same order and agree with the judge's guesses, and returns the same terms.
  */
 import { globalScope } from "../../base/host/host.ts";
+import { MUTATING_METHODS } from "../functions/native-methods.ts";
 import {
   type AnyFunction,
   hookedCopyOf,
   isHooked,
   type OperationHooks,
 } from "../functions/syntax/hooked-copy.ts";
-import { MUTATING_METHODS } from "../functions/syntax/natives.ts";
 import { Sources } from "../functions/syntax/sources.ts";
 import type { Instance } from "../instance.ts";
 import { BUILT_IN_USES } from "./built-ins.ts";
@@ -82,7 +82,7 @@ const invoke = (callee: AnyFunction, receiver: unknown, values: unknown[]): unkn
     judge.read(...values);
     const result = judgeUse({ judge, receiver, values, follow });
     if (result !== undefined) return result;
-    if (callee === Object.assign || MUTATING_METHODS.includes(callee.name)) judge.store(values);
+    if (callee === Object.assign || MUTATING_METHODS.has(callee.name)) judge.store(values);
   } else if (!isHooked(callee) && mayReachMark([values, receiver])) {
     const copy = copyOf(callee);
     if (copy !== null) return Reflect.apply(copy, receiver, values);

@@ -13,6 +13,7 @@ const OUTER = `
   const viaTick = () => tick();
   const remember = (list, item) => list.push(item);
   const helpers = { isUp, tick, get next() { return count++; }, map: () => seen };
+  const views = { slice: () => seen };
   const table = new Map([["a", tick]]);
   const counts = new Map();
   const bound = isUp.bind(null);
@@ -29,6 +30,8 @@ it.each([
   "(nodes) => { let count = 0; for (const node of nodes) count += node; return count; }",
   "(nodes) => { const seen = new Set(); nodes.forEach((node) => seen.add(node)); return seen; }",
   "(nodes) => [...nodes.values()].sort().concat(nodes.map(Number).reverse())",
+  "(nodes) => { let sum = 0; nodes.reduceRight((_, node) => (sum += node), 0); return sum; }",
+  "(nodes) => nodes.with(0, 1).sort()",
   "(node) => Object.assign({}, node, { count: Math.max(node.tick, 1) })",
   "function depth(node) { return node ? depth(node.next) + 1 : 0; }",
   "(node) => { cov_1().s[0]++; return (cov_1().s[0]++, node); }",
@@ -58,6 +61,8 @@ it.each([
   "() => { const alias = seen; alias.pop(); }",
   "() => { let list = []; list = seen; list.pop(); }",
   "() => helpers.map().pop()",
+  "() => { const alias = views; return alias.slice().pop(); }",
+  "() => ({ sort: () => seen }).sort().pop()",
   "(nodes) => nodes.forEach(seen.push, seen)",
   "(key) => seen[key]()",
   "() => [...iterator]",

@@ -1,4 +1,5 @@
 /** The fields and methods of arrays, sets, maps and iterators, on guarded values. */
+import { nativeMethodOf } from "../../../model/functions/native-methods.ts";
 import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 import { derivedList, entriesInOrder, guardedEntries } from "./access.ts";
 import { ALWAYS, type Bdd, NEVER } from "./bdd.ts";
@@ -430,13 +431,20 @@ const MAX_ARGUMENTS: Readonly<Record<string, number>> = {
   slice: 2,
 };
 
-/** The methods that throw unless they get a function, even if they would never call it. */
-const TAKES_CALLBACK = /^(?:some|every|find\w*|filter|map|flatMap|reduce|forEach|sort|toSorted)$/;
+/** A method that calls back throws unless it gets a function, even if it would never call it. */
+const requireCallback = (
+  run: GuardedRun,
+  list: GuardedList,
+  name: string,
+  callback: Guarded,
+): void => {
+  const use = nativeMethodOf(list.kind, name)?.callback;
+  if (use === undefined) return;
 
-const requireCallback = (run: GuardedRun, name: string, callback: Guarded): void => {
-  const isOptional = name === "sort" || name === "toSorted";
-  const isValid = (one: Definite): boolean =>
-    one === undefined ? isOptional : one instanceof GuardedFunction || typeof one === "function";
+  const isValid = (value: Definite): boolean =>
+    value === undefined
+      ? use === "compare"
+      : value instanceof GuardedFunction || typeof value === "function";
   run.fail(
     `pass ${name} no function`,
     run.where(callback, (definite) => !isValid(definite)),
@@ -496,7 +504,7 @@ export const memberOfList = (calls: GuardedCalls, list: GuardedList, key: string
   const method = methodOf(calls, list, key) ?? giveUp(`it uses ${key} of a collection`);
   return new GuardedFunction((given) => {
     if (given.length > (MAX_ARGUMENTS[key] ?? 1)) giveUp(`it passes ${key} a further argument`);
-    if (TAKES_CALLBACK.test(key)) requireCallback(run, key, given[0]);
+    requireCallback(run, list, key, given[0]);
     return method(calls, list, ...given);
   });
 };

@@ -12,7 +12,7 @@
 import { cached } from "../../../base/collections.ts";
 import { globalScope, onTermination } from "../../../base/host/host.ts";
 import { orNull } from "../../../base/values.ts";
-import { MUTATING_METHODS } from "./natives.ts";
+import { MUTATING_METHODS } from "../native-methods.ts";
 import { findSideEffects } from "./side-effects.ts";
 import type { Sources } from "./sources.ts";
 import {
@@ -434,7 +434,7 @@ class Frame {
     const name = memberNameOf(written);
     const evaluateArguments = () =>
       node.arguments.map((part) => this.#evaluate(part as Expression));
-    if (MUTATING_METHODS.includes(name!)) refuse();
+    if (MUTATING_METHODS.has(name)) refuse();
     if (node.callee.type === "SequenceExpression")
       for (const skipped of node.callee.expressions.slice(0, -1)) literalOf(skipped);
     this.#risks++;

@@ -1,23 +1,16 @@
-/** What is known of JavaScript's built-in functions and operators, and of `ts-pattern`. */
+/** Recognises global functions of JavaScript and of `ts-pattern`, and applies native operators. */
 import { locateRules } from "../../../base/host/host.ts";
+import { nativeMethodsOf } from "../native-methods.ts";
 
-/** The methods of arrays, sets and maps that change their receiver. */
-export const MUTATING_METHODS: readonly string[] = [
-  ..."push unshift pop shift reverse sort splice fill copyWithin".split(" "),
-  ..."add set delete clear getOrInsert getOrInsertComputed".split(" "),
-];
-
-const methodsOf = (holder: object, except = ""): readonly unknown[] =>
-  Object.getOwnPropertyNames(holder).flatMap((name): unknown =>
-    name === except ? [] : [Reflect.get(holder, name)],
-  );
+const pureMethodsOf = (holder: "Math" | "Number"): readonly unknown[] =>
+  nativeMethodsOf(holder)
+    .filter(({ readsEnvironment }) => !readsEnvironment)
+    .map(({ name }): unknown => Reflect.get({ Math, Number }[holder], name));
 
 /** Functions that compute a result from plain data, and have no side effects. */
 export const PURE_NATIVES: ReadonlySet<unknown> = new Set([
-  ...methodsOf(Math, "random"),
-  ...methodsOf(Number),
-  parseInt,
-  parseFloat,
+  ...pureMethodsOf("Math"),
+  ...pureMethodsOf("Number"),
   isNaN,
   isFinite,
   JSON.stringify,

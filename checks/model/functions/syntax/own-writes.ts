@@ -7,7 +7,7 @@
  * `sums.push(1)` passes after `const sums = []`, and `next.free.pop()` never does.
  */
 import { globalScope } from "../../../base/host/host.ts";
-import { MUTATING_METHODS } from "./natives.ts";
+import { MUTATING_METHODS } from "../native-methods.ts";
 
 interface FunctionText {
   readonly text: string;
@@ -18,7 +18,7 @@ interface FunctionText {
 }
 
 const LETTER = String.raw`[$\p{ID_Continue}]`;
-const METHOD = `(?:${MUTATING_METHODS.join("|")})(?!${LETTER})`;
+const METHOD = `(?:${[...MUTATING_METHODS].join("|")})(?!${LETTER})`;
 const DECLARES = String.raw`\b(?:const|let|var) +`;
 
 const ASSIGNMENT = /(?:\*\*|<<|>>>?|&&|\|\||\?\?|[-+*/%&|^]|(?<![=!<>]))=(?![=>])/g;

@@ -12,7 +12,8 @@
  */
 import { globalScope } from "../../../base/host/host.ts";
 import { orNull } from "../../../base/values.ts";
-import { isOfTsPattern, LISTING_NATIVES, MUTATING_METHODS, PURE_NATIVES } from "./natives.ts";
+import { methodNamesWhere, MUTATING_METHODS, VISITING_METHODS } from "../native-methods.ts";
+import { isOfTsPattern, LISTING_NATIVES, PURE_NATIVES } from "./natives.ts";
 import { builtInOf } from "./built-ins.ts";
 import { Sources } from "./sources.ts";
 import {
@@ -49,14 +50,20 @@ const REFLECTIVE = setOf(`
   call apply bind constructor prototype __proto__ __defineGetter__ __defineSetter__ callee compile
 `);
 /** Methods that return an iterator, which changes when it is read. */
-const ITERATING = setOf("keys values entries matchAll");
-const COPYING = setOf("map filter flat flatMap slice concat split toSorted toReversed toSpliced");
-/** Methods that call their callback for every item before they return. */
-const LOOPING = setOf("forEach map filter flatMap reduce");
-/** Methods whose second argument becomes their callback's `this`. */
-const BINDING = setOf(
-  "forEach map filter flatMap every some find findIndex findLast findLastIndex",
+const ITERATING = setOf("matchAll").union(
+  methodNamesWhere(["array", "set", "map"], ({ returns }) => returns === "iterator"),
 );
+const COPYING = setOf("split").union(
+  methodNamesWhere(["array"], ({ returns }) => returns === "new"),
+);
+const CHAINING = methodNamesWhere(["array"], ({ returns }) => returns === "receiver");
+/** Methods that call their callback for every item before they return. */
+const LOOPING = methodNamesWhere(
+  ["array"],
+  ({ callback, stopsEarly }) => callback && callback !== "compare" && !stopsEarly,
+);
+/** The methods of lists that are trusted by their names, which no other object's method may have. */
+const TRUSTED = LOOPING.union(COPYING).union(CHAINING);
 
 const CREATING = new Set<unknown>([
   ...LISTING_NATIVES,
@@ -107,6 +114,7 @@ const UNREADABLE: Examined = { effects: "unknown", parts: [] };
 
 const examine = (value: object, sources: Sources): Examined => {
   if (value instanceof RegExp) return value.global || value.sticky ? UNREADABLE : INERT;
+  if (imitatesListMethod(value)) return UNREADABLE;
   if (typeof value !== "function") {
     if (!DATA.has(Object.getPrototypeOf(value))) return UNREADABLE;
     const members = value instanceof Set || value instanceof Map ? [...value] : [];
@@ -126,6 +134,13 @@ const fieldsOf = (holder: object): readonly unknown[] =>
     Object.values(Reflect.getOwnPropertyDescriptor(holder, key)!),
   );
 
+/** Whether an outer object has a function or a getter of its own with the name of a list's method. */
+const imitatesListMethod = (holder: object): boolean =>
+  Object.entries(Object.getOwnPropertyDescriptors(holder)).some(
+    ([name, field]) =>
+      TRUSTED.has(name) && (!("value" in field) || typeof field.value === "function"),
+  );
+
 /** Whether an expression is `match` of `ts-pattern`, which models use in place of `switch`. */
 const isPatternMatcher = (node: SyntaxNode, value: unknown): boolean =>
   (node.type === "Identifier" ? node.name : memberNameOf(node)) === "match" &&
@@ -140,7 +155,7 @@ const mayImitateListMethod = (
   const isData =
     field.type === "ObjectProperty" &&
     /Literal$|^(Binary|Unary|Array)Expression$/.test(field.value.type);
-  return !isData && (LOOPING.has(name) || COPYING.has(name));
+  return !isData && TRUSTED.has(name);
 };
 
 /** Examines the code of one function, without its helpers. */
@@ -217,18 +232,22 @@ class OwnEffects {
     if ("callee" in node && this.#outer.get(node.callee) === Array.from)
       return node.arguments.length < 3;
     // A second argument becomes the callback's `this`, which a native such as `push` would change.
-    if ("callee" in node && node.arguments.length > 1 && BINDING.has(memberNameOf(node.callee)))
+    if (
+      "callee" in node &&
+      node.arguments.length > 1 &&
+      VISITING_METHODS.has(memberNameOf(node.callee))
+    )
       return false;
     if (node.type !== "ObjectPattern") return KNOWN_SYNTAX.has(node.type);
     const names = node.properties.map(memberNameOf);
-    return !names.some((name) => REFLECTIVE.has(name) || MUTATING_METHODS.includes(name!));
+    return !names.some((name) => REFLECTIVE.has(name) || MUTATING_METHODS.has(name));
   }
 
   #examineMember(node: Member): void {
     const name = memberNameOf(node);
     const call = this.#variables.parentOf(node);
     const isCalled = "callee" in call && call.callee === node;
-    const isMutating = MUTATING_METHODS.includes(name!);
+    const isMutating = MUTATING_METHODS.has(name);
     if (isCalled && isMutating) return this.#noteChange(node.object);
 
     const isOfTable = Object(this.#outer.get(node.object) ?? 0).constructor === Object;
@@ -273,7 +292,7 @@ class OwnEffects {
     const callee = calleeOf(node);
     if (this.#outer.has(callee)) return CREATING.has(this.#outer.get(callee));
     const name = memberNameOf(callee);
-    const returnsReceiver = "object" in callee && ["fill", "sort", "reverse"].includes(name!);
+    const returnsReceiver = "object" in callee && CHAINING.has(name);
     return returnsReceiver ? this.#isFresh(callee.object) : COPYING.has(name);
   }
 

@@ -2,12 +2,13 @@
  * Wraps a list of node ids in a proxy that hides its length and its indices. A rule that reads them
  * could depend on the number of nodes, so it is rejected with advice on what to write instead.
  */
+import { methodNamesWhere } from "../../../model/functions/native-methods.ts";
 
 /**
  * The array methods that rules may call on a list of nodes, since their results reveal neither its
  * length nor a node's index.
  */
-const METHODS = new Set(["filter", "map", "flatMap", "concat", "includes", "some", "every"]);
+const METHODS = methodNamesWhere(["array"], ({ ignoresOrder }) => ignoresOrder);
 
 export const opaqueNodes = <T>(
   nodes: readonly T[],

@@ -4,6 +4,7 @@
  * once for each entry of the list, however many nodes that entry stands for.
  */
 import { equal } from "../../../../models/language/protocol.ts";
+import { nativeMethodOf } from "../../../model/functions/native-methods.ts";
 import { minus, plus, type Term, times, variablesOf } from "../../../base/linear.ts";
 import { type Execution, PARTIAL_SUM, termOf } from "./execution.ts";
 import {
@@ -20,17 +21,6 @@ import {
 /** Calls a function, such as the callback of `map`, in the interpreter. `receiver` is its `this`. */
 export type Apply = (callee: unknown, given: readonly unknown[], receiver?: unknown) => unknown;
 
-const LIST_METHODS = new Set([
-  "some",
-  "every",
-  "includes",
-  "filter",
-  "map",
-  "flatMap",
-  "flat",
-  "concat",
-]);
-
 /**
  * Reads `length` of a symbolic list, or `size` of a symbolic set. Reading any other property aborts
  * symbolic execution.
@@ -42,7 +32,7 @@ export const opaqueLengthOf = (list: OpaqueList, key: PropertyKey): unknown =>
 
 /**
  * Evaluates `list[name](...given)` for a list of unknown order and length, and refuses unsupported
- * methods or arguments. The `default` case is `concat`.
+ * methods or arguments.
  * @param apply calls a callback of the interpreted code.
  */
 export const callListMethod = (
@@ -54,9 +44,9 @@ export const callListMethod = (
 ): unknown => {
   const [first] = given;
   if (name === "reduce" && !list.isSet) return sumOf(execution, apply, list, given);
-  const isKnown = list.isSet ? name === "has" : LIST_METHODS.has(name);
+  const method = nativeMethodOf(list.isSet ? "set" : "array", name);
   const maxArguments = name === "concat" ? Infinity : Number(name !== "flat");
-  if (!isKnown || given.length > maxArguments) list.refuse(`calls ${name} on`);
+  if (!method?.ignoresOrder || given.length > maxArguments) list.refuse(`calls ${name} on`);
   if (first instanceof OpaqueItems && name !== "concat") first.refuse("passes all items of");
 
   const resultFor = (value: unknown): unknown => apply(first, [value, OPAQUE_INDEX, list]);
@@ -87,8 +77,10 @@ export const callListMethod = (
       return flatten(mapped());
     case "flat":
       return flatten(list.entries);
-    default:
+    case "concat":
       return flatten(entriesOf([list, ...given]));
+    default:
+      return list.refuse(`calls ${name} on`);
   }
 };
 

@@ -4,11 +4,8 @@
  * and receives a symbolic value only if it moves the value without inspecting it, as `push` does.
  */
 import { globalScope } from "../../../base/host/host.ts";
-import {
-  LISTING_NATIVES,
-  MUTATING_METHODS,
-  PURE_NATIVES,
-} from "../../../model/functions/syntax/natives.ts";
+import { type NativeMethod, nativeMethodOf } from "../../../model/functions/native-methods.ts";
+import { LISTING_NATIVES, PURE_NATIVES } from "../../../model/functions/syntax/natives.ts";
 import { knownVotesOf } from "../extraction/opaque-votes.ts";
 import type { Execution } from "./execution.ts";
 import { copiedKeysOf, hasInternalSlots, writeField } from "./fields.ts";
@@ -32,27 +29,10 @@ import { applyBinary } from "./operators.ts";
 
 const words = (text: string): readonly string[] => text.split(" ");
 
-/** Methods of arrays that call their first argument, and test its result. */
-const TESTING = words("some every filter find findIndex findLast findLastIndex");
-/** Methods of arrays that call their first argument, and do not look at its result. */
-const MAPPING = words("map forEach reduce reduceRight");
-const CALLING = new Set([...TESTING, ...MAPPING, "flatMap"]);
 /** Methods of arrays that only move items and arguments, so both may be symbolic values. */
 const MOVING = words("push unshift pop shift reverse toReversed entries keys values");
 /** Methods of arrays that select items by index. The items may be symbolic, but the indices not. */
 const INDEXING = words("at slice");
-/** The methods that make a new set from two sets. */
-const COMBINING = words("union intersection difference symmetricDifference");
-const READING = new Set([
-  ...words("join indexOf lastIndexOf toSorted toSpliced with has get entries keys values forEach"),
-  ...words("isSubsetOf isSupersetOf isDisjointFrom"),
-  ...COMBINING,
-]);
-/** The methods that return a new collection. */
-const CREATING = new Set([
-  ...words("map filter slice split toReversed toSorted toSpliced with"),
-  ...COMBINING,
-]);
 
 /** The methods with which a compiler's helpers for `{ ...record }` test a field. */
 const FIELD_TESTS = new Set(
@@ -93,9 +73,13 @@ export const callNative = (call: NativeCall, name: PropertyKey | null): unknown 
   const prototype = prototypeOf(receiver);
   const isMethod = typeof name === "string" && prototype && Reflect.get(prototype, name) === callee;
   if (!isMethod) return callFunction(call);
+  if (isPattern(receiver) || typeof receiver !== "object") return callOnText(call, name);
 
-  const result = callMethod(call, name);
-  return CREATING.has(name) ? call.execution.markCreated(result) : result;
+  const holder = receiver instanceof Set ? "set" : receiver instanceof Map ? "map" : "array";
+  const method = nativeMethodOf(holder, name);
+  if (method === undefined || method.readsEnvironment) return giveUp(`it calls ${name}`);
+  if (method.mutates) call.execution.requireMutable(receiver);
+  return callOnCollection(call, method);
 };
 
 const isLogging = (callee: Function): boolean => {
@@ -221,58 +205,66 @@ const markCreatedDeeply = (execution: Execution, value: unknown): unknown => {
 const hasOneNegativeZero = (...values: readonly unknown[]): boolean =>
   values.filter((value) => Object.is(value, -0)).length === 1;
 
-const callMethod = (call: NativeCall, name: string): unknown => {
-  const { execution, apply, callee, receiver, given } = call;
-  const [first, ...others] = given;
-  const run = (...values: readonly unknown[]): unknown => Reflect.apply(callee, receiver, values);
-  const thisArgument = name === "map" || name === "forEach" ? others[0] : undefined;
-  const callback = (...values: readonly unknown[]): unknown => apply(first, values, thisArgument);
+/** Calls a method of a string, a number or a regular expression. */
+const callOnText = ({ execution, callee, receiver, given }: NativeCall, name: string): unknown => {
+  const [first] = given;
   const verb = `calls ${name} with`;
-
   if (isPattern(receiver)) {
     if (name !== "test" && name !== "exec") giveUp(`it calls ${name}`);
     // A global or sticky pattern updates its `lastIndex`, so matching counts as a mutation.
     if (receiver.global || receiver.sticky) execution.requireMutable(receiver);
-    return run(...requirePlain(given, verb));
+    return Reflect.apply(callee, receiver, requirePlain(given, verb));
   }
-  if (typeof receiver !== "object") {
-    if (isPattern(first) && (first.sticky || name === "matchAll")) execution.requireMutable(first);
-    return run(...requirePlain(given, verb, (part) => part === first && isPattern(part)));
-  }
-  if (MUTATING_METHODS.includes(name)) execution.requireMutable(receiver);
+
+  if (isPattern(first) && (first.sticky || name === "matchAll")) execution.requireMutable(first);
+  requirePlain(given, verb, (part) => part === first && isPattern(part));
+  const result: unknown = Reflect.apply(callee, receiver, given);
+  return name === "split" ? execution.markCreated(result) : result;
+};
+
+const callOnCollection = (call: NativeCall, method: NativeMethod): unknown => {
+  const { execution, apply, callee, receiver, given } = call;
+  const { name, callback: use } = method;
+  const [first, ...others] = given;
+  const run = (...values: readonly unknown[]): unknown =>
+    trackResult(execution, method, Reflect.apply(callee, receiver, values));
+  const thisArgument = use === "visit" ? others[0] : undefined;
+  const callback = (...values: readonly unknown[]): unknown => apply(first, values, thisArgument);
+  const verb = `calls ${name} with`;
 
   if (Array.isArray(receiver)) {
     if (name === "concat")
       return given.some((part) => part instanceof OpaqueList)
         ? joinLists(execution, [receiver, ...given])
-        : execution.markCreated(run(...given));
+        : run(...given);
     requireNoSpread(given);
-    if (CALLING.has(name) && typeof first !== "function")
+    if (use !== undefined && use !== "compare" && typeof first !== "function")
       giveUp(`it calls ${name} without a function`);
+    if ((use === "flatten" || use === "test") && given.length > 1) giveUp(`it calls ${name}`);
+
     if (name === "flat" && given.length === 0) return joinLists(execution, receiver);
-    if (name === "flatMap" && given.length === 1)
+    if (name === "includes" && given.length === 1)
+      return [...itemsOf(receiver)].some((item) => isSameItem(execution, item, first));
+    if (use === "flatten")
       return joinLists(
         execution,
         receiver.map((...values) => copyIfList(callback(...values))),
       );
-    if (name === "includes" && given.length === 1)
-      return [...itemsOf(receiver)].some((item) => isSameItem(execution, item, first));
-    if (TESTING.includes(name) && given.length === 1)
+    if (use === "test")
       return run((...values: readonly unknown[]) => execution.isTruthy(callback(...values)));
-    if (MAPPING.includes(name)) return run(callback, ...others);
-    if (MOVING.includes(name)) return trackIterator(execution, name, run(...given));
+    if (use === "visit" || use === "fold") return run(callback, ...others);
+    if (MOVING.includes(name)) return run(...given);
     if (INDEXING.includes(name)) return run(...requirePlain(given, verb));
   }
 
-  if (!MUTATING_METHODS.includes(name) && !READING.has(name)) giveUp(`it calls ${name}`);
   requirePlainKeys(receiver, `calls ${name} on a list with`);
-  if (typeof first === "function" && ["sort", "toSorted", "forEach"].includes(name))
+  if (typeof first === "function" && (use === "compare" || use === "visit"))
     return run((...values: readonly unknown[]) => requirePlain(callback(...values), "sorts by"));
-  // These methods compare with `===`, whose result may be unknown: in a callback over a symbolic
-  // list, one object stands for the objects of many nodes. The dummy call of `isSame` aborts
-  // symbolic execution if the argument cannot be compared reliably.
-  if (name === "indexOf" || name === "lastIndexOf") execution.isSame(first, {});
-  return trackIterator(execution, name, run(...requirePlain(given, verb)));
+  // An array searches with `===`, whose result may be unknown: in a callback over a symbolic list,
+  // one object stands for the objects of many nodes. The dummy call of `isSame` aborts symbolic
+  // execution if the argument cannot be compared reliably.
+  if (method.holder === "array" && method.searches) execution.isSame(first, {});
+  return run(...requirePlain(given, verb));
 };
 
 /** `flatMap` takes the items of each result at once, before a later call can change them. */
@@ -285,8 +277,11 @@ const copyIfList = (value: unknown): unknown => (Array.isArray(value) ? value.sl
  */
 const ITERATORS = new WeakMap<object, () => void>();
 
-const trackIterator = (execution: Execution, name: string, result: unknown): unknown => {
-  if (!["entries", "keys", "values"].includes(name)) return result;
+/** Records that the running code has created a method's result, if that is a new object. */
+const trackResult = (execution: Execution, { returns }: NativeMethod, result: unknown): unknown => {
+  if (returns === "new") return execution.markCreated(result);
+  if (returns !== "iterator") return result;
+
   const iterator = execution.markCreated(result as object);
   ITERATORS.set(iterator, () => execution.requireMutable(iterator));
   return iterator;

@@ -8,7 +8,7 @@
  * are merged.
  */
 import { type Fields, orNull } from "../../../base/values.ts";
-import { MUTATING_METHODS } from "../../../model/functions/syntax/natives.ts";
+import { MUTATING_METHODS, VISITING_METHODS } from "../../../model/functions/native-methods.ts";
 import { isObject } from "./opaque.ts";
 import { builtInOf } from "../../../model/functions/syntax/built-ins.ts";
 import {
@@ -48,8 +48,6 @@ export const plainFields = (record: object): Readonly<Record<string, SizeShape>>
   Object.fromEntries(Object.keys(record).map((name) => [name, "plain"]));
 
 const TESTS = new Set(["<", "<=", ">", ">=", "==", "===", "!=", "!==", "!"]);
-/** The array methods whose callback receives an item as its first argument. */
-const VISITING = new Set(["every", "some", "filter", "map", "flatMap", "find", "forEach"]);
 const BRANCHING = new Set(["IfStatement", "ConditionalExpression"]);
 const CONTAINERS = new Set(["ArrayExpression", "ObjectExpression", "NewExpression"]);
 
@@ -208,7 +206,8 @@ export class SizeFlow {
    */
   #argumentOf(callback: SyntaxNode, index: number): SizeShape {
     const call = this.#parents.get(callback)!;
-    const isVisit = "callee" in call && VISITING.has(methodOf(call)) && this.#isCalledOnList(call);
+    const isVisit =
+      "callee" in call && VISITING_METHODS.has(methodOf(call)) && this.#isCalledOnList(call);
     return isVisit && index === 0 ? "plain" : "sized";
   }
 
@@ -270,6 +269,6 @@ const rootOf = (node: SyntaxNode): string | null => {
 const targetOf = (node: SyntaxNode): SyntaxNode | null => {
   if (node.type === "AssignmentExpression" || node.type === "ForOfStatement") return node.left;
   if (node.type === "UpdateExpression") return node.argument;
-  const isChanging = "callee" in node && MUTATING_METHODS.includes(methodOf(node));
+  const isChanging = "callee" in node && MUTATING_METHODS.has(methodOf(node));
   return isChanging && "object" in node.callee ? node.callee.object : null;
 };
