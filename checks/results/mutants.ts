@@ -95,7 +95,7 @@ const unnoticed: Wording = (mutation) => {
   const mutants = unacceptedMutants(mutation, "unnoticed", "survived");
   return ofMutants(
     mutants,
-    `there are lines whose slips no property ${noticesText(mutants)}`,
+    `there are lines whose mutations no property ${noticesText(mutants)}`,
     "add a property that notices each mutant",
   );
 };
@@ -105,7 +105,7 @@ const noViolation: Wording = ({ mutants, skipped }) =>
     ? null
     : {
         text: "no mutant was found to violate a property, so the properties may be unable to fail",
-        remedy: "add a property that a slip in the rules violates",
+        remedy: "add a property that a mutation in the rules violates",
       };
 
 const unchecked: Wording = ({ skipped }) =>

@@ -57,7 +57,7 @@ const mutantFields = {
   ambiguous: optional(Texts, "The mutants that its letter fits in a comment, which accepts none."),
 };
 /**
- * One slip in the rules of a model, and what its checks have shown.
+ * One mutation of the rules of a model, and what its checks have shown.
  * @category Checking a model
  */
 export interface MutantReport extends Decoded<typeof mutantFields> {}
@@ -81,7 +81,7 @@ const mutationFields = {
   skipped: optional(S.String, "Why some or all mutants were not checked."),
 };
 /**
- * The results of the option `mutate`, which checks a model again with one slip in its rules at a time.
+ * The results of the option `mutate`, which checks a model again with one mutation of its rules at a time.
  * @category Checking a model
  */
 export interface MutationReport extends Decoded<typeof mutationFields> {}

@@ -40,7 +40,7 @@ const linkTo = async (model: string, text: string) =>
   editHashOf({ model, code: await packText(text) });
 
 const pickSlip = async (page: Page, change: string): Promise<void> => {
-  const slips = page.getByRole("combobox", { name: /^slip/ });
+  const slips = page.getByRole("combobox", { name: /^mutation/ });
   const label = await slips.locator("option", { hasText: change }).textContent();
   await slips.selectOption({ label: label! });
 };

@@ -75,7 +75,33 @@ const layerOf = (path: string): string => {
   return prefixes.findLast((prefix) => LAYERS.includes(prefix)) ?? parts[0]!;
 };
 
-/** Explains why an import inside `checks` is forbidden; null if it is allowed. */
+/**
+ * The only other folders of `checks` that these may import, whatever their layer. A contributor to
+ * them then need not know the model checker (see "The four parts" in `docs/ARCHITECTURE.md`).
+ */
+const INDEPENDENT_FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  histories: ["base", "results"],
+  harness: ["base", "results", "histories"],
+  sim: ["base", "results", "histories"],
+};
+
+/** The folders of the model checker, and those of the three other parts, which it never imports. */
+const MODEL_CHECKER = new Set(["model", "semantics", "engine", "analyses"]);
+const OTHER_PARTS = new Set(["proofs", ...Object.keys(INDEPENDENT_FOLDERS)]);
+
+/** Explains why an import between two parts of `checks` is forbidden; null if it is allowed. */
+function acrossParts(from: string, to: string): string | null {
+  const [folder = "", other = ""] = [from, to].map((path) => path.split("/")[1]);
+  if (folder === other) return null;
+
+  const allowed = INDEPENDENT_FOLDERS[folder];
+  if (allowed?.includes(other) === false) return `${folder} imports only ${allowed.join(", ")}`;
+
+  const isOfModels = MODEL_CHECKER.has(folder) || folder === "proofs";
+  return isOfModels && OTHER_PARTS.has(other) ? `${folder} needs nothing of ${other}` : null;
+}
+
+/** Explains why the order of layers forbids an import inside `checks`; null if it is allowed. */
 function upwards(from: string, to: string): string | null {
   const [layer, other] = [layerOf(from), layerOf(to)];
   if (layer === other) return null;
@@ -86,7 +112,7 @@ function upwards(from: string, to: string): string | null {
     !from.startsWith("checks/assertions")
   )
     return `the checker reaches Node through ${DOOR} only`;
-  for (const one of [layer, other]) if (!LAYERS.includes(one)) return `${one} is not in LAYERS`;
+  for (const name of [layer, other]) if (!LAYERS.includes(name)) return `${name} is not in LAYERS`;
   return LAYERS.indexOf(other) < LAYERS.indexOf(layer) ? null : `${other} is above ${layer}`;
 }
 
@@ -135,7 +161,8 @@ function forbidden(from: string, to: string, node: BabelNode): string | null {
     return SHARED.test(to) && posix.dirname(from).startsWith(posix.join(posix.dirname(to), ".."))
       ? null
       : "a model imports the language and what models of its folder share";
-  if (folder === target) return folder === "checks" ? upwards(from, to) : null;
+  if (folder === target)
+    return folder === "checks" ? (upwards(from, to) ?? acrossParts(from, to)) : null;
   if (folder === "checks") {
     if (target === "models") return CLI.test(from) ? null : "only checks/cli imports models";
     if (target !== "impl") return `checks imports nothing from ${target}`;

@@ -141,6 +141,21 @@ describe("the import layering check", () => {
     expect(found.map((line) => line.split(": ")[1])).toEqual(reasons);
   });
 
+  it.each([
+    ["sim/world", "histories/formats", []],
+    ["proofs/prove", "analyses/check", []],
+    ["conform/async", "sim/world", []],
+    ["sim/trace", "semantics/explanation", ["sim imports only base, results, histories"]],
+    ["harness/run", "engine/search", ["harness imports only base, results, histories"]],
+    ["harness/run", "sim/world", ["harness imports only base, results, histories"]],
+    ["analyses/check", "sim/world", ["analyses needs nothing of sim"]],
+    ["model/schema", "histories/formats", ["model needs nothing of histories"]],
+    ["proofs/prove", "sim/world", ["proofs needs nothing of sim"]],
+  ])("keeps the four parts apart, even where the layers would not: %s, %s", (from, to, reasons) => {
+    const found = imports(`checks/${from}/a.ts`, `import type { B } from "../../${to}/b.ts";`);
+    expect(found.map((line) => line.split(": ")[1])).toEqual(reasons);
+  });
+
   it("ignores imports in comments and strings", () => {
     const quoted = `import { raft } from "./raft.ts";`;
     const lines = [`// ${quoted}`, `/* ${quoted} */`, `const text = \`\${"}"} ${quoted}\`;`];

@@ -57,7 +57,7 @@ const CHOICE_OPTIONS = underHeading("Options for one check:", {
   property: shared.property,
   mutate: flag(
     "--mutate",
-    "after a pass, try one slip in the rules at a time, and show which property needs each line",
+    "after a pass, try one mutation of the rules at a time, and show which property needs each line",
   ),
   mutant: shared.mutant,
   from: textOption("--from <FILE>", "start from the last state of a saved trace"),

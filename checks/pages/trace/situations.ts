@@ -3,7 +3,8 @@ import type { TraceView } from "../../reports/trace/page-data.ts";
 import { isExcerptStep, isWorldStep, isWorldTrace } from "../../results/narrowing.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Flight } from "../../semantics/explanation/in-flight.ts";
-import { changedBy, downBy, pausedBy } from "../../semantics/explanation/step-effects.ts";
+import { downBy, pausedBy } from "../../results/stopped-nodes.ts";
+import { changedBy } from "../../semantics/explanation/step-effects.ts";
 
 /** The global state after one step of a trace. */
 export interface Situation {

@@ -84,7 +84,7 @@ const acceptanceLines = (mutants: readonly MutantReport[]): readonly string[] =>
   if (mutants.length === 0) return [];
   const heads = alignLeadingColumns(mutants.map(({ source }) => [`  ${source}`]));
   return [
-    "If such a slip is harmless, write its comment above its line:",
+    "If such a mutation is harmless, write its comment above its line:",
     ...mutants.map((mutant, at) => heads[at]! + acceptingComment(mutant)),
   ];
 };
@@ -119,7 +119,8 @@ export const mutationWarnings = (mutation: MutationReport): readonly string[] =>
   const { unviolated } = mutation;
   const passing = unacceptedMutants(mutation, "unnoticed", "survived");
   return nonEmptyTexts([
-    passing.length > 0 && `no property ${noticesText(passing)} a slip at ${placesText(passing)}`,
+    passing.length > 0 &&
+      `no property ${noticesText(passing)} a mutation at ${placesText(passing)}`,
     unviolated.length > 0 && `no mutant was found to violate ${listed(unviolated, "or")}`,
   ]);
 };
@@ -171,7 +172,7 @@ export const mutationParts = (
     ]),
     warnings,
     next: first && {
-      text: "accept a harmless slip with its comment, or add a property until this check fails:",
+      text: "accept a harmless mutant with its comment, or add a property until this check fails:",
       lines: [commandOf(first)],
     },
   };

@@ -24,7 +24,7 @@ export const followSlip = (mutant: Model, original: Model, run: SlipRun) => {
 
   const followed = follow(model, path, { ...choice, properties: [property] });
   if (followed.outcome === "violates") return { model, followed };
-  throw new UsageError(`the stored run of this slip does not violate ${property}`);
+  throw new UsageError(`the stored run of this mutation does not violate ${property}`);
 };
 
 export const replaySlip = (

@@ -17,7 +17,8 @@ import { sameJson, toJson } from "../../model/schema/to-json.ts";
 import { isNetworkTimely } from "../../model/standings.ts";
 import { visibleEntries } from "../../results/hidden-fields.ts";
 import type { Counterexample, Json } from "../../results/trace.ts";
-import { downBy, statesAlong } from "../../semantics/explanation/step-effects.ts";
+import { downBy } from "../../results/stopped-nodes.ts";
+import { statesAlong } from "../../semantics/explanation/step-effects.ts";
 import type { FinalValue } from "./page-data.ts";
 
 /** The maximum printed length of a value. The page's list of nodes has their states in full. */

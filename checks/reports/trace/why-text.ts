@@ -8,11 +8,11 @@ import { print } from "../../model/schema/print.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { Counterexample, Why } from "../../results/report.ts";
 import { uncountedPending } from "../../semantics/explanation/counted-votes.ts";
+import { pausedBy } from "../../results/stopped-nodes.ts";
 import {
   downAfter,
   finalStates,
   isPartitionedAfter,
-  pausedBy,
 } from "../../semantics/explanation/step-effects.ts";
 import { nodeRanges } from "../render/node-ranges.ts";
 import type { Row } from "../render/summary.ts";

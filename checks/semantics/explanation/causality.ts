@@ -41,7 +41,7 @@ import {
 } from "./in-flight.ts";
 import { Links } from "./links.ts";
 import type { SignatureTracer } from "./reused-signatures.ts";
-import { isCrashStep } from "./step-effects.ts";
+import { isCrashStep } from "../../results/stopped-nodes.ts";
 
 /** Facts about the model and its scenario that the steps of a trace do not contain. */
 export interface Circumstances {

@@ -1,11 +1,10 @@
 /**
- * Derives facts from a trace's steps alone, without its model: the node states, which nodes are
- * down or paused, whether the network is partitioned, and where time passes. Reports and pages use
- * these.
+ * Derives facts from a trace's steps alone, without its model: the node states, which nodes end
+ * up down, whether the network is partitioned, and where time passes. Reports and pages use these.
  */
-import { stopsNode } from "../../results/faults.ts";
 import type { Counterexample, Json, Step } from "../../results/report.ts";
 import type { ActionKind } from "../../results/constants.ts";
+import { downBy } from "../../results/stopped-nodes.ts";
 import type { InterruptedRule } from "../../results/trace.ts";
 
 /** The nodes that take part in a step, with their states after it. */
@@ -34,31 +33,6 @@ export const statesAlong = ({ initial, steps }: Pick<Counterexample, "initial" |
   for (const step of steps) states.push(finalStates({ initial: states.at(-1)!, steps: [step] }));
   return states;
 };
-
-/** Returns the nodes that are down after a step, given those that were down `before` it. */
-export const downBy = (
-  { action, node, unsent }: Step,
-  before: ReadonlySet<string>,
-): ReadonlySet<string> => {
-  if (node === null) return before;
-  if (isCrashStep({ action, unsent })) return new Set([...before, node]);
-  return action === "restart" ? new Set([...before].filter((other) => other !== node)) : before;
-};
-
-/** Returns the nodes that are paused after a step. A crash ends a pause. */
-export const pausedBy = (step: Step, before: ReadonlySet<string>): ReadonlySet<string> => {
-  const { action, node } = step;
-  if (action === "pause") return new Set([...before, node!]);
-  const ends = action === "resume" || isCrashStep(step);
-  return ends ? new Set([...before].filter((other) => other !== node)) : before;
-};
-
-/**
- * Whether a step takes its node down: by its action, or by a crash in the middle of another step.
- * Only in that case is `unsent`, the list of sends that the crash prevented, not null.
- */
-export const isCrashStep = ({ action, unsent }: Pick<Step, "action" | "unsent">): boolean =>
-  stopsNode(action) || unsent !== null;
 
 /** The nodes that are down after the last step. */
 export const downAfter = (trace: Pick<Counterexample, "down" | "steps">): ReadonlySet<string> =>

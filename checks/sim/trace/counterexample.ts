@@ -4,7 +4,7 @@
  */
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";
-import { downBy } from "../../semantics/explanation/step-effects.ts";
+import { downBy } from "../../results/stopped-nodes.ts";
 import type { LoggedSend } from "../kernel/log.ts";
 import { requestServedBy } from "./attribution.ts";
 import { type Outline, outlineOf } from "./outline.ts";

@@ -186,7 +186,7 @@ describe("a mutant that no property notices", () => {
 
   it("fails a strict assertion", async () => {
     await expect(assertHolds(lock, { mutate: true, strict: true })).rejects.toThrow(
-      /lines whose slips no property notices/,
+      /lines whose mutations no property notices/,
     );
   });
 });

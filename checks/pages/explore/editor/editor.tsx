@@ -76,7 +76,7 @@ export const Editor = ({ page, link, model, original, source, draftKey }: Props)
   const error = run !== null && "error" in run && !isStale ? run.error : null;
   const showError = (): void => void (error?.line && view?.showError(error.line, error.message));
   useLayoutEffect(() => {
-    if (mutant && !draft.isEdited) view?.showMutant(mutant.line, `The slip: ${mutant.change}.`);
+    if (mutant && !draft.isEdited) view?.showMutant(mutant.line, `The mutation: ${mutant.change}.`);
     else if (error?.line) showError();
     else if (!isStale) view?.showChanges();
   }, [view, run?.kind, run?.draft, mutant]);
@@ -148,7 +148,7 @@ export const Editor = ({ page, link, model, original, source, draftKey }: Props)
       </div>
       <RunResult run={run} slip={mutant?.id} isStale={isStale} showError={showError}>
         {link.slip !== undefined && !mutant && (
-          <p class="notice">{`This version of the model does not have the slip “${link.slip}”.`}</p>
+          <p class="notice">{`This version of the model does not have the mutation “${link.slip}”.`}</p>
         )}
         {mutant && draft.isEdited && <p class="notice">{SLIP_BESIDE_DRAFT}</p>}
         {mutants.length > 0 && (mutant || !draft.isEdited) && (
@@ -165,7 +165,7 @@ export const Editor = ({ page, link, model, original, source, draftKey }: Props)
 
 const UNCHANGED = "Change a rule, and press Check.";
 const DISCARDED = " Undo brings back your last version.";
-const SLIP_BESIDE_DRAFT = "This slip is in the original text, and not in your draft beside it.";
+const SLIP_BESIDE_DRAFT = "This mutation is in the original text, and not in your draft beside it.";
 const STORED = "Edited. This browser keeps your draft, for this host and port.";
 const UNSTORED = "This browser cannot keep your draft. Save or share it before you leave.";
 const OUTDATED = "The model has changed since you made this draft. Reset shows its new text.";

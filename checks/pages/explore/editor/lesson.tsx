@@ -13,7 +13,7 @@ interface ChoiceProps {
 export const MutantChoice = ({ mutants, shown, pick }: ChoiceProps) => (
   <div class="setting mutant-choice">
     <Select
-      label="slip"
+      label="mutation"
       value={shown?.id ?? ""}
       options={[
         ["", "none"],
@@ -59,12 +59,12 @@ export const Invitation = ({ page, model, isEdited }: InvitationProps) => {
         <>
           <p>Or click a mark in the margin.</p>
           <p>
-            <span class="is-needed">●</span> A slip in this line violates a property. A click shows
-            the run.
+            <span class="is-needed">●</span> A mutation of this line violates a property. A click
+            shows the run.
             <br />◐ The protocol gets nowhere without this line.
-            <br />○ No slip in this line was found to do harm. A click says why.
+            <br />○ No mutation of this line was found to do harm. A click says why.
           </p>
-          <p>Point at a mark to read what each slip does.</p>
+          <p>Point at a mark to read what each mutation does.</p>
         </>
       )}
       {smaller && (

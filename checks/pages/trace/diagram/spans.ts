@@ -1,5 +1,5 @@
 /** Computes the intervals in which nodes are down, paused or partitioned. */
-import { downBy, pausedBy } from "../../../semantics/explanation/step-effects.ts";
+import { downBy, pausedBy } from "../../../results/stopped-nodes.ts";
 import type { Counterexample } from "../../../results/trace.ts";
 import { xOf, type Places } from "./places.ts";
 

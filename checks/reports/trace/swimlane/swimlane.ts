@@ -5,7 +5,8 @@
 import { nonEmptyTexts } from "../../../base/text.ts";
 import type { Counterexample, Json, Step } from "../../../results/report.ts";
 import { votesCountedAt } from "../../../semantics/explanation/counted-votes.ts";
-import { downBy, pausedBy, statesAlong } from "../../../semantics/explanation/step-effects.ts";
+import { downBy, pausedBy } from "../../../results/stopped-nodes.ts";
+import { statesAlong } from "../../../semantics/explanation/step-effects.ts";
 import { nodeRanges } from "../../render/node-ranges.ts";
 import {
   withPlainSpaces,
