@@ -36,7 +36,7 @@ import type { Comparer, Core, Stimulus } from "./comparer.ts";
  * A node of the implementation, represented by the events that it has received. Its reaction to a
  * further event is found by replaying all events on a fresh node.
  */
-interface Probe {
+interface ReplayedNode {
   /** The events received so far, each with the id of the local state in which it arrived. */
   readonly past: readonly (readonly [local: number, stimulus: Stimulus])[];
   readonly initial: number;
@@ -48,7 +48,7 @@ interface Probe {
    */
   readonly outcome: Outcome<object> | null;
   /** Memoises what this node becomes after one more event, by event id and requested outcome. */
-  readonly next: Map<string, Probe>;
+  readonly next: Map<string, ReplayedNode>;
 }
 
 /** An error that a node of the implementation threw, or that its invalid result caused. */
@@ -62,7 +62,7 @@ interface Failure {
  * evaluate a rule, it replays the node's earlier events and the new event on a fresh node, and
  * memoises the result.
  */
-class Probes {
+class ReplayedNodes {
   /**
    * The implementation's first error. It is stored instead of thrown, since the interpreter would
    * report an error from a rule as a defect of the model.
@@ -79,27 +79,27 @@ class Probes {
    * Maps each local state to the implementation node that it was read from. The key is the state
    * object's identity, since nodes that show equal states may differ in what their adapter hides.
    */
-  readonly byState = new WeakMap<object, Probe>();
+  readonly byState = new WeakMap<object, ReplayedNode>();
   readonly #comparer: Comparer;
 
   constructor(comparer: Comparer) {
     this.#comparer = comparer;
   }
 
-  start(node: Node, state: object): Probe {
+  start(node: Node, state: object): ReplayedNode {
     const initial = this.#comparer.memos.steps.internState(node.index, state);
     const loss = node.startsDown ? "nothing" : null;
     return this.#replay(node, { initial, past: [], loss });
   }
 
-  after(node: Node, state: object, event: number, choice?: string): Probe {
-    const probe = this.byState.get(state)!;
+  after(node: Node, state: object, event: number, choice?: string): ReplayedNode {
+    const replayed = this.byState.get(state)!;
     const { memos } = this.#comparer;
-    return probe.next.getOrInsertComputed(`${withoutAge(memos, event)} ${choice ?? ""}`, () => {
-      const stimulus = { event, choice, ...(probe.loss !== null && { loss: probe.loss }) };
+    return replayed.next.getOrInsertComputed(`${withoutAge(memos, event)} ${choice ?? ""}`, () => {
+      const stimulus = { event, choice, ...(replayed.loss !== null && { loss: replayed.loss }) };
       const local = memos.steps.internState(node.index, state);
-      const past = [...probe.past, [local, stimulus] as const];
-      return this.#replay(node, { ...probe, past, loss: isElapse(event) ? probe.loss : null });
+      const past = [...replayed.past, [local, stimulus] as const];
+      return this.#replay(node, { ...replayed, past, loss: isElapse(event) ? replayed.loss : null });
     });
   }
 
@@ -112,8 +112,8 @@ class Probes {
     const { rule, name } = handler;
     const isRestart = "kind" in handler && handler.kind === "restart";
     const implementedRule: AnyRule = (state, event, context) => {
-      const probe = this.byState.get(state);
-      if (probe === undefined || (probe.loss !== null) !== isRestart)
+      const replayed = this.byState.get(state);
+      if (replayed === undefined || (replayed.loss !== null) !== isRestart)
         return rule(state, event, context);
 
       const reactionTo = (choice?: string) =>
@@ -149,21 +149,21 @@ class Probes {
     return Object.assign(implementedRule, rule);
   }
 
-  #replay(node: Node, probe: Pick<Probe, "initial" | "past" | "loss">): Probe {
+  #replay(node: Node, replayed: Pick<ReplayedNode, "initial" | "past" | "loss">): ReplayedNode {
     const comparer = this.#comparer;
-    let outcome: Probe["outcome"] = null;
+    let outcome: ReplayedNode["outcome"] = null;
     try {
-      const core: Core = comparer.start(node, probe.initial);
+      const core: Core = comparer.start(node, replayed.initial);
       let sent = comparer.sentAtStart(core);
-      for (const [local, stimulus] of probe.past) {
+      for (const [local, stimulus] of replayed.past) {
         core.local = local;
         sent = comparer.deliver(core, node, stimulus);
       }
-      if (probe.loss === null) outcome = comparer.outcomeOf(core, node, sent);
+      if (replayed.loss === null) outcome = comparer.outcomeOf(core, node, sent);
     } catch (error) {
       this.failure ??= { node, error };
     }
-    return { ...probe, outcome, next: new Map() };
+    return { ...replayed, outcome, next: new Map() };
   }
 }
 
@@ -213,20 +213,20 @@ export const isNoOpOutcome = (state: object, outcome: Outcome<object> | null): b
   outcome.sends.every(({ to }) => to.length === 0) &&
   equal(state, outcome.state);
 
-const withImplementedRules = (comparer: Comparer, probes: Probes): Instance => {
+const withImplementedRules = (comparer: Comparer, replayedNodes: ReplayedNodes): Instance => {
   const { instance, envelopes } = comparer.memos;
   const nodes = instance.nodes.map((node): Node => {
     if (!comparer.isCompared(node)) return node;
     const receives = node.receives.map((message, tag) => ({
       ...message,
-      rule: probes.ruleOf(node, message, (event) => {
+      rule: replayedNodes.ruleOf(node, message, (event) => {
         const { from, ...fields } = event as { readonly from: string };
         return messageEvent(envelopes.intern(instance.indexOf.get(from)!, node.index, tag, fields));
       }),
     }));
     const inputs = node.inputs.map((input, at) => ({
       ...input,
-      rule: probes.ruleOf(node, input, () => inputEvent(at)),
+      rule: replayedNodes.ruleOf(node, input, () => inputEvent(at)),
     }));
     return { ...node, receives, inputs };
   });
@@ -235,18 +235,18 @@ const withImplementedRules = (comparer: Comparer, probes: Probes): Instance => {
 
 export class ImplementedInterpreter extends Interpreter {
   readonly #comparer: Comparer;
-  readonly #probes: Probes;
+  readonly #replayedNodes: ReplayedNodes;
   readonly #ignored = new WeakSet<Action>();
 
   constructor(comparer: Comparer, keepsHistory: boolean) {
-    const probes = new Probes(comparer);
-    super(withImplementedRules(comparer, probes), keepsHistory, comparer.memos.envelopes);
+    const replayedNodes = new ReplayedNodes(comparer);
+    super(withImplementedRules(comparer, replayedNodes), keepsHistory, comparer.memos.envelopes);
     this.#comparer = comparer;
-    this.#probes = probes;
+    this.#replayedNodes = replayedNodes;
   }
 
   get failure(): Failure | null {
-    return this.#probes.failure;
+    return this.#replayedNodes.failure;
   }
 
   /**
@@ -254,13 +254,13 @@ export class ImplementedInterpreter extends Interpreter {
    * @param outcomes each node's initial state in the model, which its implementation is given.
    */
   override start(outcomes: readonly Outcome<object>[], traitors: readonly number[] = []) {
-    const probes = this.instance.nodes.map((node) =>
+    const replayedNodes = this.instance.nodes.map((node) =>
       this.#comparer.isCompared(node) && !traitors.includes(node.index)
-        ? this.#probes.start(node, checkedInitialState(node, outcomes[node.index]!.state))
+        ? this.#replayedNodes.start(node, checkedInitialState(node, outcomes[node.index]!.state))
         : undefined,
     );
-    const actualOutcomes = outcomes.map((outcome, at) => probes[at]?.outcome ?? outcome);
-    return this.#withStates(super.start(actualOutcomes, traitors), probes);
+    const actualOutcomes = outcomes.map((outcome, at) => replayedNodes[at]?.outcome ?? outcome);
+    return this.#withStates(super.start(actualOutcomes, traitors), replayedNodes);
   }
 
   override take(world: GlobalState, action: Action): ActionResult {
@@ -268,21 +268,21 @@ export class ImplementedInterpreter extends Interpreter {
     // Let the interpreter take the action before the implementation's nodes are advanced. If the
     // action is impossible, this throws, and no node receives its event.
     const result = this.#ignored.has(action) ? withoutSends(world) : this.#interpret(world, action);
-    const probes = instance.nodes.map((node) => {
+    const replayedNodes = instance.nodes.map((node) => {
       const state = world.states[node.index]!;
-      const probe = this.#probes.byState.get(state);
-      if (probe === undefined) return probe;
+      const replayed = this.#replayedNodes.byState.get(state);
+      if (replayed === undefined) return replayed;
       const isActor = action.node === node.index;
       const event =
         elapseEventOfAction(instance, node, action) ?? (isActor ? eventOfAction(action) : null);
       const next =
         event === null
-          ? probe
-          : this.#probes.after(node, state, event, isActor ? action.choice : undefined);
+          ? replayed
+          : this.#replayedNodes.after(node, state, event, isActor ? action.choice : undefined);
       const loss = isActor ? lossAfter(action, next.loss) : next.loss;
       return loss === next.loss ? next : { ...next, loss, outcome: null, next: new Map() };
     });
-    return { ...result, world: this.#withStates(result.world, probes) };
+    return { ...result, world: this.#withStates(result.world, replayedNodes) };
   }
 
   /**
@@ -297,14 +297,14 @@ export class ImplementedInterpreter extends Interpreter {
   }
 
   #interpret(world: GlobalState, action: Action): ActionResult {
-    this.#probes.currentAction = action;
+    this.#replayedNodes.currentAction = action;
     try {
       const result = super.take(world, action);
-      const { history } = this.#probes.isEventIgnored ? world : result.world;
+      const { history } = this.#replayedNodes.isEventIgnored ? world : result.world;
       return { ...result, world: { ...result.world, history } };
     } finally {
-      this.#probes.currentAction = null;
-      this.#probes.isEventIgnored = false;
+      this.#replayedNodes.currentAction = null;
+      this.#replayedNodes.isEventIgnored = false;
     }
   }
 
@@ -319,8 +319,8 @@ export class ImplementedInterpreter extends Interpreter {
     choice?: string,
   ): Outcome<object> | null {
     const state = world.states[node.index]!;
-    return this.#probes.byState.has(state)
-      ? this.#probes.after(node, state, event, choice).outcome
+    return this.#replayedNodes.byState.has(state)
+      ? this.#replayedNodes.after(node, state, event, choice).outcome
       : null;
   }
 
@@ -328,14 +328,14 @@ export class ImplementedInterpreter extends Interpreter {
    * Returns `world` with the node states that the implementation reports, and records which
    * implementation node each state came from. The states that rules return are not enough, since
    * the passing of time also changes a node.
-   * @param probes the implementation's nodes by index; undefined where the model plays the node.
+   * @param replayedNodes the implementation's nodes by index; undefined where the model plays the node.
    */
-  #withStates(world: GlobalState, probes: readonly (Probe | undefined)[]): GlobalState {
+  #withStates(world: GlobalState, replayedNodes: readonly (ReplayedNode | undefined)[]): GlobalState {
     const states = world.states.map((state, at) => {
-      const probe = probes[at];
-      if (probe === undefined || this.#probes.byState.get(state) === probe) return state;
-      const shownState = Object.freeze({ ...(probe.outcome?.state ?? state) });
-      this.#probes.byState.set(shownState, probe);
+      const replayed = replayedNodes[at];
+      if (replayed === undefined || this.#replayedNodes.byState.get(state) === replayed) return state;
+      const shownState = Object.freeze({ ...(replayed.outcome?.state ?? state) });
+      this.#replayedNodes.byState.set(shownState, replayed);
       return shownState;
     });
     return { ...world, states };

@@ -20,9 +20,9 @@ const growingFields = {
   kind: S.Literal("counter", "list", "set", "map", "text", "version", "channel", "payload"),
   /** A field such as `bank.calls` or `history.log`, a message's tag, or a field of a message. */
   name: S.String,
-  /** Its value or size before the first turn of the cycle. A field of a map's values is summed. */
+  /** Its value or size before the first iteration of the cycle. A field of a map's values is summed. */
   from: S.NonNegative,
-  /** Its value or size after the last turn that was run. */
+  /** Its value or size after the last iteration that was run. */
   to: S.NonNegative,
   /** Present if it is a copy of a store's version, such as a node's field of `StoreVersion`. */
   holdsVersion: optional(S.Literal(true), "It is a field that holds a copy of a store's version."),
@@ -33,9 +33,9 @@ export interface GrowingPart extends Decoded<typeof growingFields> {}
 const growthFields = {
   /**
    * How sure it is that the growth never ends:
-   * - `unbounded`: a turn changes nothing but to add messages, so it can be repeated forever;
+   * - `unbounded`: an iteration changes nothing but to add messages, so it can be repeated forever;
    * - `likely`: no end was found, but rules are opaque, and one may stop the cycle later;
-   * - `large`: the growth ends, but only after many turns.
+   * - `large`: the growth ends, but only after many iterations.
    */
   evidence: described(
     S.Literal("unbounded", "likely", "large"),
@@ -44,16 +44,16 @@ const growthFields = {
   parts: S.Array(struct<GrowingPart>(growingFields)),
   /** How often the interpreter has repeated the cycle. */
   turns: count,
-  /** If the evidence is `large`, about how many turns are possible; otherwise null. */
+  /** If the evidence is `large`, about how many iterations are possible; otherwise null. */
   endsAfter: described(S.NullOr(S.NonNegative), "For large: about how many turns are possible."),
-  /** A run from an initial state, which ends with one turn of the cycle. */
+  /** A run from an initial state, which ends with one iteration of the cycle. */
   run: CounterexampleSchema,
   /** The number of steps of `run` before the cycle. */
   cycleStart: described(count, "The number of steps of the run before the cycle."),
   /** The field of the scenario that bounds the growth; null if only a rule can bound it. */
   boundedBy: S.NullOr(S.Literal("limits", "faults", "caps", "within")),
 };
-/** A cycle of steps that can be repeated, and reaches a new state with each turn. */
+/** A cycle of steps that can be repeated, and reaches a new state with each iteration. */
 export interface Growth extends Decoded<typeof growthFields> {}
 
 const errorAheadFields = {

@@ -35,10 +35,10 @@ const OF_MESSAGES = [
 const sitesOf = cached(async (model: Model) => {
   const source = await sourceOfLoaded({ model, module: null });
   const sites = new Set<(typeof source.sites)[number]>();
-  const probed = await source.withProbes((site, differs) => void (differs && sites.add(site)));
+  const instrumented = await source.withSiteListener((site, differs) => void (differs && sites.add(site)));
   // Loading the model has evaluated sites outside its rules.
   sites.clear();
-  await unlessRefused(check(withRulesOf(model, probed), { maxStates: MAX_STATES }));
+  await unlessRefused(check(withRulesOf(model, instrumented), { maxStates: MAX_STATES }));
   return { source, sites: source.sites.filter((site) => sites.has(site)) };
 });
 

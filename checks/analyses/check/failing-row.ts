@@ -1,6 +1,6 @@
 /**
  * Finds the stored state at which a search has met an error of the model. The search's inner loops
- * do not keep track of that, so the states are probed again, one at a time, on the same memos.
+ * do not keep track of that, so the states are tested again, one at a time, on the same memos.
  */
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { PropertyChecker } from "../../engine/evaluation/property-checker.ts";
@@ -17,7 +17,7 @@ import { isOfProperty, type SoughtError } from "../../semantics/traces/failure.t
 
 type Vector = readonly number[];
 /** Calls some of the functions of the model that a search calls on a state. */
-type Probe = (columns: Vector, isOutside: boolean) => unknown;
+type StateTest = (columns: Vector, isOutside: boolean) => unknown;
 
 /** Returns the error sought if the engine meets it in a state or in a step from it; else null. */
 export type FindError = (columns: Vector, isOutside: boolean) => InvalidModel | null;
@@ -25,23 +25,23 @@ export type FindError = (columns: Vector, isOutside: boolean) => InvalidModel | 
 export const errorFinderOf = (tables: Tables, sought: SoughtError): FindError => {
   const { within } = tables.instance.scenario;
   const constraint = within && new StatePredicate(tables, "within", within);
-  const expand: Probe = (columns, isOutside) => isOutside || movesIn(tables, columns);
-  const probes: readonly Probe[] = [
+  const expand: StateTest = (columns, isOutside) => isOutside || movesIn(tables, columns);
+  const tests: readonly StateTest[] = [
     ...(isOfProperty(sought.rule) ? [] : [expand]),
     (columns) => constraint?.holds(columns),
-    ...sought.properties.flatMap((property) => probesOf(tables, property)),
+    ...sought.properties.flatMap((property) => testsOf(tables, property)),
   ];
 
   return (columns, isOutside) => {
-    for (const probe of probes) {
-      const result = attempt(() => probe(columns, isOutside));
+    for (const test of tests) {
+      const result = attempt(() => test(columns, isOutside));
       if (result instanceof InvalidModel && sought.matches(result)) return result;
     }
     return null;
   };
 };
 
-const probesOf = (tables: Tables, property: CheckedProperty): readonly Probe[] => {
+const testsOf = (tables: Tables, property: CheckedProperty): readonly StateTest[] => {
   const { observation } = property.definition;
   if (propertyScope(property) === "run")
     return propertyPredicatesOf(property).map(({ name, holds }) => {
@@ -50,11 +50,11 @@ const probesOf = (tables: Tables, property: CheckedProperty): readonly Probe[] =
     });
 
   const checker = new PropertyChecker(tables, property);
-  const inState: Probe = (columns, isOutside) =>
+  const inState: StateTest = (columns, isOutside) =>
     checker.isSettledByState(columns, isOutside, () =>
       mayEndIn(tables, columns, movesIn(tables, columns)),
     );
-  const inSteps: Probe = (columns, isOutside) =>
+  const inSteps: StateTest = (columns, isOutside) =>
     isOutside ||
     movesIn(tables, columns).map((move) => checker.isViolatedByStep(columns, move.columns));
   return [checker.isActionProperty ? inSteps : inState];

@@ -111,7 +111,7 @@ export const baselinesOf = async (
   { options, pass }: { readonly options: CheckOptions; readonly pass: CheckReport },
   deadline: Deadline,
 ): Promise<Baselines | string> => {
-  const { probed, search, sample } = await proberOf(model, source, deadline);
+  const { instrumented, search, sample } = await instrumentedChecksOf(model, source, deadline);
   const { maxStates = MAX_STATES } = options;
   const shared = picked(options, "properties", "signal", "maxMemory", "onProgress");
   const isSampled = pass.method === "simulation";
@@ -159,7 +159,7 @@ export const baselinesOf = async (
   const trials: MutationBaseline[] = [];
   const hasTrials = own.kind === "complete" && own.report.states < limit;
   const untriedTrials = hasTrials ? [] : ["any trial"];
-  for (const { variant, change } of hasTrials ? widerVariants(probed, options, own.report) : []) {
+  for (const { variant, change } of hasTrials ? widerVariants(instrumented, options, own.report) : []) {
     const trial = await search({ ...bounds, variant, beyond: change }, limit);
     if (trial?.kind === "complete") trials.push(trial);
     else if (trial?.report.verdict === "budget-exceeded") untriedTrials.push(`the trial ${change}`);
@@ -181,25 +181,28 @@ export const baselinesOf = async (
   };
 };
 
-/** Returns the correct model with probes, and functions that check it and record what they reach. */
-const proberOf = async (model: Model, source: MutableSource, deadline: Deadline) => {
+/**
+ * Instruments the correct model, so that it reports each site of a mutation that it reaches. Returns
+ * that model, and functions that search or sample it and record those sites.
+ */
+const instrumentedChecksOf = async (model: Model, source: MutableSource, deadline: Deadline) => {
   let reached = new Map<string, number>();
-  const probed = withRulesOf(
+  const instrumented = withRulesOf(
     model,
-    await source.withProbes(({ id }, differs) => {
+    await source.withSiteListener(({ id }, differs) => {
       reached.set(id, (reached.get(id) ?? 0) + Number(differs));
     }),
   );
-  const probe = (bounds: MutationBounds, effort: InternalCheckOptions) => {
+  const checkAfresh = (bounds: MutationBounds, effort: InternalCheckOptions) => {
     reached = new Map();
-    return checkWithin(probed, bounds, deadline, effort);
+    return checkWithin(instrumented, bounds, deadline, effort);
   };
 
   const search = async (
     bounds: MutationBounds,
     maxStates: number,
   ): Promise<MutationBaseline | null> => {
-    const checked = await probe(bounds, { maxStates });
+    const checked = await checkAfresh(bounds, { maxStates });
     if (checked === null) return null;
     const { report } = checked;
     const partial = { ...bounds, kind: "partial", report, reached } as const;
@@ -214,10 +217,10 @@ const proberOf = async (model: Model, source: MutableSource, deadline: Deadline)
     kind: "brief" | "declared",
   ): Promise<MutationBaseline | null> => {
     const effort = kind === "brief" ? briefSampleOf(SAMPLE_WORK) : { timeout: Infinity };
-    const checked = await probe(bounds, effort);
+    const checked = await checkAfresh(bounds, effort);
     return checked && { ...bounds, kind, report: checked.report, reached };
   };
-  return { probed, search, sample };
+  return { instrumented, search, sample };
 };
 
 /** Whether a search has reached its limit, or has given way to a method that stores no states. */

@@ -40,7 +40,7 @@ const AUDITS = { first: 12, every: 64 };
  * sequence. Each needs its own simulated run, so a restart after every event would take quadratic
  * time.
  */
-const MAX_PROBES = 4;
+const MAX_RESTART_TESTS = 4;
 
 /**
  * Wraps an asynchronous adapter so that it runs in the simulator, and passes it to `compare`.
@@ -134,7 +134,7 @@ class Simulation implements Implementation {
 
       if (differs?.(result) !== true) return result;
       // The implementation differs from the model. To save time, restarting it was tested at only a
-      // few points of each run (`MAX_PROBES`). Now test the other points, which may show an earlier
+      // few points of each run (`MAX_RESTART_TESTS`). Now test the other points, which may show an earlier
       // difference.
       if (skipped !== null && skipped.size > 0) {
         skipped = null;
@@ -185,7 +185,7 @@ const storeObservations = (path: readonly MoveHistory[], run: NodeRun): NodeRun 
 /**
  * Lists the sequences of events and restarts that the implementation has yet to run. Each is a path
  * from `root` to a leaf that has no result.
- * @param skipped receives the restart tests that are left out to save time (see `MAX_PROBES`). Pass
+ * @param skipped receives the restart tests that are left out to save time (see `MAX_RESTART_TESTS`). Pass
  * null to leave none out.
  */
 const unobservedPaths = (
@@ -193,7 +193,7 @@ const unobservedPaths = (
   skipped: Set<MoveHistory> | null,
 ): (readonly MoveHistory[])[] => {
   const paths: MoveHistory[][] = [];
-  const probes: MoveHistory[][] = [];
+  const restartTests: MoveHistory[][] = [];
   const path: MoveHistory[] = [];
   const stack: (readonly [MoveHistory, number])[] = [[root, 0]];
   for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
@@ -204,13 +204,13 @@ const unobservedPaths = (
 
     if (position.children.size > 0 || position.observation !== null || skipped?.has(position))
       continue;
-    const isProbe = position.move.kind === "restart" && path.at(-2)!.children.size > 1;
-    (isProbe ? probes : paths).push([...path]);
+    const isRestartTest = position.move.kind === "restart" && path.at(-2)!.children.size > 1;
+    (isRestartTest ? restartTests : paths).push([...path]);
   }
 
-  const stride = Math.ceil(probes.length / MAX_PROBES);
-  for (const [at, probe] of probes.entries())
-    if (skipped === null || (probes.length - 1 - at) % stride === 0) paths.push(probe);
-    else skipped.add(probe.at(-1)!);
+  const stride = Math.ceil(restartTests.length / MAX_RESTART_TESTS);
+  for (const [at, restartTest] of restartTests.entries())
+    if (skipped === null || (restartTests.length - 1 - at) % stride === 0) paths.push(restartTest);
+    else skipped.add(restartTest.at(-1)!);
   return paths;
 };

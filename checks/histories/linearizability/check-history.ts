@@ -31,7 +31,7 @@ import { checkInvariants, defaultGuarantee } from "../invariants/check-invariant
 import { isAboutRivalOrder } from "../time-warnings.ts";
 import { ambiguityOf, countAmbiguousResponses, withAmbiguousCalls } from "./ambiguous-calls.ts";
 import { smallestConflict } from "./conflicts/smallest.ts";
-import { searchParts, type OrderLimits, takeTurn } from "./decide.ts";
+import { searchParts, type OrderLimits, runSlice } from "./decide.ts";
 import { isSessionGuarantee, refuteWithoutSearch, searchFor } from "./dispatch.ts";
 import {
   byInvocation,
@@ -314,7 +314,7 @@ const findsLinearizationQuickly = async (
   for (const part of keys) {
     const search = searchFor(part, { object, guarantee: "linearizable", initial });
     const steps = STEPS + STEPS_PER_OPERATION * part.length;
-    if ((await takeTurn(search, steps, limits)) !== true) return false;
+    if ((await runSlice(search, steps, limits)) !== true) return false;
   }
   return true;
 };

@@ -47,9 +47,9 @@ type Decision =
 
 /**
  * The searches of a history's partitions take turns. This is the number of steps in each search's
- * first turn; every later turn is twice as long as the one before.
+ * first slice; every later slice is twice as long as the one before.
  */
-const FIRST_TURN = 1 << 10;
+const FIRST_SLICE = 1 << 10;
 /** The number of search steps between checks of the time and memory limits. */
 const POLL_INTERVAL = 1 << 6;
 
@@ -67,11 +67,11 @@ export const searchParts = async (
   let outOfMemoryPart: number | null = null;
   let usedBytes = 0;
 
-  for (let turn = FIRST_TURN; undecided.size > 0; turn *= 2) {
+  for (let slice = FIRST_SLICE; undecided.size > 0; slice *= 2) {
     for (const [part, suspended] of undecided) {
       const search = suspended ?? searchFactories[part]!();
       usedBytes -= suspended?.bytes ?? 0;
-      const found = await takeTurn(search, turn, { pacer, bytes: bytes - usedBytes });
+      const found = await runSlice(search, slice, { pacer, bytes: bytes - usedBytes });
       if (found === false) return { verdict: "no", part, reached: search.reached };
       if (found === "time" || found === "interrupt")
         return { verdict: "unknown", part, stopped: found };
@@ -90,7 +90,7 @@ export const searchParts = async (
 };
 
 /** Runs a search for `steps` steps. Returns its verdict, the limit hit, or null if unfinished. */
-export const takeTurn = async (
+export const runSlice = async (
   search: ResumableSearch,
   steps: number,
   { pacer, bytes }: OrderLimits,

@@ -50,7 +50,7 @@ export const mutableSourceOf = async (
         (index === active ? mutated : correct)(left, right),
       );
     },
-    withProbes: (onSite) =>
+    withSiteListener: (onSite) =>
       modelWith((index, correct, mutated, left, right) => {
         const value = correct(left, right);
         onSite(sites[index]!, mutated(left, right) !== value);

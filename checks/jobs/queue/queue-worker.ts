@@ -33,7 +33,7 @@ const RECONSIDER_SECONDS = 5;
  * Several commands may have queued jobs. A child process takes the jobs of one command for this
  * long, and then moves on to the next command.
  */
-const TURN_SECONDS = 30;
+const SLICE_SECONDS = 30;
 
 /** The queued jobs of one command, which this worker has agreed to serve. */
 interface Run {
@@ -139,25 +139,25 @@ export class QueueWorker {
   async #keepBusy(child: JobProcess, first: number): Promise<void> {
     const runsWithJobs = (): readonly Run[] =>
       [...this.#runs.values()].filter(({ consumer }) => hasJobs(consumer));
-    for (let turn = first; !this.#isStopped; turn++) {
+    for (let slice = first; !this.#isStopped; slice++) {
       while (runsWithJobs().length === 0 && !this.#isStopped) await pause();
       const runs = runsWithJobs();
-      const run = runs[turn % runs.length];
+      const run = runs[slice % runs.length];
       const since = host.now();
-      const isTurnOver = (): boolean =>
-        host.now() - since > TURN_SECONDS && runsWithJobs().length > 1;
-      if (run !== undefined) await this.#serve(run, child, isTurnOver);
+      const isSliceOver = (): boolean =>
+        host.now() - since > SLICE_SECONDS && runsWithJobs().length > 1;
+      if (run !== undefined) await this.#serve(run, child, isSliceOver);
     }
   }
 
-  async #serve(run: Run, child: JobProcess, isTurnOver: () => boolean): Promise<void> {
+  async #serve(run: Run, child: JobProcess, isSliceOver: () => boolean): Promise<void> {
     const { signal } = run.closed;
     const end = (): void => child.end();
     setMaxListeners(0, signal);
     signal.addEventListener("abort", end);
 
     try {
-      while (!signal.aborted && !isTurnOver()) {
+      while (!signal.aborted && !isSliceOver()) {
         // Take no job while another job has, or is waiting for, all of the memory.
         await this.#memoryLock.shared(async () => {});
         const message = await this.#connection.attempt(() => run.stream.next(run.consumer));

@@ -68,14 +68,14 @@ const growthLines = (growth: Growth, at: number): readonly string[] => {
     .with(
       "large",
       () =>
-        `The search is large${too}: ${subject} for about ${counted(endsAfter ?? turns, "turn")} of a cycle.`,
+        `The search is large${too}: ${subject} for about ${counted(endsAfter ?? turns, "iteration")} of a cycle.`,
     )
     .exhaustive();
 
   const { from, to } = parts[0]!;
   const start = cycleStart === 0 ? "From the start" : `After ${counted(cycleStart, "step")}`;
   const which = names.length > 1 ? "the first" : "it";
-  const proof = `${start}, ${counted(turns, "turn")} of this cycle took ${which} from ${grouped(from)} to ${grouped(to)}:`;
+  const proof = `${start}, ${counted(turns, "iteration")} of this cycle took ${which} from ${grouped(from)} to ${grouped(to)}:`;
   return [wrapText("  ", `${claim} ${proof}`), ...cycleLines(growth), ...faultLines(growth)];
 };
 

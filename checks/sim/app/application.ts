@@ -115,23 +115,23 @@ export class Application {
 
   /**
    * Adds a host that starts when the set-up is over.
-   * @param turn selects the replica that the client calls, modulo their number.
+   * @param replicaIndex selects the replica that the client calls, modulo their number.
    */
   addClient(
     name: string,
     main: (client: AppClient, prepared: unknown, incarnation: Incarnation) => unknown,
-    turn = this.#clients++,
+    replicaIndex = this.#clients++,
   ): Machine {
-    const machine = this.#addCaller(name, turn, (client, incarnation) =>
+    const machine = this.#addCaller(name, replicaIndex, (client, incarnation) =>
       main(client, this.#prepared, incarnation),
     );
     this.#setUp.clients.push(machine);
     return machine;
   }
 
-  /** Creates a client in a process, for the replica that `turn` selects. */
-  createClient(incarnation: Incarnation, turn: number): AppClient {
-    return createClient(incarnation, this.replicas[turn % this.replicas.length]!.name, this.#port);
+  /** Creates a client in a process, for the replica that `replicaIndex` selects. */
+  createClient(incarnation: Incarnation, replicaIndex: number): AppClient {
+    return createClient(incarnation, this.replicas[replicaIndex % this.replicas.length]!.name, this.#port);
   }
 
   #addMigrations(name: string, { cwd, env, steps }: ReturnType<typeof locateApp>): void {
@@ -161,12 +161,12 @@ export class Application {
 
   #addCaller(
     name: string,
-    turn: number,
+    replicaIndex: number,
     main: (client: AppClient, incarnation: Incarnation) => unknown,
   ): Machine {
     faultsOf(this.#stage.run).budgets.spared.add(name);
     return this.#stage.addHost(name, {}, (incarnation) =>
-      main(this.createClient(incarnation, turn), incarnation),
+      main(this.createClient(incarnation, replicaIndex), incarnation),
     );
   }
 

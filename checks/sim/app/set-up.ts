@@ -70,9 +70,9 @@ export class SetUp {
 
     const limit = run.now + IDLE_LIMIT;
     const check = (before: number): void => {
-      const turns = servers.reduce((sum, server) => sum + server.turns, 0);
-      if (turns === before || run.now >= limit) proceed();
-      else run.scheduleInternal(IDLE_TIME, () => check(turns));
+      const activations = servers.reduce((sum, server) => sum + server.activations, 0);
+      if (activations === before || run.now >= limit) proceed();
+      else run.scheduleInternal(IDLE_TIME, () => check(activations));
     };
     check(-1);
   }

@@ -130,8 +130,8 @@ export class LogClients {
 
   /** Sends requests to a new leader, before it has heard from its followers. */
   greet(running: RunningNode): void {
-    const turn = -1 - Math.floor(this.#run.now / this.#settings.electionTimeout);
-    this.#after(0, running, () => this.#sendRequests(running, turn, true));
+    const batch = -1 - Math.floor(this.#run.now / this.#settings.electionTimeout);
+    this.#after(0, running, () => this.#sendRequests(running, batch, true));
   }
 
   /**
@@ -173,13 +173,13 @@ export class LogClients {
     process.setTimer(delay, () => "serves its clients", action);
   }
 
-  #sendRequests(running: RunningNode, turn: number, isNewLeader: boolean): void {
+  #sendRequests(running: RunningNode, batch: number, isNewLeader: boolean): void {
     const { node, replica } = running;
     const { clients = "leader", contract, nodes, retries } = this.#settings;
     if (contract === "election") return;
 
     const rates = areFaultsOver(this.#run) ? RATES_AFTER_FAULTS : this.#rates;
-    const random = new Random(this.#run.seed + (node.machine.id << 24), turn);
+    const random = new Random(this.#run.seed + (node.machine.id << 24), batch);
     const isDue = (rate: number): boolean => random.next() < rate;
     const { isLeader } = node.status;
     // The followers together get about as many requests as the leader.

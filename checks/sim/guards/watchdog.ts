@@ -28,7 +28,7 @@ const NOT_ENDED = "a step has not ended";
  */
 const HANDLER = `the watchdog of ${import.meta.url}`;
 const watched = createWatched(stepBeat, HANDLER);
-const { limit, turn } = watched;
+const { limit, handshake } = watched;
 let isStarted = false;
 
 /** Raises the time limit of a step to `seconds` of CPU. Concurrent searches share the highest. */
@@ -71,7 +71,7 @@ export const installWatchdog = (patches: Patches): void => {
 
   /**
    * The watchdog thread calls this on the blocked thread, through V8's inspector, and waits for an
-   * answer in the shared integer `turn`. After `declined` it tries again. After `ready` it
+   * answer in the shared integer `handshake`. After `declined` it tries again. After `ready` it
    * terminates the running code.
    * @param beat the sequence number of the step that has taken too long.
    * @param isLastAttempt whether to agree even at an unsafe point, or without a source line.
@@ -91,8 +91,8 @@ export const installWatchdog = (patches: Patches): void => {
     located = null;
     // Agree to the termination, and block until the watchdog thread has queued it. Otherwise the
     // looping code could move on to a point where terminating it is unsafe.
-    Atomics.store(turn, 0, SIGNALS.ready);
-    within(null, () => Atomics.wait(turn, 0, SIGNALS.ready));
+    Atomics.store(handshake, 0, SIGNALS.ready);
+    within(null, () => Atomics.wait(handshake, 0, SIGNALS.ready));
   };
 
   patches.set(globalThis, Symbol.for(HANDLER), onInterrupt);
@@ -100,7 +100,7 @@ export const installWatchdog = (patches: Patches): void => {
 };
 
 /** Signals the watchdog thread not to terminate the interrupted code this time. */
-const decline = (): void => void Atomics.store(turn, 0, SIGNALS.declined);
+const decline = (): void => void Atomics.store(handshake, 0, SIGNALS.declined);
 
 /**
  * Whether this is a worker thread with an open inspector. A worker that is paused at a breakpoint

@@ -32,7 +32,7 @@ import { loadFetchImitation } from "../modules/fetch.ts";
 import { restoreBuiltIns } from "../modules/shared-objects.ts";
 import { endsInUnwantedTimeout } from "../net/connect-timeouts.ts";
 import { type RaceJudgement, serialOracleOf } from "../serial/oracle.ts";
-import type { CacheProbe } from "../serial/sender.ts";
+import type { CacheReadBack } from "../serial/sender.ts";
 import { RACES_PROPERTY, SERIAL_REPEATS } from "../serial/trials.ts";
 import { Recording } from "../trace/recording.ts";
 import type { FailureRule } from "../world/failures.ts";
@@ -61,7 +61,7 @@ export interface Subject {
   readonly trial?: RaceTrial | undefined;
   /** Whether PostgreSQL's sequences skip values before the requests of `w.races`. */
   readonly skipsIds?: boolean;
-  readonly probe?: CacheProbe | undefined;
+  readonly readBack?: CacheReadBack | undefined;
   /** The failures past which a run goes on. Default: as many as its schedule says. */
   readonly goesPast?: FailureRule | undefined;
   /** Replaces the option `settle`, so that shrinking spends less time on each run that stalls. */
@@ -211,7 +211,7 @@ const playUnjudged = async (
       if (stage.races !== null) {
         stage.races.lateWait = serialOracleOf(settings).backgroundOf(stage.races.trial)?.wait ?? 0;
         stage.races.skipsIds = subject.skipsIds === true;
-        stage.races.probe = subject.probe;
+        stage.races.readBack = subject.readBack;
       }
       recording?.trackRequests();
       return true;
@@ -313,9 +313,9 @@ const judgeRace = async (subject: Subject, result: RunResult): Promise<RunResult
       return (await playUnjudged(skipping, { seed: 1, trial }, () => FAULT_FREE)).stage.races!
         .outcome;
     },
-    repeat: async (seed, probe) => {
+    repeat: async (seed, readBack) => {
       const strategyOf = () => replayStrategy(schedule.deviations);
-      return (await playUnjudged({ ...subject, probe }, { ...schedule, seed }, strategyOf)).stage
+      return (await playUnjudged({ ...subject, readBack }, { ...schedule, seed }, strategyOf)).stage
         .races!.outcome;
     },
   });

@@ -78,7 +78,7 @@ interface Circumstances<Run> {
   /** The ms between the requests of a serial run. */
   readonly quiet: number;
   /** What the readers have done when they were sent again after the run. */
-  readonly probed:
+  readonly afterReadBack:
     | (Pick<CachedRun, "rows" | "readKeys"> & Pick<CacheReaders, "versioned">)
     | undefined;
 }
@@ -106,18 +106,18 @@ export class CacheComparison<Run extends CachedRun> {
   }
 
   /** Returns how the stale entries differ from a serial order, and the tables that stay in doubt. */
-  judge({ complete, hasExtraRequest, isRetry, quiet, probed }: Circumstances<Run>) {
-    const afterProbe = { ...this.#actual, rows: probed?.rows ?? [] };
-    const runs = [this.#actual, afterProbe, ...this.#matches, ...complete];
+  judge({ complete, hasExtraRequest, isRetry, quiet, afterReadBack }: Circumstances<Run>) {
+    const withReadBack = { ...this.#actual, rows: afterReadBack?.rows ?? [] };
+    const runs = [this.#actual, withReadBack, ...this.#matches, ...complete];
     const [own, refilled, ...serial] = this.#entriesOf(runs);
     const left = serial.slice(0, this.#matches.length).flat();
     const inComplete = serial.slice(this.#matches.length);
 
     const isDiscarded = ({ redis: { key, slot }, text }: Entry<Run>): boolean => {
-      if (probed === undefined) return false;
-      if (probed.readKeys.includes(key))
+      if (afterReadBack === undefined) return false;
+      if (afterReadBack.readKeys.includes(key))
         return refilled!.some((entry) => entry.redis.slot === slot && entry.text !== text);
-      return this.#actual.readKeys.includes(key) && probed.versioned.has(withoutIdSegments(key));
+      return this.#actual.readKeys.includes(key) && afterReadBack.versioned.has(withoutIdSegments(key));
     };
     const stale: { entry: Entry<Run>; rival: Entry<Run> | undefined }[] = [];
     const undecided: string[] = [];

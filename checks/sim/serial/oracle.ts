@@ -15,7 +15,7 @@ import {
   openDifferenceOf,
 } from "./further-comparisons.ts";
 import type { Omission } from "./omissions.ts";
-import type { CacheProbe, RaceSender, TrialOutcome } from "./sender.ts";
+import type { CacheReadBack, RaceSender, TrialOutcome } from "./sender.ts";
 import { type RaceViolation, SerialOrders, type SerialRuns } from "./serial-orders.ts";
 import { findSharedValues } from "./shared-values.ts";
 import { SERIAL_REPEATS } from "./trials.ts";
@@ -45,7 +45,7 @@ interface JudgedRun {
   /** Like `runSerial`, but the sequences first skip so many values that no id equals a count. */
   readonly runWithLargeIds: (trial: RaceTrial) => Promise<TrialOutcome | null>;
   /** Runs the same schedule again, with the random numbers of `seed`. */
-  readonly repeat: (seed: number, probe?: CacheProbe) => Promise<TrialOutcome | null>;
+  readonly repeat: (seed: number, readBack?: CacheReadBack) => Promise<TrialOutcome | null>;
   readonly further?: FurtherComparison;
 }
 
@@ -97,8 +97,8 @@ const findViolation = async (
   const violation = await compareWithIds(run, orders, view(outcome));
   if (!violation?.isStale || orders.readers.length === 0) return violation;
 
-  const probed = await run.repeat(outcome.seed, { names: orders.readers, isLate });
-  return probed === null ? violation : compareWithIds(run, orders, view(probed));
+  const afterReadBack = await run.repeat(outcome.seed, { names: orders.readers, isLate });
+  return afterReadBack === null ? violation : compareWithIds(run, orders, view(afterReadBack));
 };
 
 class Oracle {

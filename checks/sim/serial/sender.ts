@@ -46,7 +46,7 @@ const CLOCK_SHIFT = 3_661_001;
 const CLOCK_SHIFTS = 1_000;
 
 /** Requests that follow a pair, to show whether the application still uses an entry of a cache. */
-export interface CacheProbe {
+export interface CacheReadBack {
   readonly names: readonly string[];
   /** Whether the requests are sent only after the wait for late work. */
   readonly isLate: boolean;
@@ -69,8 +69,8 @@ export interface TrialOutcome {
     readonly clock: RunClock;
     readonly readKeys: readonly string[];
   };
-  /** The rows after a `CacheProbe`, and the keys that it has read. */
-  readonly probed?: { readonly rows: readonly FlatRow[]; readonly readKeys: readonly string[] };
+  /** The rows after a `CacheReadBack`, and the keys that it has read. */
+  readonly afterReadBack?: { readonly rows: readonly FlatRow[]; readonly readKeys: readonly string[] };
   /** How often the requests have called each endpoint that may be a read or a write. */
   readonly doubtfulCalls?: ReadonlyMap<string, number>;
   readonly hadFault: boolean;
@@ -78,7 +78,7 @@ export interface TrialOutcome {
 }
 
 /** Names the choice point that decides when the first (0) or second (1) request of a pair is sent. */
-export const sendingSite = (turn: number): string => `send ${turn + 1}`;
+export const sendingSite = (position: number): string => `send ${position + 1}`;
 
 export class RaceSender {
   readonly settings: RaceSettings;
@@ -95,7 +95,7 @@ export class RaceSender {
   lateStatements: readonly TimedStatement[] = [];
   /** Whether the sequences skip values before the requests, which shows where their ids end up. */
   skipsIds = false;
-  probe: CacheProbe | undefined;
+  readBack: CacheReadBack | undefined;
   isDone = false;
   /** The ms from the first request to the last reply. */
   span = 0;
@@ -129,7 +129,7 @@ export class RaceSender {
       this.#process = process;
       this.#prepared = prepared;
       const outcome = await this.#sendAll();
-      this.outcome = outcome && this.probe ? await this.#sendProbe(outcome, this.probe) : outcome;
+      this.outcome = outcome && this.readBack ? await this.#sendReadBack(outcome, this.readBack) : outcome;
       this.isDone = true;
     };
     this.#run = app.addClient("clients", main, 0).run;
@@ -181,10 +181,10 @@ export class RaceSender {
     if (kind === "retry") replies.push(await this.#retry(names[0]!));
     else if (kind === "race") replies.push(...(await this.#race(names)));
     else
-      for (const [turn, name] of names.entries()) {
-        if (turn > 0) await recordState();
+      for (const [position, name] of names.entries()) {
+        if (position > 0) await recordState();
         statements.push(this.#recordStatements());
-        replies.push(await this.#send(name, turn));
+        replies.push(await this.#send(name, position));
       }
     this.span = run.now - run.setUpUntil;
     if (names.length > 0) await recordState();
@@ -202,7 +202,7 @@ export class RaceSender {
       clock: this.#clock,
     };
     if (kind === "patient") await this.#watch(initial ?? states[0]!, states.at(-1)!);
-    else if (this.lateWait > 0 && this.probe?.isLate !== false) {
+    else if (this.lateWait > 0 && this.readBack?.isLate !== false) {
       this.lateFrom = run.now;
       this.lateStatements = this.#recordStatements(run.setUpUntil);
       await this.#wait(this.lateWait, "have waited for late work");
@@ -213,14 +213,14 @@ export class RaceSender {
     return { ...outcome, hadFault: this.#hadFault };
   }
 
-  async #sendProbe(outcome: TrialOutcome, { names }: CacheProbe): Promise<TrialOutcome> {
+  async #sendReadBack(outcome: TrialOutcome, { names }: CacheReadBack): Promise<TrialOutcome> {
     this.#run.choices.isQuiet = true;
-    for (const [turn, name] of names.entries()) await this.#send(name, turn);
+    for (const [position, name] of names.entries()) await this.#send(name, position);
 
     const rows = await this.#settle(await this.#read());
     return rows === null
       ? outcome
-      : { ...outcome, probed: { rows, readKeys: this.#takeReadKeys() } };
+      : { ...outcome, afterReadBack: { rows, readKeys: this.#takeReadKeys() } };
   }
 
   /** Reads the rows at fixed times after the request, so that snapshots of different runs line up. */
@@ -268,17 +268,17 @@ export class RaceSender {
     const delays = this.#headStarts().map(String);
 
     return Promise.all(
-      names.map(async (name, turn) => {
-        const isMirrored = names[turn + 1] === name;
+      names.map(async (name, position) => {
+        const isMirrored = names[position + 1] === name;
         const menu = () => (isMirrored ? [] : [delays]);
-        const point = run.choices.point(sendingSite(turn), {
+        const point = run.choices.point(sendingSite(position), {
           kind: "timing",
           menu,
           allows: isDelay,
         });
         const delay = run.chooseLatency(point, 0);
         if (delay > 0) await this.#wait(delay, `send ${name}`);
-        return this.#send(name, turn);
+        return this.#send(name, position);
       }),
     );
   }
@@ -301,17 +301,17 @@ export class RaceSender {
     await this.#send(name, 0);
     this.#process.note(`the reply to ${name} is lost, so the request is repeated`);
 
-    for (let turn = 1; ; turn++) {
-      const reply = await this.#send(name, turn);
+    for (let position = 1; ; position++) {
+      const reply = await this.#send(name, position);
       const hasFailed = isIndefinite(reply) || conflicts.includes(reply.status);
-      if (!hasFailed || !this.#hadFault || turn === MAX_RETRIES) return reply;
+      if (!hasFailed || !this.#hadFault || position === MAX_RETRIES) return reply;
       await this.#wait(this.#disturbance + quiet, `repeat ${name}`);
     }
   }
 
-  async #send(name: string, turn: number): Promise<RaceReply> {
+  async #send(name: string, position: number): Promise<RaceReply> {
     const process = this.#process;
-    const client = this.#app.createClient(process, turn);
+    const client = this.#app.createClient(process, position);
 
     let cancel = (): void => {};
     const silence = new Promise<RaceReply>((resolve) => {

@@ -249,7 +249,7 @@ export class SerialOrders {
     if (cached.length === 0) return null;
 
     for (const table of cached) this.cached.add(table);
-    const stale = this.#compareCaches(actual, matches, outcome.probed);
+    const stale = this.#compareCaches(actual, matches, outcome.afterReadBack);
     return stale === null ? null : this.#violationOf(replies, [stale], true);
   }
 
@@ -307,7 +307,7 @@ export class SerialOrders {
   #compareCaches(
     actual: Ending,
     matches: readonly Ending[],
-    probed: TrialOutcome["probed"],
+    afterReadBack: TrialOutcome["afterReadBack"],
   ): Miss | null {
     const caches = this.#cacheComparison(actual, matches);
     const { stale, undecided } = caches.judge({
@@ -315,7 +315,7 @@ export class SerialOrders {
       hasExtraRequest: matches.every(({ replies }) => replies.size < actual.replies.size),
       isRetry: this.#isRetry,
       quiet: this.#settings.quiet,
-      probed: probed && { ...probed, versioned: this.#readers.versioned },
+      afterReadBack: afterReadBack && { ...afterReadBack, versioned: this.#readers.versioned },
     });
     for (const table of undecided) this.ignored.set(table, "unknown");
     return stale && { ...stale, lines: stale.rows.map(({ line }) => line) };

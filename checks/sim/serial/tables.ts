@@ -50,7 +50,7 @@ interface CatalogRow extends KeyColumn {
 export class TableReader {
   readonly host: RealHost;
   readonly #prefix: string;
-  #latest: { readonly turns: number; readonly contents: TableContents } | null = null;
+  #latest: { readonly activations: number; readonly contents: TableContents } | null = null;
 
   /** @param isNamed whether the names of tables start with the name of their server. */
   constructor(host: RealHost, isNamed: boolean) {
@@ -60,8 +60,8 @@ export class TableReader {
 
   /** Returns null if a session's lock is in the way. */
   async read(): Promise<TableContents | null> {
-    const { turns } = this.host;
-    if (this.#latest?.turns === turns) return this.#latest.contents;
+    const { activations } = this.host;
+    if (this.#latest?.activations === activations) return this.#latest.contents;
 
     const catalog = await this.#query<CatalogRow>(CATALOG);
     if (catalog === undefined) return null;
@@ -84,7 +84,7 @@ export class TableReader {
       columns: catalog.map(nameOf),
       keys: new Map(keys),
     };
-    this.#latest = { turns, contents };
+    this.#latest = { activations, contents };
     return contents;
   }
 

@@ -33,7 +33,7 @@ export class RealHost implements ServerHost, Suspender {
    * Counts the times that the simulation has paused to let the real server do work that may change
    * its data. A change in the count shows that cached query results may be out of date.
    */
-  turns = 0;
+  activations = 0;
   readonly #driver: AnyDriver;
   readonly #running: RunningServer;
   readonly #clients: SimulatedClient[] = [];
@@ -174,7 +174,7 @@ export class RealHost implements ServerHost, Suspender {
   }
 
   suspend(work: () => Promise<void>): void {
-    this.turns++;
+    this.activations++;
     this.observe(work);
   }
 

@@ -73,7 +73,7 @@ export class Queries {
    */
   read(query: unknown[], reading: QueryReading, isNamed: boolean): unknown {
     const host = this.#host;
-    const { server, machine, name, turns } = host;
+    const { server, machine, name, activations } = host;
     const { run } = machine;
     if (server.query === undefined) throw new Error(`the driver of ${name} has no \`query\``);
 
@@ -81,7 +81,7 @@ export class Queries {
       query.length === 1 && typeof query[0] === "string"
         ? `'${query[0]}`
         : JSON.stringify(query, bigintAsString);
-    const version = server.version?.(...query) ?? `${turns} ${run.now} ${machine.clockOffset}`;
+    const version = server.version?.(...query) ?? `${activations} ${run.now} ${machine.clockOffset}`;
     const cached = this.#answers.get(key);
     const current = cached?.version === version ? cached : undefined;
 

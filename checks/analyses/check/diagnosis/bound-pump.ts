@@ -1,22 +1,22 @@
 /**
- * Chooses a change to a scenario that stops a *pump* after a few turns. A pump is a cycle of
- * actions that makes part of the state grow, and a turn is one pass through that cycle.
+ * Chooses a change to a scenario that stops a *pump* after a few iterations. A pump is a cycle of
+ * actions that makes part of the state grow, and an iteration is one pass through that cycle.
  */
 import type { Growth } from "../../../results/diagnosis-report.ts";
 import { inFlight } from "../../../semantics/interpreter/world.ts";
 import { eventOf, followPath } from "../../../semantics/traces/counterexample.ts";
 import { type FailingRun, isLimitable, type Pump } from "./find-pump.ts";
-import type { GrowthProbe } from "./probe.ts";
-import { type Increase, turnFrom } from "./repeat-cycle.ts";
+import type { GrowthMeter } from "./growth-meter.ts";
+import { type Increase, iterateOnce } from "./repeat-cycle.ts";
 import { numbersIn, type Variant } from "./variant.ts";
 
-/** How many turns of a pump the recommended bound allows. */
-export const USUAL_TURNS = 3;
+/** How many iterations of a pump the recommended bound allows. */
+export const USUAL_ITERATIONS = 3;
 
 export interface PumpBound {
   readonly field: NonNullable<Growth["boundedBy"]>;
-  /** Returns the change that lets the pump take about `turns` turns. */
-  readonly allowing: (turns: number) => Partial<Variant>;
+  /** Returns the change that lets the pump take about `iterations` iterations. */
+  readonly allowing: (iterations: number) => Partial<Variant>;
 }
 
 /**
@@ -24,17 +24,17 @@ export interface PumpBound {
  * what grows. Returns null if only a field of a message grows, which no scenario can observe.
  */
 export const boundPump = (
-  probe: GrowthProbe,
+  meter: GrowthMeter,
   pump: Pump,
   grown: readonly Increase[],
 ): PumpBound | null =>
-  limitInput(probe, pump) ??
-  limitFault(probe, pump) ??
+  limitInput(meter, pump) ??
+  limitFault(meter, pump) ??
   boundField(grown) ??
-  capMessages(probe, pump, grown);
+  capMessages(meter, pump, grown);
 
 /** Limits a timer of the cycle, or else a request or a joint step. */
-const limitInput = ({ interpreter }: GrowthProbe, { cycle }: Pump): PumpBound | null => {
+const limitInput = ({ interpreter }: GrowthMeter, { cycle }: Pump): PumpBound | null => {
   const [action] = ["timer", "suspect", "request", "joint"].flatMap((wanted) =>
     cycle.filter(({ kind }) => kind === wanted),
   );
@@ -44,23 +44,23 @@ const limitInput = ({ interpreter }: GrowthProbe, { cycle }: Pump): PumpBound | 
 
 export const limitOf = (tag: string, most = Infinity): PumpBound => ({
   field: "limits",
-  allowing: (turns) => ({ settings: [{ path: ["limits", tag], value: Math.min(turns, most) }] }),
+  allowing: (iterations) => ({ settings: [{ path: ["limits", tag], value: Math.min(iterations, most) }] }),
 });
 
 /**
  * Returns a limit on the event that drove a run to an error. This covers a counter with a small
  * range, such as a term, which exceeds its schema before it can be seen to grow without bound. Only
- * events that have no limit and fired more than `USUAL_TURNS` times are considered. The event of
+ * events that have no limit and fired more than `USUAL_ITERATIONS` times are considered. The event of
  * the failing rule is preferred, and otherwise the most frequent one.
  */
-export const boundFailure = (probe: GrowthProbe, { run, error }: FailingRun): PumpBound | null => {
-  const { instance, interpreter } = probe;
+export const boundFailure = (meter: GrowthMeter, { run, error }: FailingRun): PumpBound | null => {
+  const { instance, interpreter } = meter;
   const events = run.actions
     .filter(isLimitable)
     .flatMap((action) => eventOf(interpreter, action) ?? [])
     .filter(({ tag }) => (instance.scenario.limits?.[tag] ?? Infinity) === Infinity);
   const frequent = [...Map.groupBy(events, ({ tag }) => tag).values()]
-    .filter(({ length }) => length > USUAL_TURNS)
+    .filter(({ length }) => length > USUAL_ITERATIONS)
     .toSorted((a, b) => b.length - a.length)
     .flat();
   const event = frequent.find(({ name }) => name === error.rule) ?? frequent[0];
@@ -68,12 +68,12 @@ export const boundFailure = (probe: GrowthProbe, { run, error }: FailingRun): Pu
 };
 
 /** Gives a finite budget to a fault of the cycle. */
-const limitFault = (probe: GrowthProbe, { prefix: { world }, cycle }: Pump): PumpBound | null => {
+const limitFault = (meter: GrowthMeter, { prefix: { world }, cycle }: Pump): PumpBound | null => {
   // Spending from an infinite budget leaves it unchanged. To see which budget the cycle spends, run
   // the cycle once with finite budgets.
   const left = world.left.map((amount) => Math.min(amount, Number.MAX_SAFE_INTEGER));
-  const after = turnFrom(probe, { ...world, left }, cycle);
-  const { budgets, scenario } = probe.instance;
+  const after = iterateOnce(meter, { ...world, left }, cycle);
+  const { budgets, scenario } = meter.instance;
   const pool = budgets.pools.find((_, at) => after !== null && after.left[at]! < left[at]!);
   const infinite = numbersIn(scenario.faults, ["faults"]).filter(
     ({ path, value }) => path[1] === pool?.unusedName && value === Infinity,
@@ -92,12 +92,12 @@ const boundField = (grown: readonly Increase[]): PumpBound | null => {
   const { owner, from, stride } = field;
   return {
     field: "within",
-    allowing: (turns) => ({ bounds: [{ ...field, owner, most: from + turns * stride }] }),
+    allowing: (iterations) => ({ bounds: [{ ...field, owner, most: from + iterations * stride }] }),
   };
 };
 
 const capMessages = (
-  { interpreter }: GrowthProbe,
+  { interpreter }: GrowthMeter,
   { prefix, cycle }: Pump,
   grown: readonly Increase[],
 ): PumpBound | null => {
@@ -107,13 +107,13 @@ const capMessages = (
   const peak = Math.max(...run.map(({ world }) => inFlight(world, interpreter.envelopes).length));
   return {
     field: "caps",
-    allowing: (turns) => ({ settings: [{ path: ["caps", "inFlight"], value: peak + turns - 1 }] }),
+    allowing: (iterations) => ({ settings: [{ path: ["caps", "inFlight"], value: peak + iterations - 1 }] }),
   };
 };
 
 /** Combines the bounds on several pumps. */
-export const variantAllowing = (bounds: readonly PumpBound[], turns: number): Variant => {
-  const changes = bounds.map(({ allowing }) => allowing(turns));
+export const variantAllowing = (bounds: readonly PumpBound[], iterations: number): Variant => {
+  const changes = bounds.map(({ allowing }) => allowing(iterations));
   return {
     settings: changes.flatMap(({ settings = [] }) => settings),
     bounds: changes.flatMap((change) => change.bounds ?? []),

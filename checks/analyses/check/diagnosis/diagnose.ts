@@ -13,7 +13,7 @@ import type { Diagnosis, SmallerScenario } from "../../../results/diagnosis-repo
 import type { CheckReport, Counterexample } from "../../../results/report.ts";
 import { check } from "../check.ts";
 import { withOriginOfRun } from "../continue-trace.ts";
-import { type PumpBound, USUAL_TURNS, variantAllowing } from "./bound-pump.ts";
+import { type PumpBound, USUAL_ITERATIONS, variantAllowing } from "./bound-pump.ts";
 import { measureCosts } from "./costs.ts";
 import { type GrowthCause, growthCauses } from "./growth.ts";
 import { limitsAgainstOverflow } from "./overflow.ts";
@@ -23,10 +23,10 @@ import { UNCHANGED, type Variant } from "./variant.ts";
 /** Below this many states, a limit says nothing about which scenario is affordable. */
 const MIN_STATES_FOR_COSTS = 100;
 /**
- * How many turns of each growing cycle the successive trials allow. More than `USUAL_TURNS` are
+ * How many iterations of each growing cycle the successive trials allow. More than `USUAL_ITERATIONS` are
  * tried only while the verdict is `vacuous`.
  */
-const TRIED_TURNS = [1, 2, USUAL_TURNS, 5, 8];
+const TRIED_ITERATIONS = [1, 2, USUAL_ITERATIONS, 5, 8];
 /**
  * The effort of a diagnosis is proportional to the states of the search that hit a limit. This number
  * takes their place for an overflow, and for a search that is still running.
@@ -167,7 +167,7 @@ async function* investigateGrowth(
   const bounds = [...known, ...causes.flatMap(({ bound }) => bound ?? [])];
   if (causes.some(({ growth }) => growth?.boundedBy === null)) {
     if (bounds.length > 0)
-      yield { bounded: trials.describe(variantAllowing(bounds, USUAL_TURNS), null) };
+      yield { bounded: trials.describe(variantAllowing(bounds, USUAL_ITERATIONS), null) };
     return null;
   }
   const bounded = bounds.length === 0 ? null : await tryBounds(trials, bounds);
@@ -179,7 +179,7 @@ async function* investigateGrowth(
 }
 
 /**
- * Tries ever looser bounds (`TRIED_TURNS`), and returns the scenario of the last useful trial that
+ * Tries ever looser bounds (`TRIED_ITERATIONS`), and returns the scenario of the last useful trial that
  * finishes. If none finishes, returns the scenario with the tightest bounds, without a verdict.
  */
 const tryBounds = async (
@@ -187,15 +187,15 @@ const tryBounds = async (
   bounds: readonly PumpBound[],
 ): Promise<SmallerScenario> => {
   let finished: SmallerScenario | null = null;
-  for (const turns of TRIED_TURNS) {
-    if (turns > USUAL_TURNS && finished?.verdict !== "vacuous") break;
+  for (const iterations of TRIED_ITERATIONS) {
+    if (iterations > USUAL_ITERATIONS && finished?.verdict !== "vacuous") break;
 
     const affordable = Math.min(trials.report.states, Math.floor(trials.statesLeft / 2));
     const maxStates = Math.max(MIN_TRIAL_STATES, affordable);
-    const result = await trials.run(variantAllowing(bounds, turns), { maxStates });
+    const result = await trials.run(variantAllowing(bounds, iterations), { maxStates });
     if (result.kind !== "finished") break;
     // A looser bound that is vacuous too gains nothing over the usual one.
-    if (turns <= USUAL_TURNS || result.scenario.verdict !== "vacuous") finished = result.scenario;
+    if (iterations <= USUAL_ITERATIONS || result.scenario.verdict !== "vacuous") finished = result.scenario;
   }
 
   // A violation under a tight bound that a looser one does not show was caused by the bound.

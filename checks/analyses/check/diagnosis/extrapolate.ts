@@ -1,14 +1,14 @@
 /**
  * Finds the end of a growth that is too far away to reach by repeating its cycle, such as a guard
- * `count < 1_000_000`. If the numbers of a state rise by the same amount in each turn, the state
- * after any number of turns can be computed, and the cycle tried there. Such a state was not
+ * `count < 1_000_000`. If the numbers of a state rise by the same amount in each iteration, the state
+ * after any number of iterations can be computed, and the cycle tried there. Such a state was not
  * reached by a run, so it only ever weakens a claim, from "unbounded" to "large".
  */
 import { isRecord } from "../../../base/values.ts";
 import { checkedState } from "../../../model/instance.ts";
 import type { Action } from "../../../semantics/actions.ts";
 import type { GlobalState } from "../../../semantics/interpreter/world.ts";
-import { type GrowthProbe, unlessRefused } from "./probe.ts";
+import { type GrowthMeter, unlessRefused } from "./growth-meter.ts";
 import { growsInNumbers, repeatCycle, type CycleRepetition } from "./repeat-cycle.ts";
 
 /**
@@ -24,29 +24,29 @@ const CONTROL_JUMP = 2;
 
 /** Estimates how often a cycle can be repeated before its growth ends; null if no end was found. */
 export const findEndOfGrowth = (
-  probe: GrowthProbe,
+  meter: GrowthMeter,
   cycle: readonly Action[],
   repetition: CycleRepetition,
 ): number | null => {
-  const { turns, increases, hasEnded } = repetition;
-  if (hasEnded) return turns;
+  const { iterations, increases, hasEnded } = repetition;
+  if (hasEnded) return iterations;
 
   const bySchema = Math.min(
-    ...increases.map(({ from, amount, max }) => ((max - from) / (amount - from)) * turns),
+    ...increases.map(({ from, amount, max }) => ((max - from) / (amount - from)) * iterations),
   );
-  const end = Math.min(bySchema, turns + turnsLeft(probe, cycle, repetition));
-  return end === Infinity ? null : Math.max(turns, Math.round(end));
+  const end = Math.min(bySchema, iterations + iterationsLeft(meter, cycle, repetition));
+  return end === Infinity ? null : Math.max(iterations, Math.round(end));
 };
 
-/** Finds by bisection the number of further turns after which nothing grows any more. */
-const turnsLeft = (
-  probe: GrowthProbe,
+/** Finds by bisection the number of further iterations after which nothing grows any more. */
+const iterationsLeft = (
+  meter: GrowthMeter,
   cycle: readonly Action[],
   repetition: CycleRepetition,
 ): number => {
   const growsAfter = (jump: number): boolean => {
-    const world = unlessRefused(() => jumpAhead(probe, repetition.last, jump));
-    const { increases = [] } = world === null ? {} : repeatCycle(probe, world, cycle, 1);
+    const world = unlessRefused(() => jumpAhead(meter, repetition.last, jump));
+    const { increases = [] } = world === null ? {} : repeatCycle(meter, world, cycle, 1);
     return increases.some(({ name }) => repetition.increases.some((known) => known.name === name));
   };
   if (!repetition.isSteady || !growsInNumbers(repetition)) return Infinity;
@@ -63,7 +63,7 @@ const turnsLeft = (
 };
 
 const jumpAhead = (
-  { instance, interpreter }: GrowthProbe,
+  { instance, interpreter }: GrowthMeter,
   [before, after]: CycleRepetition["last"],
   jump: number,
 ): GlobalState => {

@@ -14,20 +14,20 @@ import { Random } from "../../../base/random.ts";
 import { type Action, isFault } from "../../../semantics/actions.ts";
 import { type GlobalState, globalStateKey } from "../../../semantics/interpreter/world.ts";
 import { eventOf } from "../../../semantics/traces/counterexample.ts";
-import type { GrowthProbe, ProbedRun } from "./probe.ts";
-import { MIN_TURNS } from "./quantities.ts";
+import type { GrowthMeter, MeasuredRun } from "./growth-meter.ts";
+import { MIN_ITERATIONS } from "./quantities.ts";
 import { type Increase, repeatCycle, type CycleRepetition } from "./repeat-cycle.ts";
 
 export interface Pump {
   /** The run that leads to the cycle. */
-  readonly prefix: ProbedRun;
+  readonly prefix: MeasuredRun;
   readonly cycle: readonly Action[];
   readonly repetition: CycleRepetition;
 }
 
 /** A run to a state in which a rule throws or leaves its schema. */
 export interface FailingRun {
-  readonly run: ProbedRun;
+  readonly run: MeasuredRun;
   readonly error: InvalidModel;
 }
 
@@ -35,7 +35,7 @@ interface PumpSearchLimits {
   /** The search looks for no further cycle once the interpreter has taken this many steps. */
   readonly steps: number;
   /** How often a short cycle is repeated to confirm it. */
-  readonly turns: number;
+  readonly iterations: number;
   /** Selects the increases to look for. A cycle counts only if it causes one of them. */
   readonly matters: (increase: Increase) => boolean;
   readonly pacer: Pacer;
@@ -43,7 +43,7 @@ interface PumpSearchLimits {
 
 /** A state in the tree of runs. */
 interface Visit {
-  readonly start: ProbedRun;
+  readonly start: MeasuredRun;
   readonly world: GlobalState;
   readonly skeleton: string;
   /** The number of messages in flight, by their labels. */
@@ -65,7 +65,7 @@ const CONFIRMATION_STEPS = 5_000;
 /**
  * Steps are removed from a cycle only if the rest still causes growth for this many repetitions.
  */
-const TRIAL_TURNS = 4;
+const TRIAL_ITERATIONS = 4;
 /** A fault mostly ends a run's progress, so random runs choose it less often than other steps. */
 const FAULT_WEIGHT = 0.1;
 
@@ -76,20 +76,20 @@ export const isLimitable = ({ kind }: Action): boolean =>
 export class PumpFinder {
   /** The first run that has met an error of the model, such as a counter beyond its range. */
   failure: FailingRun | null = null;
-  readonly #probe: GrowthProbe;
+  readonly #meter: GrowthMeter;
   readonly #limits: PumpSearchLimits;
   readonly #attempts = new Map<string, number>();
   /** For each rule of a timer, request or joint step, the first state in which it was enabled. */
   readonly #firstEnabled = new Map<string, NonNullable<Visit["from"]>>();
 
-  constructor(probe: GrowthProbe, limits: PumpSearchLimits) {
-    this.#probe = probe;
+  constructor(meter: GrowthMeter, limits: PumpSearchLimits) {
+    this.#meter = meter;
     this.#limits = limits;
   }
 
   /** Returns a confirmed pump; null if none was found within the limits. */
   async find(): Promise<Pump | null> {
-    const roots = this.#probe.starts().map((start) => this.#visit(start, start.world, null));
+    const roots = this.#meter.starts().map((start) => this.#visit(start, start.world, null));
     if (roots.length === 0) return null;
     const pump = (await this.#searchBreadthFirst(roots)) ?? (await this.#searchRandomly(roots));
     if (pump === null) await this.#repeatEachInput();
@@ -106,13 +106,13 @@ export class PumpFinder {
       const prefix = runTo(visit);
       const actions = [...prefix.actions];
       let { world } = prefix;
-      for (let turn = 0; turn <= MIN_TURNS; turn++) {
-        const next = this.#probe.take(world, action);
+      for (let iteration = 0; iteration <= MIN_ITERATIONS; iteration++) {
+        const next = this.#meter.take(world, action);
         if (next === null) break;
         actions.push(action);
         world = next;
       }
-      const error = this.#probe.actionsIn(world);
+      const error = this.#meter.actionsIn(world);
       if (error instanceof InvalidModel)
         this.failure = { run: { ...prefix, actions, world }, error };
     }
@@ -120,11 +120,11 @@ export class PumpFinder {
 
   async #mustStop(share: number): Promise<boolean> {
     const { steps, pacer } = this.#limits;
-    return this.#probe.steps >= share * steps || pacer.yieldAndCheckStop();
+    return this.#meter.steps >= share * steps || pacer.yieldAndCheckStop();
   }
 
   async #searchBreadthFirst(roots: readonly Visit[]): Promise<Pump | null> {
-    const probe = this.#probe;
+    const meter = this.#meter;
     const seen = new Set<string>();
     const queue = [...roots];
     for (const visit of queue)
@@ -132,7 +132,7 @@ export class PumpFinder {
         if (await this.#mustStop(BREADTH_FIRST_SHARE)) return null;
         const next = this.#follow(visit, action);
         const key =
-          next && `${next.world.traitors.join()} ${globalStateKey(probe.instance, next.world)}`;
+          next && `${next.world.traitors.join()} ${globalStateKey(meter.instance, next.world)}`;
         if (next === null || key === null || seen.has(key)) continue;
 
         seen.add(key);
@@ -145,11 +145,11 @@ export class PumpFinder {
 
   /** Takes random runs, which prefer the actions that have been taken least. */
   async #searchRandomly(roots: readonly Visit[]): Promise<Pump | null> {
-    const probe = this.#probe;
+    const meter = this.#meter;
     const random = new Random(0);
     const uses = new Map<string, number>();
     const weightOf = (action: Action): number =>
-      (isFault(action) ? FAULT_WEIGHT : 1) / (1 + (uses.get(probe.actionLabel(action)) ?? 0));
+      (isFault(action) ? FAULT_WEIGHT : 1) / (1 + (uses.get(meter.actionLabel(action)) ?? 0));
 
     for (let length = FIRST_RUN; ; length = Math.min(MAX_RUN, 1.25 * length)) {
       let visit = roots[random.below(roots.length)]!;
@@ -159,7 +159,7 @@ export class PumpFinder {
         if (actions.length === 0) break;
 
         const action = actions[random.weighted(actions.map(weightOf))]!;
-        increase(uses, probe.actionLabel(action));
+        increase(uses, meter.actionLabel(action));
         const next = this.#follow(visit, action);
         const pump = next && this.#pumpEndingAt(next);
         if (pump !== null) return pump;
@@ -169,14 +169,14 @@ export class PumpFinder {
   }
 
   #actionsAt(visit: Visit): readonly Action[] {
-    const actions = this.#probe.actionsIn(visit.world);
+    const actions = this.#meter.actionsIn(visit.world);
     if (actions instanceof InvalidModel) {
       this.failure ??= { run: runTo(visit), error: actions };
       return [];
     }
 
     for (const action of actions.filter(isLimitable)) {
-      const rule = eventOf(this.#probe.interpreter, action)?.name;
+      const rule = eventOf(this.#meter.interpreter, action)?.name;
       if (rule !== undefined)
         this.#firstEnabled.getOrInsertComputed(rule, () => ({ visit, action }));
     }
@@ -184,16 +184,16 @@ export class PumpFinder {
   }
 
   #follow(visit: Visit, action: Action): Visit | null {
-    const world = this.#probe.take(visit.world, action);
+    const world = this.#meter.take(visit.world, action);
     return world && this.#visit(visit.start, world, { visit, action });
   }
 
-  #visit(start: ProbedRun, world: GlobalState, from: Visit["from"]): Visit {
-    const probe = this.#probe;
+  #visit(start: MeasuredRun, world: GlobalState, from: Visit["from"]): Visit {
+    const meter = this.#meter;
     const messages = new Map<string, number>();
-    for (const [envelope, copies] of probe.copiesIn(world))
-      increase(messages, probe.messageLabel(envelope), copies);
-    return { start, world, skeleton: probe.skeletonOf(world), messages, from };
+    for (const [envelope, copies] of meter.copiesIn(world))
+      increase(messages, meter.messageLabel(envelope), copies);
+    return { start, world, skeleton: meter.skeletonOf(world), messages, from };
   }
 
   /** Tries the shortest cycles that end in a state. */
@@ -211,15 +211,15 @@ export class PumpFinder {
   }
 
   #hasGrown(start: Visit, end: Visit): boolean {
-    const before = this.#probe.measuresOf(start.world);
-    return [...this.#probe.measuresOf(end.world)].some(
+    const before = this.#meter.measuresOf(start.world);
+    return [...this.#meter.measuresOf(end.world)].some(
       ([key, { amount }]) => amount > (before.get(key)?.amount ?? 0),
     );
   }
 
   #tryCycle(start: Visit, cycle: readonly Action[]): Pump | null {
     const signature = cycle
-      .map((action) => this.#probe.actionLabel(action))
+      .map((action) => this.#meter.actionLabel(action))
       .toSorted()
       .join();
     increase(this.#attempts, signature);
@@ -232,10 +232,10 @@ export class PumpFinder {
   }
 
   #confirm(start: Visit, cycle: readonly Action[]): Pump | null {
-    const { turns, matters } = this.#limits;
-    const wanted = Math.max(MIN_TURNS, Math.min(turns, CONFIRMATION_STEPS / cycle.length));
-    const repetition = repeatCycle(this.#probe, start.world, cycle, wanted);
-    if (repetition.hasEnded && repetition.turns < MIN_TURNS) return null;
+    const { iterations, matters } = this.#limits;
+    const wanted = Math.max(MIN_ITERATIONS, Math.min(iterations, CONFIRMATION_STEPS / cycle.length));
+    const repetition = repeatCycle(this.#meter, start.world, cycle, wanted);
+    if (repetition.hasEnded && repetition.iterations < MIN_ITERATIONS) return null;
     return repetition.increases.some(matters) ? { prefix: runTo(start), cycle, repetition } : null;
   }
 
@@ -245,7 +245,7 @@ export class PumpFinder {
     for (const length of [1, 2, 3, 1])
       for (let at = kept.length - length; at >= 0; at--) {
         const shorter = kept.toSpliced(at, length);
-        if (!repeatCycle(this.#probe, start, shorter, TRIAL_TURNS).hasEnded) kept = shorter;
+        if (!repeatCycle(this.#meter, start, shorter, TRIAL_ITERATIONS).hasEnded) kept = shorter;
       }
     return kept;
   }
@@ -256,7 +256,7 @@ const covers = (later: Visit, earlier: Visit): boolean =>
   later.skeleton === earlier.skeleton &&
   [...earlier.messages].every(([label, count]) => (later.messages.get(label) ?? 0) >= count);
 
-const runTo = (end: Visit): ProbedRun => {
+const runTo = (end: Visit): MeasuredRun => {
   const actions: Action[] = [];
   for (let link = end.from; link !== null; link = link.visit.from) actions.unshift(link.action);
   return { ...end.start, actions: [...end.start.actions, ...actions], world: end.world };

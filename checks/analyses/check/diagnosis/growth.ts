@@ -11,13 +11,13 @@ import {
   boundFailure,
   boundPump,
   type PumpBound,
-  USUAL_TURNS,
+  USUAL_ITERATIONS,
   variantAllowing,
 } from "./bound-pump.ts";
 import { findEndOfGrowth } from "./extrapolate.ts";
 import { type FailingRun, type Pump, PumpFinder } from "./find-pump.ts";
-import { GrowthProbe } from "./probe.ts";
-import { MIN_TURNS } from "./quantities.ts";
+import { GrowthMeter } from "./growth-meter.ts";
+import { MIN_ITERATIONS } from "./quantities.ts";
 import { type Increase, repeatsForever } from "./repeat-cycle.ts";
 import type { Trials } from "./trials.ts";
 
@@ -32,7 +32,7 @@ export interface GrowthCause {
 }
 
 const MAX_CAUSES = 6;
-const MAX_TURNS = 1_000;
+const MAX_ITERATIONS = 1_000;
 
 /**
  * The steps of the interpreter that the search for one pump may take. A step costs as much as a
@@ -51,22 +51,22 @@ export async function* growthCauses(
   const { report, options, pacer } = trials;
   const limits = {
     steps: stepsAfter(report.states),
-    turns: Math.min(MAX_TURNS, MIN_TURNS * Math.ceil(report.states / 10_000)),
+    iterations: Math.min(MAX_ITERATIONS, MIN_ITERATIONS * Math.ceil(report.states / 10_000)),
     matters: ({ kind }: Increase) => kind !== "channel" || mayFillChannels(report),
     pacer,
   };
 
   const bounds = [...known];
   while (bounds.length < MAX_CAUSES) {
-    const instance = trials.instanceWith(variantAllowing(bounds, USUAL_TURNS));
+    const instance = trials.instanceWith(variantAllowing(bounds, USUAL_ITERATIONS));
     if (instance === null || instance.inRounds) return;
-    const probe = new GrowthProbe(instance, options, report.normalisedVersions === true);
-    const finder = new PumpFinder(probe, limits);
+    const meter = new GrowthMeter(instance, options, report.normalisedVersions === true);
+    const finder = new PumpFinder(meter, limits);
     const pump = await finder.find();
     const { failure } = finder;
     const cause = pump
-      ? causeOfPump(probe, pump, report)
-      : failure && causeOfFailure(probe, failure);
+      ? causeOfPump(meter, pump, report)
+      : failure && causeOfFailure(meter, failure);
     if (cause === null) return;
 
     yield cause;
@@ -75,16 +75,16 @@ export async function* growthCauses(
   }
 }
 
-const causeOfPump = (probe: GrowthProbe, pump: Pump, report: CheckReport): GrowthCause => {
+const causeOfPump = (meter: GrowthMeter, pump: Pump, report: CheckReport): GrowthCause => {
   const grown = mainIncreases(pump.repetition.increases);
-  const bound = boundPump(probe, pump, grown);
-  return { growth: growthOf(probe, pump, grown, bound, report), bound };
+  const bound = boundPump(meter, pump, grown);
+  return { growth: growthOf(meter, pump, grown, bound, report), bound };
 };
 
-const causeOfFailure = (probe: GrowthProbe, failure: FailingRun): GrowthCause => {
+const causeOfFailure = (meter: GrowthMeter, failure: FailingRun): GrowthCause => {
   const { rule, field, message } = failure.error;
   const errorAhead = { rule, field, message, steps: failure.run.actions.length };
-  return { errorAhead, bound: boundFailure(probe, failure) };
+  return { errorAhead, bound: boundFailure(meter, failure) };
 };
 
 const dropsDeadMessages = ({ reduced }: CheckReport): boolean =>
@@ -107,21 +107,21 @@ const mainIncreases = (increases: readonly Increase[]): readonly Increase[] => {
 };
 
 const growthOf = (
-  probe: GrowthProbe,
+  meter: GrowthMeter,
   { prefix, cycle, repetition }: Pump,
   grown: readonly Increase[],
   bound: PumpBound | null,
   report: CheckReport,
 ): Growth => {
-  const endsAfter = findEndOfGrowth(probe, cycle, repetition);
-  const isCertain = !dropsDeadMessages(report) && repeatsForever(probe, cycle, repetition);
-  const run = traceOf(probe.interpreter, { ...prefix, actions: [...prefix.actions, ...cycle] });
+  const endsAfter = findEndOfGrowth(meter, cycle, repetition);
+  const isCertain = !dropsDeadMessages(report) && repeatsForever(meter, cycle, repetition);
+  const run = traceOf(meter.interpreter, { ...prefix, actions: [...prefix.actions, ...cycle] });
 
   const partOf = ({ kind, name, owner, from, amount, isVersion }: Increase): GrowingPart => {
     const part = { kind, name, from, to: amount };
     const isOfStore =
       owner !== null &&
-      isStore(probe.instance.model, owner) &&
+      isStore(meter.instance.model, owner) &&
       [`${owner}.versions[]`, `${owner}.revision`].includes(name);
     if (isOfStore) return { ...part, kind: "version" };
     return isVersion === true ? { ...part, holdsVersion: true } : part;
@@ -129,7 +129,7 @@ const growthOf = (
   return {
     evidence: endsAfter !== null ? "large" : isCertain ? "unbounded" : "likely",
     parts: grown.map(partOf),
-    turns: repetition.turns,
+    turns: repetition.iterations,
     endsAfter,
     run: { ...run, minimal: false },
     cycleStart: prefix.actions.length,

@@ -5,7 +5,7 @@ import { eventOf } from "../../../semantics/traces/counterexample.ts";
 import { endOf } from "../../../semantics/traces/replay.ts";
 import { limitOf, type PumpBound } from "./bound-pump.ts";
 import { isLimitable } from "./find-pump.ts";
-import { GrowthProbe } from "./probe.ts";
+import { GrowthMeter } from "./growth-meter.ts";
 import type { Trials } from "./trials.ts";
 import { UNCHANGED } from "./variant.ts";
 
@@ -20,7 +20,7 @@ export const limitsAgainstOverflow = (
   const instance = trials.instanceWith(UNCHANGED);
   if (instance === null || instance.inRounds || trace.steps.at(-1)?.fails !== true) return [];
 
-  const { interpreter } = new GrowthProbe(instance, trials.options, false);
+  const { interpreter } = new GrowthMeter(instance, trials.options, false);
   const { world, actions } = endOf(interpreter, { ...trace, steps: trace.steps.slice(0, -1) });
   const error = attempt(() => {
     for (const action of interpreter.enabled.all(world)) interpreter.take(world, action);

@@ -10,8 +10,8 @@ import { partsOf, type Shape, shapesIn } from "../../../model/schema/shape.ts";
 import type { GrowingPart } from "../../../results/diagnosis-report.ts";
 import { visibleEntries } from "../../../results/hidden-fields.ts";
 
-/** Growth counts only if it lasts for this many turns. A schema with less room rules it out. */
-export const MIN_TURNS = 100;
+/** Growth counts only if it lasts for this many iterations. A schema with less room rules it out. */
+export const MIN_ITERATIONS = 100;
 
 /** A step from a value to its parts: to one field, or to all members of a collection. */
 export type Segment = { readonly isOptional: boolean } & (
@@ -89,8 +89,8 @@ const isRoomy = (shape: Shape): boolean => {
   const isKnownRoomy =
     roomyShapes.get(shape) ??
     shapesIn(shape).some((part) => {
-      if (part.kind === "int") return part.max - part.min > MIN_TURNS && part.countdown !== true;
-      return part.kind === "string" || (part.kind === "list" && part.max > MIN_TURNS);
+      if (part.kind === "int") return part.max - part.min > MIN_ITERATIONS && part.countdown !== true;
+      return part.kind === "string" || (part.kind === "list" && part.max > MIN_ITERATIONS);
     });
   roomyShapes.set(shape, isKnownRoomy);
   return isKnownRoomy;
@@ -161,7 +161,7 @@ const visitArray = (items: readonly unknown[], shapes: readonly Shape[], place: 
   const inner = intoEach(place, "list");
   const parts = items.map((item) => visit(item, itemShapes, inner));
   const max = maxOf(lists.map((list) => list.max));
-  if (max <= MIN_TURNS) return `[${parts.join()}]`;
+  if (max <= MIN_ITERATIONS) return `[${parts.join()}]`;
   return record(place, { kind: "list", amount: items.length, max, reading: "length" });
 };
 

@@ -4,7 +4,7 @@ import { Random } from "../../../base/random.ts";
 import { isFault } from "../../../semantics/actions.ts";
 import { type GlobalState, globalStateKey } from "../../../semantics/interpreter/world.ts";
 import { withRankedVersions } from "../../../semantics/network/renamed-versions.ts";
-import type { GrowthProbe } from "../diagnosis/probe.ts";
+import type { GrowthMeter } from "../diagnosis/growth-meter.ts";
 
 const MAX_STEPS = 2_000;
 /** With fewer events in flight, a `delay` or another cap may still stop their growth. */
@@ -14,8 +14,8 @@ const MIN_EVENTS = 100;
  * Whether a random run, which delivers an event only if nothing else can happen, returns to an
  * earlier state with later versions and more events.
  */
-export const outrunsWatchers = (probe: GrowthProbe): boolean => {
-  const { instance, interpreter } = probe;
+export const outrunsWatchers = (meter: GrowthMeter): boolean => {
+  const { instance, interpreter } = meter;
   const isEvent = (envelope: number): boolean =>
     interpreter.envelopes.type(envelope).isWatchEvent === true;
   const keyWithoutEvents = (world: GlobalState): string | null => {
@@ -30,7 +30,7 @@ export const outrunsWatchers = (probe: GrowthProbe): boolean => {
   const random = new Random(0);
   const seen = new Set<string>();
   let mostEvents = 0;
-  let world = probe.starts()[0]?.world;
+  let world = meter.starts()[0]?.world;
   for (let step = 0; world !== undefined && step < MAX_STEPS; step++) {
     const events = world.inboxes.flatMap((inbox) => [...inbox].filter(isEvent)).length;
     const key = events > mostEvents ? keyWithoutEvents(world) : null;
@@ -40,13 +40,13 @@ export const outrunsWatchers = (probe: GrowthProbe): boolean => {
       mostEvents = events;
     }
 
-    const enabled = probe.actionsIn(world);
+    const enabled = meter.actionsIn(world);
     const actions =
       enabled instanceof InvalidModel ? [] : enabled.filter((action) => !isFault(action));
     const others = actions.filter(({ kind, subject }) => kind !== "deliver" || !isEvent(subject));
     const choices = others.length > 0 ? others : actions;
     if (choices.length === 0) return false;
-    world = probe.take(world, choices[random.below(choices.length)]!) ?? world;
+    world = meter.take(world, choices[random.below(choices.length)]!) ?? world;
   }
   return false;
 };

@@ -61,7 +61,7 @@ export const callUser = <T>(call: () => T, place: UserCall["place"]): T => {
   }
 };
 
-/** @param sparesSearch whether the hang was in a turn (see `watchTurn`), so that the waiting search goes on. */
+/** @param sparesSearch whether the hang was in a time slice (see `watchTurn`), so that the waiting search goes on. */
 type Reset = (sparesSearch: boolean) => void;
 
 const resets = new Set<Reset>();

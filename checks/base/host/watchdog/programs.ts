@@ -31,7 +31,7 @@ export interface Watched {
    */
   readonly limit: Int32Array;
   /** The state of the handshake between watchdog and watched thread: a value of `SIGNALS`. */
-  readonly turn: Int32Array;
+  readonly handshake: Int32Array;
   readonly signals: typeof SIGNALS;
   /** A JavaScript expression for the function that handles an interrupt on the watched thread. */
   readonly handler: string;
@@ -73,7 +73,7 @@ export const sharedFlag = (): Int32Array => new Int32Array(new SharedArrayBuffer
 export const createWatched = (heartbeat: Int32Array, handler: string): Watched => ({
   heartbeat,
   limit: sharedFlag(),
-  turn: sharedFlag(),
+  handshake: sharedFlag(),
   signals: SIGNALS,
   handler: `globalThis[Symbol.for(${JSON.stringify(handler)})]`,
   threadId: threads.threadId,
@@ -90,7 +90,7 @@ type Send = (method: string, params?: object) => Promise<void>;
  * `while (true) {}`.
  */
 export const watch = async (watched: Watched, load: Load): Promise<void> => {
-  const { heartbeat, limit, turn, signals, handler, threadId, isSampling = false } = watched;
+  const { heartbeat, limit, handshake, signals, handler, threadId, isSampling = false } = watched;
   const POLL_MS = 100;
   /**
    * With less CPU time than this between two polls, a thread counts as idle, as at a breakpoint.
@@ -142,20 +142,20 @@ export const watch = async (watched: Watched, load: Load): Promise<void> => {
     const isRunning = (): boolean => beat === 0 || Atomics.load(heartbeat, 0) === beat;
 
     for (let attemptsLeft = ATTEMPTS; attemptsLeft >= 0 && isRunning(); attemptsLeft--) {
-      Atomics.store(turn, 0, signals.asked);
+      Atomics.store(handshake, 0, signals.asked);
       await send("Runtime.evaluate", { expression: `${handler}(${beat}, ${attemptsLeft === 0})` });
-      while (Atomics.load(turn, 0) === signals.asked && Atomics.load(limit, 0) > 0) await sleep(1);
-      if (Atomics.load(turn, 0) === signals.later) break;
-      if (Atomics.load(turn, 0) !== signals.ready) continue;
+      while (Atomics.load(handshake, 0) === signals.asked && Atomics.load(limit, 0) > 0) await sleep(1);
+      if (Atomics.load(handshake, 0) === signals.later) break;
+      if (Atomics.load(handshake, 0) !== signals.ready) continue;
 
       await send("Runtime.terminateExecution");
-      Atomics.store(turn, 0, signals.terminated);
-      Atomics.notify(turn, 0);
+      Atomics.store(handshake, 0, signals.terminated);
+      Atomics.notify(handshake, 0);
       break;
     }
 
     session.disconnect();
-    Atomics.store(turn, 0, signals.done);
+    Atomics.store(handshake, 0, signals.done);
   };
 
   const giveUp = (error: unknown): void => {

@@ -7,9 +7,9 @@
  *
  * 1. `limit` is 1 while anything is watched; at 0 the watchdog sleeps. `heartbeat` is the number of
  *    the running call (its *beat*), or 0 between calls.
- * 2. If two polls see the same call, the watchdog sets `turn` to `asked`, and has `onSample` run.
- * 3. `onSample` answers in `turn`: `later` (let the call go on), `declined` (Node's own code is
- *    running, so ask again at once) or `ready`. After `ready`, it spins until `turn` changes.
+ * 2. If two polls see the same call, the watchdog sets `handshake` to `asked`, and has `onSample` run.
+ * 3. `onSample` answers in `handshake`: `later` (let the call go on), `declined` (Node's own code is
+ *    running, so ask again at once) or `ready`. After `ready`, it spins until `handshake` changes.
  * 4. On `ready`, the watchdog queues V8's termination and sets `terminated`, so the call's stack
  *    unwinds. Whatever the answer was, it finally disconnects and sets `done`.
  * 5. After a termination, `stop` waits for `done` on a timer, and calls the watchers' `onStuck`.
@@ -121,9 +121,9 @@ export const watchdogMemory: WatchdogMemory = {
   started: sharedFlag(),
   watched: { ...createWatched(heartbeat, HANDLER), isSampling: true, overrun },
 };
-// `limit` is 1 while there is a watcher, and at 0 the watchdog sleeps. `turn` is the state of the
+// `limit` is 1 while there is a watcher, and at 0 the watchdog sleeps. `handshake` is the state of the
 // handshake by which the watchdog interrupts this thread.
-const { limit, turn } = watchdogMemory.watched;
+const { limit, handshake } = watchdogMemory.watched;
 
 /**
  * Whether a helper thread has received a Ctrl-C that the main thread has not handled yet, because
@@ -140,7 +140,7 @@ let watchers: readonly Registration[] = [];
 interface Registration extends Watcher {
   readonly since: number;
   readonly deadline: number;
-  /** The value of `turnOwner` at the time of registration. */
+  /** The value of `sliceOwner` at the time of registration. */
   readonly owner: object | null;
 }
 
@@ -148,7 +148,7 @@ interface Registration extends Watcher {
  * Identifies the method, such as a simulation, to which a waiting search has lent the thread. It is
  * null outside `watchTurn`.
  */
-let turnOwner: object | null = null;
+let sliceOwner: object | null = null;
 
 /**
  * Returns the watchdog's registrations for the running analyses, such as checks, without the
@@ -176,16 +176,16 @@ export const watchCalls = (watcher: Watcher): (() => void) => {
   const { timeout } = watcher;
   const inherited = watchers.find(({ isFallback }) => isFallback)?.deadline ?? Infinity;
   const deadline = timeout === undefined ? inherited : process.uptime() + timeout;
-  const added = { ...watcher, since: process.uptime(), deadline, owner: turnOwner };
+  const added = { ...watcher, since: process.uptime(), deadline, owner: sliceOwner };
   setWatchers([...watchers, added]);
   if (watcher.isFallback !== true) startIfTimed();
   return () => setWatchers(watchers.filter((other) => other !== added));
 };
 
 /**
- * Watches a *turn*: a time slice that a waiting search lends to another method, such as a simulation.
- * If the user's code hangs during the turn, only that method ends, and the search goes on.
- * @param owner identifies the method across its turns.
+ * Watches a time slice that a waiting search lends to another method, such as a simulation.
+ * If the user's code hangs during the slice, only that method ends, and the search goes on.
+ * @param owner identifies the method across its slices.
  * @param timeout a call of the user's code is terminated `GRACE_SECONDS` after these seconds.
  */
 export const watchTurn = async (
@@ -193,13 +193,13 @@ export const watchTurn = async (
   timeout: number,
   run: () => Promise<void>,
 ): Promise<void> => {
-  turnOwner = owner;
+  sliceOwner = owner;
   const endWatch = watchCalls({ timeout });
   try {
     await run();
   } finally {
     endWatch();
-    if (turnOwner === owner) turnOwner = null;
+    if (sliceOwner === owner) sliceOwner = null;
   }
 };
 
@@ -259,11 +259,11 @@ const onSample = (beat: number, isLastAttempt: boolean): void => {
     else if (beat === 0) answer = stopOverrun(isLastAttempt);
     else if (heartbeat[0] === beat) answer = sample(beat, isLastAttempt);
   } finally {
-    Atomics.store(turn, 0, answer);
+    Atomics.store(handshake, 0, answer);
   }
   // Busy-wait until the watchdog has queued the termination. `Atomics.wait` cannot be used: the
   // interrupted call may itself be in it, and it is not re-entrant.
-  while (Atomics.load(turn, 0) === SIGNALS.ready);
+  while (Atomics.load(handshake, 0) === SIGNALS.ready);
 };
 
 /**
@@ -328,16 +328,16 @@ const isLoader = (file: string): boolean =>
  * within `watchTurn` spares the search that is waiting.
  */
 const affectedWatchers = (): typeof watchers => {
-  if (isInTurn()) return watchers.filter(({ owner }) => owner === turnOwner);
+  if (isInSlice()) return watchers.filter(({ owner }) => owner === sliceOwner);
   return analyses().length > 0 ? analyses().filter(({ onStuck }) => onStuck) : watchers;
 };
 
 /**
- * Whether the running code surely belongs to `turnOwner`. If several checks run concurrently, it might
+ * Whether the running code surely belongs to `sliceOwner`. If several checks run concurrently, it might
  * belong to any of them.
  */
-const isInTurn = (): boolean =>
-  turnOwner !== null && analyses().filter(({ owner }) => owner === null).length === 1;
+const isInSlice = (): boolean =>
+  sliceOwner !== null && analyses().filter(({ owner }) => owner === null).length === 1;
 
 const reasonToStop = (call: UserCall): StuckCall["stopped"] | null => {
   const isInterrupted = isInterruptPending();
@@ -377,7 +377,7 @@ const describeStuckCall = (
 const stop = (call: UserCall, stopped: StuckCall["stopped"]): void => {
   const { site } = seen;
   const stuck = affectedWatchers();
-  const sparesSearch = isInTurn();
+  const sparesSearch = isInSlice();
   // The stack frame is dropped, since it would keep its function's variables alive.
   seen = { ...seen, beat: 0, site: undefined };
   resetAfterTermination(sparesSearch);
@@ -390,7 +390,7 @@ const stop = (call: UserCall, stopped: StuckCall["stopped"]): void => {
     // Wait until V8 has terminated the hanging code. Use a timer, since the termination discards
     // all pending promise callbacks.
     do await setTimeout(1);
-    while (Atomics.load(turn, 0) !== SIGNALS.done);
+    while (Atomics.load(handshake, 0) !== SIGNALS.done);
     // Reset a second time: the terminated code ran on until V8 next checked for interrupts, and may
     // have begun another call of user code meanwhile.
     resetAfterTermination(sparesSearch);

@@ -1,5 +1,5 @@
 /** Bounds counterexample minimization by steps rather than time, so that it is deterministic. */
-import { type OrderLimits, type ResumableSearch, takeTurn } from "../decide.ts";
+import { type OrderLimits, type ResumableSearch, runSlice } from "../decide.ts";
 
 /** Fixed cost of setting up a search, in steps. Each operation adds one more step. */
 const SETUP_STEPS = 16;
@@ -39,7 +39,7 @@ export class StepBudget {
     maxSteps = this.#remainingSteps / 8,
   ): Promise<boolean | null> {
     if (await this.#limits.pacer.yieldAndCheckStop()) return null;
-    const found = await takeTurn(search, maxSteps, this.#limits);
+    const found = await runSlice(search, maxSteps, this.#limits);
     this.spend(SETUP_STEPS + size + search.steps + search.bytes / BYTES_PER_STEP);
     return typeof found === "boolean" ? found : null;
   }

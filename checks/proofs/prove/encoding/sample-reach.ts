@@ -19,7 +19,7 @@ const MAX_STEPS = 100_000_000;
  * To estimate how the cost of a property's predicate grows with the number of nodes, the cost is
  * measured with this many nodes and with half as many.
  */
-const PROBED_NODES = 12;
+const SAMPLED_NODES = 12;
 
 /**
  * The prover tests a property's predicate on sample states, such as "k nodes have decided a".
@@ -39,11 +39,11 @@ export const reachOf = (
   const reaches = pairs.map((pair) => {
     const rowOf = (nodes: number): CountRow =>
       indices.map((index) => (pair.filter((column) => column === index).length * nodes) / 2);
-    if (!isPossible(columns, rowOf(PROBED_NODES))) return Infinity;
+    if (!isPossible(columns, rowOf(SAMPLED_NODES))) return Infinity;
 
-    const steps = stepsAt(rowOf(PROBED_NODES));
-    const degree = Math.round(Math.log2(steps / stepsAt(rowOf(PROBED_NODES / 2))));
-    return degree > 2 ? (PROBED_NODES / 2) * (MAX_STEPS / steps) ** (1 / degree) : Infinity;
+    const steps = stepsAt(rowOf(SAMPLED_NODES));
+    const degree = Math.round(Math.log2(steps / stepsAt(rowOf(SAMPLED_NODES / 2))));
+    return degree > 2 ? (SAMPLED_NODES / 2) * (MAX_STEPS / steps) ** (1 / degree) : Infinity;
   });
   return Math.floor(Math.min(MAX_COUNT, ...reaches));
 };

@@ -137,7 +137,7 @@ it("Node notices each slip in Tendermint's rules that the interpreter has overlo
 
   // The other sites are in properties, hints and declared bugs.
   const inRules = new Set<MutationSite>();
-  expect(disagreesFor(await source.withProbes((site) => inRules.add(site)))).toBe(false);
+  expect(disagreesFor(await source.withSiteListener((site) => inRules.add(site)))).toBe(false);
   expect(inRules.size).toBeGreaterThan(60);
 
   const missed: string[] = [];

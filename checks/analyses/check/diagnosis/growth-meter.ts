@@ -20,7 +20,7 @@ import { initialPlan } from "../plan.ts";
 import { type ValueQuantity, type Survey, surveyOf } from "./quantities.ts";
 
 /** A run, with the state in which it ends. */
-export interface ProbedRun extends PlainPath {
+export interface MeasuredRun extends PlainPath {
   readonly world: GlobalState;
 }
 
@@ -44,7 +44,7 @@ const CHANNEL = {
   isOptional: false,
 } as const;
 
-export class GrowthProbe {
+export class GrowthMeter {
   readonly instance: Instance;
   readonly interpreter: Interpreter;
   /** The work done so far, in steps of the interpreter. */
@@ -67,11 +67,11 @@ export class GrowthProbe {
   }
 
   /** Returns some of the states from which the search starts. */
-  starts(): readonly ProbedRun[] {
+  starts(): readonly MeasuredRun[] {
     const { instance, interpreter } = this;
     if (this.#from !== undefined) return [endOf(interpreter, this.#from.counterexample)];
 
-    const runs: ProbedRun[] = [];
+    const runs: MeasuredRun[] = [];
     const coalitions = coalitionsOf(instance).slice(-MAX_STARTS);
     for (const outcomes of allowedStarts(instance, initialOutcomes(instance))) {
       for (const [...traitors] of coalitions)
@@ -103,7 +103,7 @@ export class GrowthProbe {
   }
 
   /**
-   * Takes an action again in a later turn of a cycle. The message that it acts on may by now have
+   * Takes an action again in a later iteration of a cycle. The message that it acts on may by now have
    * other quantities, such as a higher version. Of those that fit, the newest is tried first.
    */
   retake(world: GlobalState, action: Action): GlobalState | null {
