@@ -99,7 +99,11 @@ class ReplayedNodes {
       const stimulus = { event, choice, ...(replayed.loss !== null && { loss: replayed.loss }) };
       const local = memos.steps.internState(node.index, state);
       const past = [...replayed.past, [local, stimulus] as const];
-      return this.#replay(node, { ...replayed, past, loss: isElapse(event) ? replayed.loss : null });
+      return this.#replay(node, {
+        ...replayed,
+        past,
+        loss: isElapse(event) ? replayed.loss : null,
+      });
     });
   }
 
@@ -330,10 +334,14 @@ export class ImplementedInterpreter extends Interpreter {
    * the passing of time also changes a node.
    * @param replayedNodes the implementation's nodes by index; undefined where the model plays the node.
    */
-  #withStates(world: GlobalState, replayedNodes: readonly (ReplayedNode | undefined)[]): GlobalState {
+  #withStates(
+    world: GlobalState,
+    replayedNodes: readonly (ReplayedNode | undefined)[],
+  ): GlobalState {
     const states = world.states.map((state, at) => {
       const replayed = replayedNodes[at];
-      if (replayed === undefined || this.#replayedNodes.byState.get(state) === replayed) return state;
+      if (replayed === undefined || this.#replayedNodes.byState.get(state) === replayed)
+        return state;
       const shownState = Object.freeze({ ...(replayed.outcome?.state ?? state) });
       this.#replayedNodes.byState.set(shownState, replayed);
       return shownState;

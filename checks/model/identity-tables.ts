@@ -94,7 +94,9 @@ const needsOwnCopy = (table: Table, key: object, copy: object): boolean => {
   return isInDeepCopy || repetition !== null;
 };
 
-/** `equal` throws for values that are not plain data, such as a date or a revoked proxy. */
+/**
+ * Like `equal`, but false for values that are not plain data, such as a date or a revoked proxy.
+ */
 const isEqual = (copy: object, key: object): boolean => orNull(() => equal(copy, key)) === true;
 
 /** Whether a value is another object of the same kind as `key`, and is not frozen. */

@@ -12,7 +12,10 @@ export const unordered = (value: unknown): unknown => {
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, unordered(field)]));
 };
 
-/** Ignores the order of outcomes and of messages, since a broadcast often loops over a set. */
+/**
+ * Converts outcomes to a value by which two calls of a rule can be compared. Ignores the order of
+ * outcomes and of messages, since a broadcast often loops over a set.
+ */
 export const effectOf = (outcomes: readonly Outcome<object>[]) =>
   new Set(
     outcomes.map(({ state, sends }) => ({
@@ -24,7 +27,9 @@ export const effectOf = (outcomes: readonly Outcome<object>[]) =>
 const isCollection = (value: unknown): value is Set<unknown> | Map<unknown, unknown> =>
   value instanceof Set || value instanceof Map;
 
-/** A certificate carries marks that a copy would lose. */
+/**
+ * Whether a value is a certificate, which must not be copied, since the copy would lose its marks.
+ */
 const isCertificate = (value: object): boolean =>
   value instanceof Set && (Object.getPrototypeOf(value) !== Set.prototype || isExact(value));
 

@@ -14,7 +14,10 @@ const namesText = (names: readonly string[], conjunction: string): string =>
     ? listed(names, conjunction)
     : listed([...names.slice(0, MAX_NAMES), `${names.length - MAX_NAMES} others`], conjunction);
 
-/** Entries that one sentence lists. They have the same `kind` and, if they have `of`, the same `name`. */
+/**
+ * The unexercised parts of a model that one note names together, such as all roles that a fault
+ * never hits. They have the same `kind`, and those with the field `of` also have the same `name`.
+ */
 interface Group extends Unexercised {
   readonly entries: readonly Unexercised[];
   /** The subjects of the entries, joined by "and". */

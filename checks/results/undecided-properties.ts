@@ -15,7 +15,10 @@ export const withoutNode = (name: string): string => name.replace(/@.*/, "");
 export const isLeftOut = ({ kind, status }: PropertyReport): boolean =>
   status === "not-judged" || (status === "out-of-reach" && kind !== "sometimes");
 
-/** A scenario that expects a violation passes whatever it finds for the other properties. */
+/**
+ * Whether a scenario passes only if it decides a property. One that expects a violation passes
+ * whatever it finds for the other properties.
+ */
 const mustDecide = (
   { expect, skip, outOfReach, method }: Scenario,
   name: string,

@@ -35,7 +35,9 @@ const OF_MESSAGES = [
 const sitesOf = cached(async (model: Model) => {
   const source = await sourceOfLoaded({ model, module: null });
   const sites = new Set<(typeof source.sites)[number]>();
-  const instrumented = await source.withSiteListener((site, differs) => void (differs && sites.add(site)));
+  const instrumented = await source.withSiteListener(
+    (site, differs) => void (differs && sites.add(site)),
+  );
   // Loading the model has evaluated sites outside its rules.
   sites.clear();
   await unlessRefused(check(withRulesOf(model, instrumented), { maxStates: MAX_STATES }));

@@ -33,7 +33,8 @@ export interface SmallViolation {
 }
 
 /**
- * Returns a violation by the rules that the recursion does not have at that size; null if none is found.
+ * Searches the rules at the smallest size. Returns a violation that the declared recursion does not
+ * predict; null if none is found.
  * @param simulated the properties about which the recursion says nothing.
  */
 export const searchSmallestSize = async (

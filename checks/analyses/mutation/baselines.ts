@@ -159,7 +159,9 @@ export const baselinesOf = async (
   const trials: MutationBaseline[] = [];
   const hasTrials = own.kind === "complete" && own.report.states < limit;
   const untriedTrials = hasTrials ? [] : ["any trial"];
-  for (const { variant, change } of hasTrials ? widerVariants(instrumented, options, own.report) : []) {
+  for (const { variant, change } of hasTrials
+    ? widerVariants(instrumented, options, own.report)
+    : []) {
     const trial = await search({ ...bounds, variant, beyond: change }, limit);
     if (trial?.kind === "complete") trials.push(trial);
     else if (trial?.report.verdict === "budget-exceeded") untriedTrials.push(`the trial ${change}`);

@@ -34,6 +34,7 @@ const amountsOf = ({ answer }: Operation): Amounts => answer as Amounts;
 const amountOf = ({ call }: Operation): number => call["amount"] as number;
 
 /**
+ * Reports the reads of a bank whose balances its transfers cannot explain.
  * @param part the calls on one bank.
  * @param reads its reads that have the right accounts and the right total.
  * @param stated the initial balances; null to take them from a read that precedes all transfers.
@@ -252,7 +253,10 @@ class Ledger {
     return true;
   }
 
-  /** A transfer of unknown outcome must count as done for both of its accounts, or for neither. */
+  /**
+   * Checks that one choice of the transfers of unknown outcome explains all accounts of a read at
+   * once: a transfer counts for both of its accounts, or for neither.
+   */
   #checkOneChoice(read: Operation, missing: ReadonlyMap<string, number>): void {
     const begun = this.#transfers.filter(({ start }) => start <= read.end!);
     const uncertain = this.#indexed(

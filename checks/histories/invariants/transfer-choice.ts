@@ -81,7 +81,10 @@ class OpenAccounts {
     }
   }
 
-  /** 0 if what an account lacks is in the middle of what it can still get, and 1 at either end. */
+  /**
+   * Measures how little choice is left for an account's undecided transfers: 0 if what it lacks is
+   * in the middle of what they can add, and 1 at either end.
+   */
   strainOf(account: number): number {
     const offset = Math.abs(2 * this.missing[account]! - this.#net[account]!);
     return offset === 0 ? 0 : offset / this.#width[account]!;

@@ -123,7 +123,10 @@ const caveatsOf = (analysis: Analysis, level: Level): readonly HistoryCaveat[] =
   ].filter((caveat) => caveat !== false);
 };
 
-/** A skipped call such as `read` or `append` may show an anomaly, whereas one such as `init` cannot. */
+/**
+ * Classifies the caveat about a skipped call: one such as `read` or `append` may show an anomaly,
+ * whereas one such as `init` cannot.
+ */
 const kindOfSkipped = (noun: string) =>
   NOTATIONS.has(noun.replaceAll(/"| call$/g, "")) ? "unchecked-calls" : "skipped-calls";
 

@@ -131,7 +131,11 @@ export class Application {
 
   /** Creates a client in a process, for the replica that `replicaIndex` selects. */
   createClient(incarnation: Incarnation, replicaIndex: number): AppClient {
-    return createClient(incarnation, this.replicas[replicaIndex % this.replicas.length]!.name, this.#port);
+    return createClient(
+      incarnation,
+      this.replicas[replicaIndex % this.replicas.length]!.name,
+      this.#port,
+    );
   }
 
   #addMigrations(name: string, { cwd, env, steps }: ReturnType<typeof locateApp>): void {

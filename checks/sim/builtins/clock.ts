@@ -52,7 +52,10 @@ const patchDate = (patches: Patches): void => {
 /** For each event, the time at which a process has first read its `timeStamp`. */
 const createEventTimes = (): WeakMap<object, number> => new WeakMap();
 
-/** Node's constructors of `File` and `Event` read the real clock through functions of their own. */
+/**
+ * Gives `File` and `Event` virtual times. Node's constructors read the real clock through functions
+ * of their own.
+ */
 const patchTimeStamps = (patches: Patches): void => {
   const file = new Proxy(buffer.File, {
     construct: (target, args, newTarget) => {

@@ -130,7 +130,7 @@ const patchSignatures = (patches: Patches): void => {
     });
 };
 
-/** Node does not export the class of private keys. */
+/** Gets the prototype of private keys from an instance, since Node does not export their class. */
 const privateKeyPrototype = (): object =>
   Object.getPrototypeOf(crypto.generateKeyPairSync("x25519").privateKey);
 

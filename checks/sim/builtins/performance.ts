@@ -29,7 +29,10 @@ const createNodeTiming = (incarnation: Incarnation): object => ({
   ...Object.fromEntries(MILESTONES),
 });
 
-/** The real function only validates the options: its histogram is never enabled. */
+/**
+ * Replaces `monitorEventLoopDelay` by a histogram that stays empty. The real function only
+ * validates the options: its histogram is never enabled.
+ */
 const createEmptyDelayHistogram = (_: Incarnation, real: Real, options?: object): object => {
   within(null, () => real(options));
   let isEnabled = false;
@@ -77,7 +80,9 @@ const createWindowHistogram = (
     ? real(options)
     : incarnation.refuse(unsupportedFeature("a histogram with a chunkDuration is not simulated"));
 
-/** Node does not export the class of histograms. The narrow range keeps this instance small. */
+/**
+ * Gets the prototype of histograms from a small instance, since Node does not export their class.
+ */
 const histogramPrototype = (): object =>
   Object.getPrototypeOf(hooks.createHistogram({ highest: 2, figures: 1 }));
 

@@ -17,7 +17,9 @@ export const MILESTONES: ReadonlyMap<string, number> = new Map([
 
 const { PerformanceMark, PerformanceMeasure } = hooks;
 
-/** Node constructs a `PerformanceMeasure` only for the timeline of the real process. */
+/**
+ * Imitates `PerformanceMeasure`, which Node constructs only for the timeline of the real process.
+ */
 class Measure {
   readonly name: string;
   readonly entryType = "measure";

@@ -228,7 +228,10 @@ export class ContractRun implements ConsensusState {
     kill(node.machine, "exit", "ends with an uncaught error");
   }
 
-  /** Before the first lie, a liar has an excuse only for a deliberate error about its twin. */
+  /**
+   * Returns the kind of caveat for an error that a twin or a liar has thrown. Before any lie has
+   * arrived, a liar counts as broken, unless it has a twin and throws on purpose.
+   */
   #excuseFor({ id }: ObservedNode, error: unknown) {
     if (!liarsIn(this.#settings).includes(id)) return "failed-twin";
     if (marksOf(this.#run).counts.has(RECEIVED_LIE)) return "failed-liar";

@@ -172,7 +172,10 @@ export class NodeService {
       );
   }
 
-  /** A spare node owes what all initial members give. */
+  /**
+   * Whether a node has yet to give a service that it gave in the fault-free run. A spare node must
+   * give what all initial members gave.
+   */
   #owes({ id }: ObservedNode, service: ClientService): boolean {
     const name = nodeTally(service, id);
     if (this.#given.has(name) || !this.#served.has(followerTally(service))) return false;
@@ -186,7 +189,10 @@ export class NodeService {
     );
   }
 
-  /** Without a status, followers have served if all nodes have, and no client has moved the lead. */
+  /**
+   * Infers that followers give a service, for nodes that report no status: all nodes have given it,
+   * and no client has moved the leadership.
+   */
   #isGivenWithoutHandover(service: ClientService): boolean {
     const { counts } = marksOf(this.#run);
     const mayHaveMoved = counts.has("transfer") || counts.has(MEMBERSHIP_REQUEST);

@@ -86,7 +86,7 @@ const withValidation = (name: string, operation: FsOperation): FsOperation => {
   };
 };
 
-/** Replays of older tokens run `plain`. */
+/** Returns an operation that runs `complete`, or `plain` in the replay of an older token. */
 const orPlain = (plain: FsOperation, complete: FsOperation): FsOperation =>
   complete === plain
     ? plain

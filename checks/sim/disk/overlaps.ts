@@ -97,7 +97,11 @@ export class OverlapWatch {
     else if (role === "uses") this.#checkForRemoval(path, access);
   }
 
-  /** Call this last for each path of a call. What it shows of other hosts orders the later calls. */
+  /**
+   * Records a call's change of a path, and which change of another host it has seen there. The
+   * later calls of this process then count as following that change. Call this last for each path
+   * of a call.
+   */
   finish(path: string, access: Access, isChange: boolean): void {
     const { changes } = this.#history;
     const change = changes.get(path);
@@ -116,7 +120,10 @@ export class OverlapWatch {
     );
   }
 
-  /** A host that reads two files which one step updates could find only one of them updated. */
+  /**
+   * Leaves the verdict open if a host reads two files that one step of another host updates. On a
+   * real disk, it could find only one of them updated.
+   */
   #noteSharedFile(host: string, path: string, update: Access): void {
     const last = this.#shared.get(host);
     this.#shared.set(host, { path, update });
@@ -125,7 +132,10 @@ export class OverlapWatch {
       this.#incarnation.run.assume({ kind: "disk-race", path }, "pass");
   }
 
-  /** If a host just misses a file, only another run can show whether it would have relied on it. */
+  /**
+   * Records half of a race if another host has only just removed a file that this call looks for.
+   * Only another run can show whether this host would have relied on the file.
+   */
   #checkForRemoval(path: string, access: Access): void {
     const candidates = path.endsWith("/")
       ? this.#history.removedPaths.filter((removed) => listingOf(removed) === path)

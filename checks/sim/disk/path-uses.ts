@@ -20,7 +20,10 @@ export interface PathUse {
   /** The path that is written. With a final slash, it stands for any new entry of a directory. */
   readonly path: string;
   readonly wasPresent: boolean;
-  /** The path that the same step has read before: `path` itself, or another, both then `withState`. */
+  /**
+   * The path that the same step has read before its write, or null. If that is not `path` itself,
+   * both names include the state of their file (`withState`).
+   */
   readonly readPath: string | null;
   readonly locks: readonly PathLock[];
 }

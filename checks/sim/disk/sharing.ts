@@ -103,7 +103,7 @@ export class SharedDiskWatch {
   }
 
   /**
-   * Call this before a system call, and its result after it.
+   * Records a system call that is about to run. Returns the function to call once it has ended.
    * @param operation numbers the synchronous `fs` function that makes the call; null if it is
    * asynchronous. What a function reads for its own purposes, as `rmSync` does, is no race.
    */

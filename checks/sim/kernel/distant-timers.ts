@@ -79,7 +79,9 @@ export class DistantTimers {
     return true;
   }
 
-  /** Must be called before an event runs. */
+  /**
+   * Notes whether an event is a distant timer, or follows from one. Call it before the event runs.
+   */
   beginStep(event: SimEvent): void {
     this.#follow(event);
     const at = this.#pending?.indexOf(event) ?? -1;
@@ -92,7 +94,10 @@ export class DistantTimers {
     if (this.#early.has(event)) this.#running = event;
   }
 
-  /** Must be called after the microtasks of a step, and before any property reads a clock. */
+  /**
+   * Attributes the events that a step has scheduled to its distant timer, if it has one. Call it
+   * after the step's microtasks, and before any property reads a clock.
+   */
   endStep(): void {
     if (this.#running !== null && this.#run.clockReads > 0) this.misled.push(this.#running);
     this.#running = null;
@@ -129,7 +134,10 @@ export class DistantTimers {
     this.#since = { time: this.#run.now, steps: this.#run.steps };
   }
 
-  /** Leaves about as much time before the timer as the latest `STEPS` steps have taken. */
+  /**
+   * Brings a distant timer within reach, as the `mode` says. A skip leaves about as much time
+   * before the timer as the latest `STEPS` steps have taken.
+   */
   #bringNear(timer: SimEvent): void {
     const run = this.#run;
     const { now, queue } = run;
@@ -149,7 +157,9 @@ export class DistantTimers {
     this.#restart();
   }
 
-  /** The stand-in keeps the run as long as the one in which the timer fires. */
+  /**
+   * Replaces a timer by one that does nothing, so that the run lasts as long as if it had fired.
+   */
   #replaceByNothing(timer: SimEvent): void {
     const { due, incarnation, task } = timer;
     timer.isCancelled = true;

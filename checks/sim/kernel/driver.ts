@@ -102,7 +102,10 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
     queueBatch(BATCH.first);
   });
 
-/** Asynchronous, so that a listener that throws fails the search, which would otherwise hang. */
+/**
+ * Calls the listeners for a run's end. It is asynchronous so that a listener that throws fails the
+ * search, which would otherwise hang.
+ */
 const endRun = async (run: Run): Promise<void> => {
   for (const listener of run.onEnd) listener();
   reportStranded(run);

@@ -50,7 +50,9 @@ export const inspectClient = (
   noteCertificateUse(incarnation, "has its own checkServerIdentity");
 };
 
-/** Call this when a server with `requestCert` accepts a connection. */
+/**
+ * Leaves the result open if a server with `requestCert` accepts a client that has no certificate.
+ */
 export const requestCertificate = ({ incarnation, peer }: Endpoint): void => {
   if (peer !== null && anonymousClients.has(peer))
     noteCertificateUse(incarnation, "requests one from a client that has none");

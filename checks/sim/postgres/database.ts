@@ -64,7 +64,7 @@ export interface DatabaseSetup {
   readonly epoch: number;
   /** Whether the world calls `w.app`. */
   readonly hasApps: boolean;
-  /** False for old replay tokens, whose default is the locale C. */
+  /** Whether the default locale is one of UTF-8. With old replay tokens, it is the locale C. */
   readonly prefersUtf8: boolean;
 }
 

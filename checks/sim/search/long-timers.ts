@@ -45,7 +45,7 @@ export const addLongTimers = (totals: RunCounts, { end }: CutRun, run: Run): voi
   }
 };
 
-/** A consensus test has no prolonged runs, so its pass names the timers that outlast all its runs. */
+/** Names the timers that outlast all runs of a consensus test, which has no prolonged runs. */
 export const unfiredTimerAssumptions = (totals: RunCounts): readonly WorldAssumption[] => {
   const lengths = [...totals.longTimers].filter((ms) => ms > totals.longestRun);
   if (lengths.length === 0) return [];

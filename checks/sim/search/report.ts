@@ -49,7 +49,10 @@ export interface SearchResult {
   readonly shown?: RunResult;
 }
 
-/** @param accepts the kinds of caveat that do not keep the world from passing. */
+/**
+ * Builds the report of a world's search, and masks the secrets in it.
+ * @param accepts the kinds of caveat that do not keep the world from passing.
+ */
 export const reportOf = (
   result: SearchResult,
   seconds: number,

@@ -11,7 +11,10 @@ import { currentFailure } from "../world/failures.ts";
 import { type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
 import { rerun } from "./replay.ts";
 
-/** The limit is in steps, and not in seconds, so that every machine gives the same trace. */
+/**
+ * The most work that the experiments may take. It is in steps, and not in seconds, so that every
+ * machine gives the same trace.
+ */
 const MAX_WORK = 20_000;
 /** The steps that one run counts for at least, without and with a real server. */
 const LEAST_WORK = { plain: 100, withServer: 1_000 };
@@ -54,7 +57,10 @@ const removeSteps = async (subject: Subject, traced: RunResult): Promise<void> =
     }
 };
 
-/** Equal for two runs that fail in the same way: with the same calls or line, or at the same time. */
+/**
+ * Returns a text that is equal for two runs that fail in the same way: with the same calls or line,
+ * or at the same time.
+ */
 const failureText = ({ run, stage, property }: RunResult): string | null => {
   if (property === null) return null;
 

@@ -117,7 +117,9 @@ export class CacheComparison<Run extends CachedRun> {
       if (afterReadBack === undefined) return false;
       if (afterReadBack.readKeys.includes(key))
         return refilled!.some((entry) => entry.redis.slot === slot && entry.text !== text);
-      return this.#actual.readKeys.includes(key) && afterReadBack.versioned.has(withoutIdSegments(key));
+      return (
+        this.#actual.readKeys.includes(key) && afterReadBack.versioned.has(withoutIdSegments(key))
+      );
     };
     const stale: { entry: Entry<Run>; rival: Entry<Run> | undefined }[] = [];
     const undecided: string[] = [];

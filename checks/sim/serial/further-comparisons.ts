@@ -87,7 +87,10 @@ export const findRepeatedCalls = (
       : [],
   );
 
-/** The reply to a retry may differ from the first, but a client would repeat a server error for ever. */
+/**
+ * Finds a retry that has failed with a server error. The reply to a retry may differ from the
+ * first, but a client would repeat a server error for ever.
+ */
 export const findFailedRetry = ({ replies, hadFault }: TrialOutcome): readonly OpenDifference[] =>
   replies
     .filter((reply) => !hadFault && (reply.status === 0 || effectiveStatus(reply) >= 500))

@@ -70,7 +70,10 @@ export interface TrialOutcome {
     readonly readKeys: readonly string[];
   };
   /** The rows after a `CacheReadBack`, and the keys that it has read. */
-  readonly afterReadBack?: { readonly rows: readonly FlatRow[]; readonly readKeys: readonly string[] };
+  readonly afterReadBack?: {
+    readonly rows: readonly FlatRow[];
+    readonly readKeys: readonly string[];
+  };
   /** How often the requests have called each endpoint that may be a read or a write. */
   readonly doubtfulCalls?: ReadonlyMap<string, number>;
   readonly hadFault: boolean;
@@ -129,7 +132,8 @@ export class RaceSender {
       this.#process = process;
       this.#prepared = prepared;
       const outcome = await this.#sendAll();
-      this.outcome = outcome && this.readBack ? await this.#sendReadBack(outcome, this.readBack) : outcome;
+      this.outcome =
+        outcome && this.readBack ? await this.#sendReadBack(outcome, this.readBack) : outcome;
       this.isDone = true;
     };
     this.#run = app.addClient("clients", main, 0).run;

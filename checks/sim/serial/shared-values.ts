@@ -10,7 +10,7 @@ import type { RaceSender, TrialOutcome } from "./sender.ts";
 import type { SerialRuns } from "./serial-orders.ts";
 import { withoutTimes } from "./texts.ts";
 
-/** Shorter values are often equal by chance. */
+/** Matches a value of at least four characters. Shorter values are often equal by chance. */
 const LONG_VALUE = /\w{4}/;
 
 /** Maps the names of two fields, one of each reply, to the value that both hold. */
@@ -32,6 +32,7 @@ const sharedValuesIn = ({ trial, settings }: RaceSender, replies: readonly RaceR
 };
 
 /**
+ * Finds the random values that both replies of a pair hold, and that no serial order shares.
  * @param reseed repeats the run with other random numbers. A value that stays the same is not
  * random, like a signed token that depends only on the user and the current second.
  */

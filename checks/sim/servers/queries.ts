@@ -81,7 +81,8 @@ export class Queries {
       query.length === 1 && typeof query[0] === "string"
         ? `'${query[0]}`
         : JSON.stringify(query, bigintAsString);
-    const version = server.version?.(...query) ?? `${activations} ${run.now} ${machine.clockOffset}`;
+    const version =
+      server.version?.(...query) ?? `${activations} ${run.now} ${machine.clockOffset}`;
     const cached = this.#answers.get(key);
     const current = cached?.version === version ? cached : undefined;
 

@@ -44,7 +44,9 @@ const limitInput = ({ interpreter }: GrowthMeter, { cycle }: Pump): PumpBound | 
 
 export const limitOf = (tag: string, most = Infinity): PumpBound => ({
   field: "limits",
-  allowing: (iterations) => ({ settings: [{ path: ["limits", tag], value: Math.min(iterations, most) }] }),
+  allowing: (iterations) => ({
+    settings: [{ path: ["limits", tag], value: Math.min(iterations, most) }],
+  }),
 });
 
 /**
@@ -107,7 +109,9 @@ const capMessages = (
   const peak = Math.max(...run.map(({ world }) => inFlight(world, interpreter.envelopes).length));
   return {
     field: "caps",
-    allowing: (iterations) => ({ settings: [{ path: ["caps", "inFlight"], value: peak + iterations - 1 }] }),
+    allowing: (iterations) => ({
+      settings: [{ path: ["caps", "inFlight"], value: peak + iterations - 1 }],
+    }),
   };
 };
 

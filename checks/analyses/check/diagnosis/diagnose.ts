@@ -195,7 +195,8 @@ const tryBounds = async (
     const result = await trials.run(variantAllowing(bounds, iterations), { maxStates });
     if (result.kind !== "finished") break;
     // A looser bound that is vacuous too gains nothing over the usual one.
-    if (iterations <= USUAL_ITERATIONS || result.scenario.verdict !== "vacuous") finished = result.scenario;
+    if (iterations <= USUAL_ITERATIONS || result.scenario.verdict !== "vacuous")
+      finished = result.scenario;
   }
 
   // A violation under a tight bound that a looser one does not show was caused by the bound.

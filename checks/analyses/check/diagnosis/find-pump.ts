@@ -233,7 +233,10 @@ export class PumpFinder {
 
   #confirm(start: Visit, cycle: readonly Action[]): Pump | null {
     const { iterations, matters } = this.#limits;
-    const wanted = Math.max(MIN_ITERATIONS, Math.min(iterations, CONFIRMATION_STEPS / cycle.length));
+    const wanted = Math.max(
+      MIN_ITERATIONS,
+      Math.min(iterations, CONFIRMATION_STEPS / cycle.length),
+    );
     const repetition = repeatCycle(this.#meter, start.world, cycle, wanted);
     if (repetition.hasEnded && repetition.iterations < MIN_ITERATIONS) return null;
     return repetition.increases.some(matters) ? { prefix: runTo(start), cycle, repetition } : null;

@@ -89,7 +89,8 @@ const isRoomy = (shape: Shape): boolean => {
   const isKnownRoomy =
     roomyShapes.get(shape) ??
     shapesIn(shape).some((part) => {
-      if (part.kind === "int") return part.max - part.min > MIN_ITERATIONS && part.countdown !== true;
+      if (part.kind === "int")
+        return part.max - part.min > MIN_ITERATIONS && part.countdown !== true;
       return part.kind === "string" || (part.kind === "list" && part.max > MIN_ITERATIONS);
     });
   roomyShapes.set(shape, isKnownRoomy);

@@ -32,9 +32,9 @@ const isResilient = ({ model, parameters }: Instance): boolean => {
 };
 
 /**
- * Whether `smaller` has no larger share of faulty nodes than `original`, is as resilient, and keeps
- * each quorum that was given as a number. Such a quorum fits only one number of nodes, which must stay
- * as well.
+ * Whether `smaller` can stand in for `original` without breaking its quorums. It must have no
+ * larger share of faulty nodes, and be resilient if `original` is. A quorum that the user gave as a
+ * number fits only one number of nodes, so both numbers must then stay.
  * @param given the names of the parameters that are not left to their defaults.
  */
 export const keepsQuorums = (

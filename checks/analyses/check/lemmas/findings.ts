@@ -40,7 +40,7 @@ export class LemmaFindings {
   violation: { readonly property: string; readonly counterexample: Counterexample } | null = null;
   /** Why the check cannot pass, even if every property is proved. */
   obstacle: string | null = null;
-  /** How Node has contradicted the symbolic graphs; null if it has not. */
+  /** How a real call of a rule has contradicted the symbolic graphs; null if none has. */
   disagreement: string | null = null;
   stopped: CheckReport["stopped"] = null;
   sampled: Pick<CheckReport, "sampled"> = {};

@@ -125,7 +125,10 @@ export class LemmaSession {
     this.findings.reasons.set(property, `${subject} ${reason}`);
   }
 
-  /** Keeps the reason in the report, even if a limit stops what follows. */
+  /**
+   * Records how the real rules have contradicted the symbolic graphs, so that the report says so
+   * even if a limit stops the check.
+   */
   noteDisagreement(reason: string): void {
     this.findings.disagreement = reason;
     this.#request?.onDisagreement?.();

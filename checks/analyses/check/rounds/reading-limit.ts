@@ -2,10 +2,13 @@
 import { TooManyReadings } from "../../../engine/rounds/sequences.ts";
 import type { CheckTask } from "../task.ts";
 
-/** The partial results of turns that such a search may always compute, in about a second. */
+/** How many partial results of turns a verifying search may always compute, in about a second. */
 export const MAX_READINGS = 100_000;
 
-/** @param work that of the first search, which the verification may match. */
+/**
+ * Returns how many partial results of turns a verifying search may compute.
+ * @param work that of the first search, which the verification may match.
+ */
 export const maxReadingsOf = ({ options }: CheckTask, work: number): number =>
   options.verifyReductions === true ? Infinity : Math.max(MAX_READINGS, work);
 

@@ -43,7 +43,10 @@ const ROUNDS = [
   { locals: 256, states: 1_024 },
 ];
 
-/** A further attempt with a dictionary, or for a property over the history, which may need many matching records. */
+/**
+ * The numbers of random states in the last, large attempt to falsify a property. It is made only
+ * with a dictionary, or for a property over the history, which may need many matching records.
+ */
 const LARGE_ROUND = { locals: 1_024, states: 4_096 };
 
 /** A last attempt, in which all nodes of a role have one state, as in "every philosopher holds a fork". */

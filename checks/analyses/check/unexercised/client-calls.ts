@@ -41,7 +41,8 @@ interface Tally {
 }
 
 /**
- * Returns the note `always-true` for each property that lacks an event.
+ * Finds the properties of `linearizable` and `session` that cannot fail, because no run records a
+ * call or a response that they need. Returns the note `always-true` for each.
  * @param tables those of a complete search.
  */
 export const unrecordedEvents = (

@@ -66,7 +66,10 @@ export const withoutFalsifiedNotes = async <Report extends Pass>(
   return result;
 };
 
-/** A note with a reason in `of` states a fact about the runs of its scenario. */
+/**
+ * Whether an `always-true` note rests only on made-up states, so that a real run can refute it. A
+ * note with a reason in `of` states a fact about the runs of its scenario.
+ */
 const isGuess = ({ kind, of }: Unexercised): boolean => kind === "always-true" && of === undefined;
 
 /** Lists the bugs and the other scenarios, first those that are declared to violate the property. */

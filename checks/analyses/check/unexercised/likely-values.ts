@@ -14,7 +14,10 @@ const MAX_VALUES = 500;
 const STRING_LITERAL = /"([^"\\\n]*)"|'([^'\\\n]*)'|`([^`\\$]*)`/g;
 const NUMBER_LITERAL = /(?<![\w.])\d[\d_]*(?:e\d+)?/g;
 
-/** @param functions the model's functions whose literals are used. */
+/**
+ * Builds a dictionary from the reached states, and from the literals in source text.
+ * @param functions the model's functions whose literals are used.
+ */
 export const dictionaryOf = (
   tables: Tables,
   functions: readonly unknown[],
@@ -57,7 +60,7 @@ export const dictionaryOf = (
   };
 };
 
-/** A literal that differs from a reached string only in case is a typo, which must not be hidden. */
+/** Whether a literal differs from a reached string only in case. Trying it would hide the typo. */
 const isMisspelt = (literal: string, reached: readonly string[]): boolean =>
   !reached.includes(literal) &&
   reached.some((text) => text.toLowerCase() === literal.toLowerCase());

@@ -5,7 +5,10 @@ import type { SimulateOptions, SimulateReport } from "../../../results/simulate-
 import { check } from "../check.ts";
 import { withoutFalsifiedNotes } from "./falsifying-checks.ts";
 
-/** `simulate` cannot do this itself, since it is a method of `check`. */
+/**
+ * Removes from a simulation's report the notes that a bug or another scenario refutes. That takes
+ * `check`, which `simulate` cannot import, since it is one of its methods.
+ */
 export const revisedSimulation = async (
   model: Model,
   report: SimulateReport,

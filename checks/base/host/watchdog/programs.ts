@@ -144,7 +144,8 @@ export const watch = async (watched: Watched, load: Load): Promise<void> => {
     for (let attemptsLeft = ATTEMPTS; attemptsLeft >= 0 && isRunning(); attemptsLeft--) {
       Atomics.store(handshake, 0, signals.asked);
       await send("Runtime.evaluate", { expression: `${handler}(${beat}, ${attemptsLeft === 0})` });
-      while (Atomics.load(handshake, 0) === signals.asked && Atomics.load(limit, 0) > 0) await sleep(1);
+      while (Atomics.load(handshake, 0) === signals.asked && Atomics.load(limit, 0) > 0)
+        await sleep(1);
       if (Atomics.load(handshake, 0) === signals.later) break;
       if (Atomics.load(handshake, 0) !== signals.ready) continue;
 

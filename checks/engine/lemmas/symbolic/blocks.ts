@@ -141,7 +141,7 @@ export class BlockEncoder implements SchemaContext {
     this.constraints.push(bdd.or(bdd.not(active), block.presence.guards[1]!));
 
     const { encoding } = block;
-    // The presence is read too, so that a reader learns all the bits that a value has.
+    // The bit that says whether the value is present is read too, so that `read` sees all its bits.
     const decode: DigitEncoding["decode"] = (read) => {
       read(block.presence);
       return encoding.decode(read);

@@ -28,7 +28,11 @@ interface Reached {
   readonly vertexOf: Map<number, number>;
 }
 
-/** Yields wherever the caller may pause. @throws OutsideLocalGraphs if the graphs are too large. */
+/**
+ * Builds the local graphs of the loyal nodes for one coalition of traitors, with the states and
+ * edges that the nodes can reach together. Yields wherever the caller may pause.
+ * @throws OutsideLocalGraphs if the graphs are too large.
+ */
 export function* systemOfCoalition(
   model: InterpretedModel,
   traitors: ReadonlySet<number>,

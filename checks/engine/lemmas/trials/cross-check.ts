@@ -191,6 +191,9 @@ const missesOtherOrder = (
   return mispredictionOf({ ...trial, setting: { ...setting, summaries: [] } }, results) !== null;
 };
 
-/** Stored states have their sets in one order, in which they are compared fastest. */
+/**
+ * The effect of some outcomes, with each state as the node stores it. Stored states have their sets
+ * in one order, in which they are compared fastest.
+ */
 const storedEffectOf = (outcomes: readonly RealOutcome[]) =>
   effectOf(outcomes.map(({ stored, sends }) => ({ state: stored, sends })));

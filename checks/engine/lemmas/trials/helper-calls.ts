@@ -16,7 +16,11 @@ import { Disagreement } from "./disagreement.ts";
 /** A call with more combinations of arguments is left to the trials of its rule. */
 const MAX_COMBINATIONS = 256;
 
-/** @throws Disagreement */
+/**
+ * Repeats a step's calls of helpers on all their possible arguments, and compares the results with
+ * the interpreter's.
+ * @throws Disagreement
+ */
 export const crossCheckHelpers = ({ name, call }: SymbolicStep): void => {
   const { run } = call.evaluator;
   const { bdd, thrown } = run;

@@ -21,7 +21,7 @@ export interface RealOutcome extends Outcome<object> {
   readonly stored: object;
 }
 
-/** A node's start calls no rule, so it has no real call. */
+/** What triggers a call of a rule: anything but a node's start. */
 export type EventTrigger = Exclude<RuleTrigger, { kind: "start" }>;
 
 /** Decodes the state and the event of a call. @throws OutsideSchema if a filter of a schema rejects them. */

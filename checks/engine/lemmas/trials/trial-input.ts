@@ -36,7 +36,10 @@ const drawStyle = (random: Random): VoteStyle => {
   };
 };
 
-/** A bit that no guard has asked for gets its value when it is first read. */
+/**
+ * One input of a rule, as the bits that encode it. A bit that no guard constrains gets its value
+ * when it is first read.
+ */
 export class TrialInput {
   readonly #space: InputSpace;
   readonly #style: VoteStyle;
@@ -104,7 +107,7 @@ export class TrialInput {
   /** Returns an input in which one whole digit has another value. Call `decode` first. */
   withOtherDigit(): TrialInput | null {
     const { random, layout } = this.#space;
-    // Votes have most of the digits, and would leave few turns to the other fields.
+    // Votes have most of the digits, so a uniform choice would seldom change another field.
     const isOfVote = ({ level }: Digit): boolean =>
       layout.state.slotOfBlock.has(layout.blockAt.get(level)!);
     const ofFields = this.#digits.filter((digit) => !isOfVote(digit));

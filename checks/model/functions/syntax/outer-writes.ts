@@ -16,7 +16,10 @@ const NAME = /[$\p{ID_Continue}]+/gu;
 
 const textOf = (callee: object): string => Function.prototype.toString.call(callee);
 
-/** These are known by their text, since a model may have loaded another copy of their modules. */
+/**
+ * The source texts of functions that are known to be pure. They are not compared by identity, since
+ * a model may have loaded another copy of their modules.
+ */
 const PURE_TEXTS: ReadonlySet<string> = new Set(
   [...Object.values(language), match, ...Object.values(P)]
     .filter((value) => typeof value === "function")

@@ -1,4 +1,4 @@
-/** The editor's text, which is stored with each key, and shared by all tabs. */
+/** The editor's text, which is stored after each keystroke, and shared by all tabs. */
 import { useLayoutEffect, useState } from "preact/hooks";
 import { readDraft, type StoredDraft, storeDraft } from "./drafts.ts";
 
@@ -6,6 +6,8 @@ import { readDraft, type StoredDraft, storeDraft } from "./drafts.ts";
 const MAX_DISCARDED = 5;
 
 /**
+ * Keeps the editor's text in the browser's storage under `key`, and follows what other tabs store
+ * there.
  * @param original the text that Reset restores.
  * @param show puts a text that another tab has stored into the editor.
  */
@@ -19,7 +21,7 @@ export const useDraft = (key: string, original: string, show: (text: string) => 
   };
   const [draft, setDraft] = useState(() => ({ ...read(), isStored: true }));
 
-  // The next key in this tab would otherwise overwrite the other tab's work.
+  // The next keystroke in this tab would otherwise overwrite the other tab's work.
   useLayoutEffect(() => {
     const catchUp = (): void => {
       const { text } = read();

@@ -107,7 +107,11 @@ export class OwnSignatures {
     }
   }
 
-  /** Others quote a digest under any name. They relay a signature too, but deeper, in a certificate. */
+  /**
+   * Tallies the fields that may be signatures, because two senders give them different values in
+   * otherwise equal messages. A value that another node quotes is taken for a digest, unless it
+   * lies deeper there, as a signature in a certificate does.
+   */
   #tallyKeyedFields(leaves: readonly RandomLeaf[]): void {
     const byText = Map.groupBy(leaves, ({ text }) => text);
     const firstSenders = new Map<string, string>();

@@ -37,7 +37,10 @@ class ConnectionTimer {
   unref(): void {}
 }
 
-/** undici closes an idle connection with an error, whose stack trace is costly and never shown. */
+/**
+ * Runs a function without capturing stack traces. undici closes an idle connection with an error,
+ * whose stack trace is costly and never shown.
+ */
 const withoutStacks = (run: () => void): void => {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;

@@ -61,7 +61,7 @@ const createPool = (createConnection: (options: object) => Socket): Pool =>
     createConnection,
   });
 
-/** A request with an abort signal gets no limit on the delays of its handshake. */
+/** Limits the delays of a socket's handshake, unless its request has an abort signal. */
 const limitUnlessAbortable = (socket: Socket, lastEvent: string, options: object): Socket =>
   "hasSignal" in options ? socket : limitHandshake(socket, lastEvent);
 

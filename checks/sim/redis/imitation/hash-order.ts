@@ -8,7 +8,10 @@ import { sha1 } from "./lua.ts";
 /** Redis keeps up to this many integers in a sorted array, in place of a hash table. */
 const MAX_INTEGER_SET = 512;
 
-/** Old replay tokens expect the order of insertion, and all keys in the first reply. */
+/**
+ * Whether keys are in the order of their hashes. Old replay tokens expect the order of insertion,
+ * and all keys in the first reply.
+ */
 export const hasHashTables = (): boolean => currentIncarnation()!.run.compatibility.scansByCursor;
 
 /** Sorts items by their positions, which are above 0. */

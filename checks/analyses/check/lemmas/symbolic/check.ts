@@ -59,7 +59,8 @@ export class SymbolicLemmaCheck {
     } catch (error) {
       const isMisread = error instanceof Disagreement;
       if (isMisread) session.noteDisagreement(error.message);
-      // Only a brief attempt leaves the check to a search that can get anywhere.
+      // If the rules cannot be interpreted, a brief attempt falls back to the search. Any other
+      // attempt is of a model that is too large to search, and takes random runs.
       const isUnread = error instanceof OutsideLocalGraphs && model === undefined;
       if (isMisread || (isUnread && this.#options.isBrief !== true)) {
         session.enter("taking random runs");
@@ -69,7 +70,10 @@ export class SymbolicLemmaCheck {
     }
   }
 
-  /** An observation of forgotten fields is costly, and one that does not decide matters only to a pass. */
+  /**
+   * The properties whose observations the graphs compute. Observing a field that the graphs forget
+   * is costly, so a property that does not decide the verdict is left out if it can be.
+   */
   get #observed(): readonly CheckedProperty[] {
     const { task, open } = this.#session;
     return task.properties.filter(

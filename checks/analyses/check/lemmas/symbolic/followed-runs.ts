@@ -53,7 +53,10 @@ export class RunFollower {
     );
   }
 
-  /** Yields wherever the caller may pause. @throws Disagreement */
+  /**
+   * Follows a real run along the edges of the graphs. Yields wherever the caller may pause.
+   * @throws Disagreement
+   */
   *follow({ memos: { machine }, outcomes, point: last }: FinishedRun): Generator<void, void> {
     const { built, withGoals } = this.#graphs;
     this.#vertices = built.nodes.map(() => 0);
@@ -125,7 +128,10 @@ export class RunFollower {
     for (const edge of edges) this.takenEdges[at]!.add(edge);
   }
 
-  /** A node may sign a vote by putting it into a certificate, which does not show its signers. */
+  /**
+   * Whether a real step can emit an atom without showing it. A node may sign a vote by putting it
+   * into a certificate, which does not show its signers.
+   */
   #mayBeHidden(atom: AtomId): boolean {
     const { instance, circuit } = this.#graphs.model.shared;
     const source = circuit.sources[this.#graphs.built.wires.get(atom) ?? -1];

@@ -21,7 +21,7 @@ import type { FinishedRun } from "./followed-runs.ts";
 
 /** Random runs end after this many, even if they have missed a witness or a budget. */
 const MAX_RUNS = 300;
-/** They go on for this many if the graphs cannot be built, or Node contradicts them. */
+/** The number of random runs if the graphs cannot be built, or the real rules contradict them. */
 const RUNS_WITHOUT_PROOF = 3_000;
 /** For the graphs to be cross-checked, random runs go on until either of these counts is reached. */
 const LEAST = { runs: 24, steps: 2_000 };
