@@ -4,7 +4,14 @@
 // needs no registry.
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expectIn, projectCalled, run, runExpecting, work } from "./try-package/projects.mjs";
+import {
+  expectIn,
+  install,
+  projectCalled,
+  run,
+  runExpecting,
+  work,
+} from "./try-package/projects.mjs";
 import { tryCommonJs, tryFolders } from "./try-package/toolchains.mjs";
 import { tryWorkflows } from "./try-package/workflows.mjs";
 
@@ -36,18 +43,44 @@ function assertSize(what, bytes, limit) {
     throw new Error(`${what} is larger than the limit in tools/scripts/try-package.mjs`);
 }
 
+/** @import { Manager } from "./try-package/projects.mjs" */
+
+/**
+ * With the options of `tsc --init`, the compiler writes out the inferred type of each export. It
+ * fails if that type needs a name from one of our dependencies, which pnpm hides from the project.
+ */
+const INFERRED_TYPES = `import { always, become, NodeId, Schema as S, vocabulary } from "strategos/model";
+
+export const Job = S.Struct({ status: S.Literal("queued", "done"), owner: S.NullOr(NodeId) });
+const { model, observe, rules } = vocabulary({
+  roles: { worker: { state: S.Struct({ job: Job }), requests: { Finish: {} } } },
+});
+export const jobs = observe({ worker: ({ job }) => job });
+
+export default model({
+  name: "jobs",
+  population: () => ({ worker: 1 }),
+  initial: { worker: () => [become({ job: { status: "queued", owner: null } })] },
+  rules: { worker: rules.worker({ Finish: () => null }) },
+  properties: { unowned: always(jobs, ({ worker }) => worker.every((job) => job.owner === null)) },
+  scenarios: { only: {} },
+});
+
+// @ts-expect-error The types are real, and not \`any\`.
+export const misspelt: typeof Job.Type = { status: "dome", owner: null };
+`;
+
 /**
  * @param {string} tarball
  * @param {"ts" | "js"} language
+ * @param {Manager} manager
  */
-function tryAs(tarball, language) {
-  const project = projectCalled(`user-of-${language}`);
-  const types = language === "ts" ? ["typescript"] : [];
-  run(project, "npm", "install", "--no-audit", "--no-fund", tarball, "vitest@^5", ...types);
+function tryAs(tarball, language, manager) {
+  const project = projectCalled(`${language}-with-${manager}`);
+  install(project, manager, tarball, "vitest", ...(language === "ts" ? ["typescript"] : []));
   if (language === "ts") {
-    const compilerOptions = { module: "nodenext", target: "es2023", strict: true, noEmit: true };
-    const skipping = { ...compilerOptions, skipLibCheck: true, types: [] };
-    writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions: skipping }));
+    run(project, "npx", "--no-install", "tsc", "--init");
+    writeFileSync(join(project, "inferred.ts"), INFERRED_TYPES);
   }
   run(project, "npx", "--no-install", "strategos", "init");
   run(project, "npx", "--no-install", "strategos", "check", `models/lock.${language}`);
@@ -55,7 +88,7 @@ function tryAs(tarball, language) {
   tryTraces(project, `models/lock.${language}`);
   tryShipped(project, language);
   tryWorld(project, language);
-  tryPostgres(project, language);
+  tryPostgres(project, language, manager);
   if (language === "ts") run(project, "npx", "--no-install", "tsc", "--noEmit");
 }
 
@@ -141,8 +174,9 @@ function tryWorld(project, language) {
  *
  * @param {string} project
  * @param {"ts" | "js"} language
+ * @param {Manager} manager
  */
-function tryPostgres(project, language) {
+function tryPostgres(project, language, manager) {
   const test = `test/tickets.test.${language}`;
   /** @param {number} status */
   const vitest = (status) =>
@@ -156,8 +190,8 @@ function tryPostgres(project, language) {
     );
   };
   const next = run(project, "npx", "--no-install", "strategos", "init", "--postgres");
-  for (const [, packages = ""] of next.matchAll(/^ {2}npm install (.*)$/gm))
-    run(project, "npm", "install", "--no-audit", "--no-fund", ...packages.split(" "));
+  for (const [, packages = ""] of next.matchAll(/^ {2}(?:npm install|pnpm add) (.*)$/gm))
+    install(project, manager, ...packages.split(" "));
   const found = vitest(1);
   expectIn(found, /SELECT seats FROM shows[^]*sim\/tickets\.[jt]s:\d+/);
   const again = `toHold({ replay: "${expectIn(found, /replay: \\"(.*?)\\"/)}" })`;
@@ -200,10 +234,11 @@ test("expect in a host", () =>
  *
  * @param {string} tarball
  * @param {string} jest
+ * @param {Manager} manager
  */
-function tryRunners(tarball, jest) {
-  const project = projectCalled(jest.replace("@^", ""));
-  run(project, "npm", "install", "--no-audit", "--no-fund", tarball, jest);
+function tryRunners(tarball, jest, manager) {
+  const project = projectCalled(`${jest.replace("@^", "")}-with-${manager}`);
+  install(project, manager, tarball, jest);
   for (const name of ["claims.cjs", "service.cjs"])
     cpSync(join(root, "test/runners", name), join(project, name));
   const imports = `import assert from "node:assert";
@@ -232,20 +267,40 @@ function tryRunners(tarball, jest) {
 /** @param {string} tarball */
 function tryInstalled(tarball) {
   const alone = projectCalled("alone");
-  run(alone, "npm", "install", "--no-audit", "--no-fund", tarball);
+  install(alone, "npm", tarball);
   assertSize(
     "the installation with dependencies",
     bytesOf(join(alone, "node_modules")),
     LIMITS.installed,
   );
-  tryAs(tarball, "ts");
-  tryAs(tarball, "js");
-  for (const jest of ["jest@^29", "jest@^30"]) tryRunners(tarball, jest);
-  console.log("the package works in a TypeScript and a JavaScript project, in Jest and node:test");
+  tryAs(tarball, "ts", "npm");
+  tryAs(tarball, "js", "npm");
+  for (const jest of ["jest@^29", "jest@^30"]) tryRunners(tarball, jest, "npm");
+  console.log("with npm, the package works in TypeScript and JavaScript, under all three runners");
+}
+
+/** @param {string} tarball */
+function tryPnpm(tarball) {
+  tryAs(tarball, "ts", "pnpm");
+  tryRunners(tarball, "jest@^30", "pnpm");
+
+  // npm refuses to install this pair, but pnpm only warns.
+  const outdated = projectCalled("old-vitest");
+  install(outdated, "pnpm", tarball, "vitest@^4");
+  run(outdated, "npx", "--no-install", "strategos", "init");
+  const printed = runExpecting(1, outdated, "npx", [
+    "--no-install",
+    "vitest",
+    "run",
+    "--reporter=json",
+  ]);
+  expectIn(printed, /needs Vitest 5 or later, but this is Vitest 4\./);
+  console.log("with pnpm, the package works under all three runners, and refuses an old Vitest");
 }
 
 const PARTS = {
   starters: tryInstalled,
+  pnpm: tryPnpm,
   folders: tryFolders,
   commonjs: tryCommonJs,
   workflows: tryWorkflows,

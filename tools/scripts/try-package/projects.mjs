@@ -1,6 +1,6 @@
 // Creates temporary projects outside the repository, and runs commands in them.
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
@@ -57,9 +57,28 @@ export function expectIn(text, pattern) {
 export function projectCalled(name) {
   const folder = join(work, name);
   mkdirSync(folder);
-  run(folder, "npm", "init", "-y");
-  run(folder, "npm", "pkg", "set", "type=module");
+  writeFiles(folder, { "package.json": { private: true, type: "module" } });
   return folder;
+}
+
+/** @typedef {"npm" | "pnpm"} Manager */
+
+/**
+ * Adds packages to a project. Unlike npm, pnpm hides their dependencies from the project's files.
+ *
+ * @param {string} project
+ * @param {Manager} manager
+ * @param {string[]} packages
+ */
+export function install(project, manager, ...packages) {
+  if (manager === "npm")
+    return run(project, "npm", "install", "--no-audit", "--no-fund", ...packages);
+
+  const prefix = join(work, "pnpm");
+  if (!existsSync(prefix)) run(work, "npm", "install", "--prefix", prefix, "pnpm@latest");
+  // Jest depends on packages with install scripts, which it does not need.
+  const options = ["--ignore-scripts", "--store-dir", join(prefix, "store")];
+  return run(project, join(prefix, "node_modules/.bin/pnpm"), "add", ...options, ...packages);
 }
 
 /**

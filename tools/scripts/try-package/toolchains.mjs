@@ -59,7 +59,8 @@ test("a world", async () => {
 });`;
 
 /**
- * Compiles a CommonJS project with TypeScript 5 under each resolution, and tests it with ts-jest.
+ * Compiles a CommonJS project under each resolution, and tests it with ts-jest, which cannot use
+ * TypeScript 7.
  *
  * @param {string} tarball
  */
@@ -70,22 +71,25 @@ export function tryCommonJs(tarball) {
     target: "es2021",
     strict: true,
     skipLibCheck: true,
+    types: ["jest"],
   };
   writeFiles(project, {
     "package.json": { jest: { preset: "ts-jest", testTimeout: 60_000 } },
     "tsconfig.json": { compilerOptions },
     "typed.test.ts": TYPED_TEST,
   });
-  const tools = ["typescript@^5", "jest@^30", "ts-jest@^29", "@types/jest@^30", "@types/node@^26"];
+  const tools = ["typescript@^6", "jest@^30", "ts-jest@^29", "@types/jest@^30", "@types/node@^26"];
   run(project, "npm", "install", tarball, ...tools);
 
-  for (const module of ["commonjs", "node16", "nodenext", "preserve"])
+  for (const module of ["commonjs", "node20", "nodenext", "preserve"])
     run(project, "npx", "--no-install", "tsc", "--noEmit", "--module", module);
+  const tooOld = ["--no-install", "tsc", "--noEmit", "--module", "node16"];
+  expectIn(runExpecting(2, project, "npx", tooOld), /error TS1479/);
   expectIn(run(project, "npx", "--no-install", "jest", "--json"), /"numPassedTests":2,/);
 
   // The workflow of `init --ci` type-checks the starters with the project's own options.
-  run(project, "npm", "install", "vitest@^4");
+  run(project, "npm", "install", "vitest");
   run(project, "npx", "--no-install", "strategos", "init");
   run(project, "npx", "--no-install", "tsc", "--noEmit");
-  console.log("the package works with TypeScript 5 in CommonJS, and with ts-jest");
+  console.log("the package works with TypeScript 6 in CommonJS, and with ts-jest");
 }

@@ -17,16 +17,16 @@ require("node:http")
   .listen(3000);`;
 
 const RUNNERS = {
-  mocha: { version: "^11", script: "mocha spec" },
+  mocha: { version: "^12", script: "mocha spec" },
   jest: { version: "^30", script: "jest" },
-  vitest: { version: "^4", script: "vitest run" },
+  vitest: { version: "^5", script: "vitest run" },
 };
 
 /** `provider` is the npm package with the manager's program. */
 const PROJECTS = /** @type {const} */ ([
   { manager: "npm", provider: null, exec: "npx", runner: "mocha" },
   { manager: "npm", provider: null, exec: "npx", runner: "jest" },
-  { manager: "pnpm", provider: "pnpm@10", exec: "pnpm exec", runner: "vitest" },
+  { manager: "pnpm", provider: "pnpm@12", exec: "pnpm exec", runner: "vitest" },
   { manager: "yarn", provider: "yarn@1", exec: "yarn run", runner: "mocha" },
   { manager: "yarn", provider: "@yarnpkg/cli-dist", exec: "yarn run", runner: "jest" },
 ]);
