@@ -83,6 +83,9 @@ export function tryCommonJs(tarball) {
 
   for (const module of ["commonjs", "node20", "nodenext", "preserve"])
     run(project, "npx", "--no-install", "tsc", "--noEmit", "--module", module);
+  // This is the default of TypeScript 5 for CommonJS. It ignores `exports`, and needs `typesVersions`.
+  const node10 = ["--moduleResolution", "node10", "--ignoreDeprecations", "6.0"];
+  run(project, "npx", "--no-install", "tsc", "--noEmit", ...node10);
   const tooOld = ["--no-install", "tsc", "--noEmit", "--module", "node16"];
   expectIn(runExpecting(2, project, "npx", tooOld), /error TS1479/);
   expectIn(run(project, "npx", "--no-install", "jest", "--json"), /"numPassedTests":2,/);
