@@ -1,29 +1,34 @@
 /** Derives codecs from schemas, and has the schemas that many protocols share. */
-import { Either, ParseResult, Schema as S } from "@effect/schema";
+import { Schema as S } from "../models/language/schema.ts";
+import { decoderOf, encoderOf, SchemaMismatch } from "../models/language/schema-codec.ts";
 import type { Codec } from "./core.ts";
 
-/** The copy of the schema library that the codecs use, for the schemas of your own protocol. */
+/** The constructors for the schemas of your own protocol. They are those of `strategos/model`. */
 export { S as Schema };
 
 /** The longest text of an error: it quotes what arrived, which may be megabytes. */
 const MESSAGE_LENGTH_MAX = 200;
 
 /** Builds a codec. Both directions drop fields that the schema lacks, such as a message's `to`. */
-export const codecOf = <Value, Json>(schema: S.Schema<Value, Json>): Codec<Value> => {
-  const encode = ParseResult.encodeEither(schema);
-  const decode = ParseResult.decodeUnknownEither(schema);
-  return { encode: (value) => orThrow(encode(value)), decode: (json) => orThrow(decode(json)) };
-};
+export const codecOf = <Value, Json>(schema: S.Schema<Value, Json>): Codec<Value> => ({
+  encode: namingField(encoderOf(schema)),
+  decode: namingField(decoderOf(schema)),
+});
 
-const orThrow = <Value>(result: Either.Either<Value, ParseResult.ParseIssue>): Value => {
-  if (Either.isRight(result)) return result.right;
-  // Of a union's alternatives, the one that failed deepest is the one that was meant.
-  const { path, message } = ParseResult.ArrayFormatter.formatIssueSync(result.left).reduce(
-    (deepest, issue) => (issue.path.length > deepest.path.length ? issue : deepest),
-  );
-  const text = path.length === 0 ? message : `${path.map(String).join(".")}: ${message}`;
-  throw new TypeError(text.slice(0, MESSAGE_LENGTH_MAX));
-};
+/** Makes a conversion throw a short error that begins with the path of the offending field. */
+const namingField =
+  <Value>(convert: (input: unknown) => Value) =>
+  (input: unknown): Value => {
+    try {
+      return convert(input);
+    } catch (error) {
+      if (!(error instanceof SchemaMismatch)) throw error;
+      const { path, message } = error;
+      const text = path.length === 0 ? message : `${path.map(String).join(".")}: ${message}`;
+      // oxlint-disable-next-line preserve-caught-error -- The cause quotes the whole input.
+      throw new TypeError(text.slice(0, MESSAGE_LENGTH_MAX));
+    }
+  };
 
 /** A node number, term, index or count. */
 export const Natural = S.Number.pipe(
@@ -70,9 +75,9 @@ export const optionsOf = <Options extends object>(
   given: Partial<NoInfer<Options>>,
 ): Options => {
   const defined = Object.entries(given).filter(([, value]) => value !== undefined);
-  const decode = ParseResult.decodeUnknownEither(schema, { onExcessProperty: "error" });
+  const decode = namingField(decoderOf(schema, { onExcessProperty: "error" }));
   try {
-    return orThrow(decode({ ...defaults, ...Object.fromEntries(defined) }));
+    return decode({ ...defaults, ...Object.fromEntries(defined) });
   } catch (cause) {
     throw new TypeError(`${protocol}: option ${(cause as Error).message}`, { cause });
   }

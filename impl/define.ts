@@ -1,6 +1,5 @@
 /** Builds the function from options to a `Protocol` that a module of `impl` exports by default. */
-import type { Schema as S } from "@effect/schema";
-import { optionsOf } from "./codec.ts";
+import { optionsOf, type Schema as S } from "./codec.ts";
 import { type Boot, type Core, type Output, output, type Protocol, type Types } from "./core.ts";
 
 export interface Definition<Options, T extends Types, C> extends Omit<Protocol<T>, "start"> {

@@ -152,6 +152,7 @@ const WRONG_PASSES = [
   "test/models/language/arguments.test.ts",
   "test/models/language/file-system.full.test.ts",
   "test/models/language/one-of.full.test.ts",
+  "test/models/language/schema.test.ts",
   "test/models/language/store-faults.full.test.ts",
   "test/models/language/store-hidden.full.test.ts",
   "test/models/language/store.test.ts",

@@ -74,9 +74,6 @@ export class InvalidParameter extends UsageError {
   }
 }
 
-/** Hint appended to errors about a schema that is missing or comes from another library. */
-export const SCHEMA_IMPORT = 'write it with import { Schema } from "strategos/model"';
-
 /**
  * The error for a recorded trace that cannot be replayed: it is corrupt, or the model has changed
  * since.

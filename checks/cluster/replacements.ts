@@ -5,8 +5,8 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Schema as S } from "@effect/schema";
 import type { ClusterConfig } from "../../impl/runtime.ts";
+import { Schema as S } from "../../models/language/schema.ts";
 import { decodeJsonFile, readJson } from "../io/files/json-file.ts";
 import { abortableSleep } from "../harness/processes/sleep.ts";
 import { writeJson } from "./folders.ts";

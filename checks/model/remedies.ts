@@ -122,27 +122,3 @@ const missingFieldRemedy = (rule: string, path: string, what: string, tag?: stri
     return `return the whole state, as in become({ ...node, ... }), with a value for ${path}`;
   return `give ${path} a value`;
 };
-
-/** The schemas that models use, with the names that other libraries have for some of them. */
-const SCHEMAS: Readonly<Record<string, readonly string[]>> = {
-  "S.Boolean": ["boolean", "bool"],
-  "S.String": ["string"],
-  "S.Null": ["null"],
-  "int(min, max)": ["number", "int", "integer"],
-  "S.Literal(...)": ["literal", "enum"],
-  "S.Struct({ ... })": ["struct", "object"],
-  "S.Array(item)": ["array", "list"],
-  "S.Tuple(...)": ["tuple"],
-  "S.Union(...)": ["union", "discriminatedunion"],
-  "S.NullOr(schema)": ["nullor", "nullable"],
-  "S.ReadonlySet(member)": ["readonlyset", "set"],
-  "S.ReadonlyMap({ key, value })": ["readonlymap", "map"],
-  "S.Record({ key, value })": ["record"],
-};
-
-/** Words the error for a call such as `S.boolean()`, as Zod spells it. */
-export const wrongSchemaText = (name: string): string => {
-  const spelling = misspelt(name.toLowerCase(), Object.values(SCHEMAS).flat());
-  const meant = Object.keys(SCHEMAS).find((schema) => SCHEMAS[schema]!.includes(spelling!));
-  return `S.${name} is not a function${meant === undefined ? "" : `; did you mean ${meant}?`}`;
-};

@@ -2,15 +2,17 @@
  * The public result types of `bounds`, which tabulates verdicts by parameter values. Scripts rely
  * on these JSON fields.
  */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import { PredictionSchema } from "./check-all-report.ts";
 import {
-  recordOf,
   count,
   type Decoded,
   described,
+  Finite,
   JsonValue,
+  NonNegative,
   optional,
+  recordOf,
   struct,
   Text,
   Texts,
@@ -62,7 +64,7 @@ const cellFields = {
   method: described(S.NullOr(MethodSchema), "Checking method; null if the cell was not checked."),
   /** The number of distinct states explored. */
   states: count,
-  seconds: S.NonNegative,
+  seconds: NonNegative,
   /** The number of lies (Byzantine messages) in the counterexample; null if there is none. */
   lies: S.NullOr(count),
   /** The length of the counterexample; null if there is none. */
@@ -73,13 +75,13 @@ const cellFields = {
    * The number of Byzantine adversary strategies; null if there are no traitors, or if it is
    * unbounded.
    */
-  strategies: S.NullOr(S.NonNegative),
+  strategies: S.NullOr(NonNegative),
   /**
    * Metrics that the model computes from these parameters, by name. Absent if it defines none, or
    * if the parameters are invalid.
    */
   figures: optional(
-    recordOf(S.Finite),
+    recordOf(Finite),
     "Metrics that the model computes from these parameters, by name; absent if none.",
   ),
 };

@@ -1,5 +1,5 @@
 /** The public result types of `checkAll` and `check --all`. Scripts rely on these JSON fields. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import { count, type Decoded, described, optional, struct, Text, Texts } from "./fields.ts";
 import {
   type CheckReport,

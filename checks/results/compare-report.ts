@@ -1,5 +1,5 @@
 /** The results of `compare` and `split-brain`. Scripts rely on these JSON fields. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import { STATUSES } from "./constants.ts";
 import {
   recordOf,

@@ -1,12 +1,13 @@
 /** The public result types of conformance testing (`conform`). Scripts rely on these fields. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import {
-  recordOf,
   count,
   type Decoded,
   described,
   JsonValue,
+  NonNegative,
   optional,
+  recordOf,
   struct,
   Text,
   Texts,
@@ -144,7 +145,7 @@ const differenceFields = {
   crashed: optional(S.Literal(true), "The node crashed at its first send."),
   /** The durations in ms of the timers that asynchronous code started, and that have not fired. */
   timers: optional(
-    S.Array(S.NonNegative),
+    S.Array(NonNegative),
     "Durations in ms of the timers that the event started, and that are pending.",
   ),
   /**
@@ -255,7 +256,7 @@ const conformResultFields = {
    * when asked to. What follows them in the model was not compared.
    */
   untaken: optional(Texts, "Outcomes in place of which the implementation took another."),
-  seconds: S.NonNegative,
+  seconds: NonNegative,
   ...stopFields,
   /** The settings of the random runs; null for an exhaustive comparison. */
   random: S.NullOr(struct<RandomRuns>(randomFields)),

@@ -1,9 +1,11 @@
 /** The public report of `diagnose`, which says why a check has not finished. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import {
   count,
   type Decoded,
   described,
+  Finite,
+  NonNegative,
   optional,
   recordOf,
   struct,
@@ -21,9 +23,9 @@ const growingFields = {
   /** A field such as `bank.calls` or `history.log`, a message's tag, or a field of a message. */
   name: S.String,
   /** Its value or size before the first iteration of the cycle. A field of a map's values is summed. */
-  from: S.NonNegative,
+  from: NonNegative,
   /** Its value or size after the last iteration that was run. */
-  to: S.NonNegative,
+  to: NonNegative,
   /** Present if it is a copy of a store's version, such as a node's field of `StoreVersion`. */
   holdsVersion: optional(S.Literal(true), "It is a field that holds a copy of a store's version."),
 };
@@ -45,7 +47,7 @@ const growthFields = {
   /** How often the interpreter has repeated the cycle. */
   turns: count,
   /** If the evidence is `large`, about how many iterations are possible; otherwise null. */
-  endsAfter: described(S.NullOr(S.NonNegative), "For large: about how many turns are possible."),
+  endsAfter: described(S.NullOr(NonNegative), "For large: about how many turns are possible."),
   /** A run from an initial state, which ends with one iteration of the cycle. */
   run: CounterexampleSchema,
   /** The number of steps of `run` before the cycle. */
@@ -74,7 +76,7 @@ const trialFields = {
   /** The names that `lines` need to import from `strategos/model`; absent if none. */
   imports: optional(Texts, "The names that the lines need to import from strategos/model."),
   /** The parameters that differ from those of the unfinished check. */
-  parameters: recordOf(S.JsonNumber),
+  parameters: recordOf(Finite),
   /** The verdict of a check with these changes; null if no such check has finished. */
   verdict: described(
     S.NullOr(S.Literal("holds-within-bounds", "violated", "vacuous")),
@@ -83,7 +85,7 @@ const trialFields = {
   /** The property that the trial violates, if any. */
   property: Text,
   /** The states of the trial. Without a verdict, it is an estimate, or null if there is none. */
-  states: described(S.NullOr(S.NonNegative), "Without a verdict, an estimate or null."),
+  states: described(S.NullOr(NonNegative), "Without a verdict, an estimate or null."),
 };
 /** A smaller variant of the scenario, and what is known about its check. */
 export interface SmallerScenario extends Decoded<typeof trialFields> {}
@@ -98,11 +100,11 @@ const costFields = {
   from: count,
   to: count,
   /** By how much the step from `from` to `to` has multiplied the states. */
-  factor: S.NonNegative,
+  factor: NonNegative,
   /** Whether the larger trial did not finish, so that the real factor is greater. */
   isLowerBound: S.Boolean,
   /** An estimate of the factor between the smallest value and `value`. Costs are sorted by it. */
-  estimatedTotal: S.NonNegative,
+  estimatedTotal: NonNegative,
 };
 /** How much one number of the scenario multiplies the states, as measured by trial searches. */
 export interface Cost extends Decoded<typeof costFields> {}

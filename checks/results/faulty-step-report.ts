@@ -1,5 +1,5 @@
 /** The JSON format of a mutant's change, and of the step at which a bug or a mutant does its harm. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import { count, type Decoded, JsonValue, optional, struct, Text } from "./fields.ts";
 import { SentSchema } from "./trace.ts";
 

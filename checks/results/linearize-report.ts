@@ -1,14 +1,16 @@
 /** The public result types of `checkHistory` and `linearize`, and the operations that they cite. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import { GUARANTEES, OBJECTS } from "./constants.ts";
 import {
-  recordOf,
   count,
   type Decoded,
   described,
+  Finite,
   type Json,
   JsonValue,
+  openStruct,
   optional,
+  recordOf,
   struct,
   Text,
   Texts,
@@ -24,7 +26,7 @@ export interface Call {
   readonly do: string;
   readonly [field: string]: Json;
 }
-const CallSchema: S.Schema<Call> = S.Struct({ do: S.String }, { key: S.String, value: JsonValue });
+const CallSchema = openStruct<Call>({ do: S.String });
 
 const operationFields = {
   /** The invoking client (Jepsen's process). A client runs one operation at a time. */
@@ -38,10 +40,10 @@ const operationFields = {
    * Counter: `add` (amount), `increment`, `read`. Multi-register: `txn` (value, a list of steps).
    */
   call: CallSchema,
-  answer: optional(JsonValue).annotations({
-    description:
-      "The response; absent if the call is pending, and may or may not have taken effect.",
-  }),
+  answer: optional(
+    JsonValue,
+    "The response; absent if the call is pending, and may or may not have taken effect.",
+  ),
   /** The position of the invocation among all invocations and responses of the history. */
   start: described(count, "Position of the invocation among all invocations and responses."),
   /** The position of the response in the history; null if the operation is pending. */
@@ -49,7 +51,7 @@ const operationFields = {
   /** The line of the invocation in the history file, which reports cite. */
   line: described(count, "Line of the invocation in the history file."),
   /** Jepsen's `:index` of the invocation, if the history has one. */
-  index: optional(S.Number, "Jepsen's index of the invocation, if the history has one."),
+  index: optional(Finite, "Jepsen's index of the invocation, if the history has one."),
   /** The server that the call was sent to, if the history says so. */
   node: optional(S.String, "The server that the call was sent to, if the history says so."),
   /**
@@ -159,9 +161,10 @@ export const historyReportFields = {
    * For registers, stores and banks: the initial value that was assumed. Pass it when rechecking a
    * sub-history, for which the default may differ.
    */
-  initial: optional(JsonValue).annotations({
-    description: "The assumed initial value of a register, a key-value store or a bank.",
-  }),
+  initial: optional(
+    JsonValue,
+    "The assumed initial value of a register, a key-value store or a bank.",
+  ),
   calls: described(count, "Number of calls, excluding failed calls that did not take effect."),
   clients: count,
   skipped: described(

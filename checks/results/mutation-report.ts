@@ -1,5 +1,5 @@
 /** What the option `mutate` adds to the report of a pass. Scripts rely on these JSON fields. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import { count, type Decoded, defaulted, optional, struct, Text, Texts } from "./fields.ts";
 
 const mutantFields = {

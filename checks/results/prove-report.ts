@@ -1,9 +1,11 @@
 /** The public options and reports of `prove`, and of `bounds --for-all`. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import {
   count,
   type Decoded,
   described,
+  Finite,
+  NonNegative,
   optional,
   recordOf,
   struct,
@@ -69,7 +71,7 @@ const AllRounds = S.Union(
     status: S.Literal("proved"),
     lemmas: Texts,
     fixed: optional(
-      S.Record({ key: S.String, value: S.Number }),
+      S.Record({ key: S.String, value: Finite }),
       "The other parameters that limit rounds or integer fields. The proof covers only these values.",
     ),
   }),
@@ -172,7 +174,7 @@ const familyFields = {
     Texts,
     "The scenario's faults, if it has more than those that f counts.",
   ),
-  rounds: optional(recordOf(S.Number), "The rounds that the verdict covers, such as { views: 4 }."),
+  rounds: optional(recordOf(Finite), "The rounds that the verdict covers, such as { views: 4 }."),
   values: optional(count, "The number of values between which nodes choose in those rounds."),
   anyLeaders: optional(S.Literal(true), "What is proved holds whichever node leads each round."),
   searchedSizes: optional(
@@ -180,7 +182,7 @@ const familyFields = {
     "The sizes that a search has settled, with the scenario's network and with leaders in rotation.",
   ),
   unreachedRounds: optional(
-    recordOf(S.Array(S.Number)),
+    recordOf(S.Array(Finite)),
     "The rounds that no run reaches at any size, such as { views: [2, 3] }. There may be more.",
   ),
   unexercised: reportFields.unexercised,
@@ -217,7 +219,7 @@ const familyFields = {
   sampled: SampledParts,
   crossChecks: S.Array(struct<CrossCheck>(crossCheckFields, "CrossCheck")),
   queries: count,
-  seconds: S.NonNegative,
+  seconds: NonNegative,
   stopped: S.NullOr(S.Literal("time", "interrupt")),
   ...roundingFields,
 };

@@ -2,8 +2,17 @@
  * The public result types of `prove --quorums`, which proves that a model's quorums intersect and
  * are available at every size. This is a lemma about quorum sizes, not a proof of the protocol.
  */
-import { Schema as S } from "@effect/schema";
-import { count, type Decoded, described, recordOf, struct, Text, Texts } from "./fields.ts";
+import { Schema as S } from "../../models/language/schema.ts";
+import {
+  count,
+  type Decoded,
+  described,
+  NonNegative,
+  recordOf,
+  struct,
+  Text,
+  Texts,
+} from "./fields.ts";
 import { RefusedSchema } from "./report.ts";
 import { roundingFields } from "./rounding-report.ts";
 
@@ -50,7 +59,7 @@ export const quorumsReportFields = {
   ),
   reason: described(Text, "Why the solver has stopped; null if it has answered every query."),
   claims: S.Array(struct<QuorumClaim>(claimFields)),
-  seconds: S.NonNegative,
+  seconds: NonNegative,
   ...roundingFields,
   refused: RefusedSchema,
 };

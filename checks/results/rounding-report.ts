@@ -3,7 +3,7 @@
  * exactly and rounds a threshold up, but an implementation may use integer division: at n = 4,
  * `2n/3` is then 2 instead of 3.
  */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import { count, type Decoded, described, optional, recordOf, struct, Text } from "./fields.ts";
 
 const differenceFields = {

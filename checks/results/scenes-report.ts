@@ -1,13 +1,14 @@
 /** The public types of `scenes`, which searches for indistinguishability (impossibility) proofs. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import {
-  recordOf,
   count,
   type Decoded,
   defaulted,
   described,
   JsonValue,
+  NonNegative,
   optional,
+  recordOf,
   struct,
   Text,
   Texts,
@@ -179,7 +180,7 @@ export const scenesReportFields = {
   states: count,
   /** The number of states excluded by the scenario's state constraint (`within`). */
   cut: count,
-  seconds: S.NonNegative,
+  seconds: NonNegative,
   ...stopFields,
 };
 /**

@@ -1,5 +1,5 @@
 /** What the random runs of a model have covered, in the reports of `simulate` and of a sampled check. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import { NOT_CHECKED_REASONS } from "./constants.ts";
 import { count, type Decoded, defaulted, described, optional, struct } from "./fields.ts";
 

@@ -1,9 +1,9 @@
 /**
  * The public option and report types of `simulate` (random testing). Scripts rely on these fields.
  */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import { faultyRulesFields } from "./faulty-step-report.ts";
-import { type Decoded, defaulted, optional, Text, Texts } from "./fields.ts";
+import { type Decoded, defaulted, NonNegative, optional, Text, Texts } from "./fields.ts";
 import type { CheckOptions } from "./check-options.ts";
 import {
   caveatFields,
@@ -86,7 +86,7 @@ export const simulateReportFields = {
   /** The defect found in the model, if any. */
   problem: S.NullOr(ProblemSchema),
   /** Elapsed wall-clock time, in seconds. */
-  seconds: S.NonNegative,
+  seconds: NonNegative,
 };
 /**
  * The result of `simulate` for a model: the verdict, a counterexample if one was found, and what

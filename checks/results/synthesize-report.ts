@@ -2,8 +2,8 @@
  * The public result types of `synthesize`, which uses an SMT solver to find an agreement algorithm
  * with a bounded number of rounds, or to prove that none exists.
  */
-import { Schema as S } from "@effect/schema";
-import { count, type Decoded, described, struct, Text, Texts } from "./fields.ts";
+import { Schema as S } from "../../models/language/schema.ts";
+import { count, type Decoded, described, NonNegative, struct, Text, Texts } from "./fields.ts";
 
 const questionFields = {
   problem: S.Literal("generals", "two-generals"),
@@ -54,7 +54,7 @@ export const synthesizeReportFields = {
     ),
     "An algorithm with the fewest rounds; null if none was found and verified.",
   ),
-  seconds: S.NonNegative,
+  seconds: NonNegative,
 };
 /** The result of `synthesize`. */
 export interface SynthesizeReport

@@ -1,6 +1,17 @@
 /** The result of `test`: a run of a workload against a real system. */
-import { Schema as S } from "@effect/schema";
-import { recordOf, count, type Decoded, described, optional, struct, Texts } from "./fields.ts";
+import { Schema as S } from "../../models/language/schema.ts";
+import {
+  count,
+  type Decoded,
+  described,
+  Finite,
+  NonNegative,
+  omitting,
+  optional,
+  recordOf,
+  struct,
+  Texts,
+} from "./fields.ts";
 import { historyReportFields } from "./linearize-report.ts";
 import { caveatFields, RefusedSchema } from "./report.ts";
 import { type TransactionsReport, transactionsReportFields } from "./transactions-report.ts";
@@ -13,10 +24,10 @@ const Counts = S.Struct({
 export type CallCounts = typeof Counts.Type;
 
 const Quantiles = S.Struct({
-  median: S.NonNegative,
-  p95: S.NonNegative,
-  p99: S.NonNegative,
-  max: S.NonNegative,
+  median: NonNegative,
+  p95: NonNegative,
+  p99: NonNegative,
+  max: NonNegative,
 }).annotations({ identifier: "Latencies", description: "Quantiles in ms." });
 export type Latencies = typeof Quantiles.Type;
 
@@ -25,15 +36,15 @@ const Bounds = S.Struct({
    * The random seed. It reproduces the schedule of faults, but not the whole run, since real
    * processes are not deterministic.
    */
-  seed: described(S.Number, "Repeats the faults, not the whole run."),
-  seconds: described(S.NonNegative, "How long the clients were to make calls."),
+  seed: described(Finite, "Repeats the faults, not the whole run."),
+  seconds: described(NonNegative, "How long the clients were to make calls."),
   /** The configured rate of the clients' calls, per second; null if unlimited. */
-  rate: described(S.NullOr(S.NonNegative), "Calls a second; null if unlimited."),
+  rate: described(S.NullOr(NonNegative), "Calls a second; null if unlimited."),
   concurrency: described(count, "The number of clients."),
   nodes: Texts,
   faults: Texts,
   interval: described(
-    S.NonNegative,
+    NonNegative,
     "The mean seconds of a fault, and of the quiet period before it.",
   ),
 });
@@ -43,9 +54,9 @@ const periodFields = {
   /** The details of the fault, such as `n0 n1 | n2 n3 n4` for a partition; empty if it has none. */
   description: S.String,
   /** The time just before the fault was injected, in ms on the clock of the recorded history. */
-  from: described(S.NonNegative, "In ms, like the times of history.jsonl."),
+  from: described(NonNegative, "In ms, like the times of history.jsonl."),
   /** The time just after the fault was healed, in ms on the clock of the recorded history. */
-  to: S.NonNegative,
+  to: NonNegative,
 };
 /**
  * An injected fault, and the period during which it was active.
@@ -67,12 +78,12 @@ export type ProgramProblem = typeof Problem.Type;
 const Messages = S.Struct({
   all: described(count, "All messages, those of clients included."),
   servers: described(count, "Messages between nodes and services."),
-  perOperation: described(S.NullOr(S.NonNegative), "`servers` for each call; null without calls."),
+  perOperation: described(S.NullOr(NonNegative), "`servers` for each call; null without calls."),
   lost: described(count, "Messages that a fault dropped."),
 });
 
 const History = S.Struct({
-  ...S.Struct(historyReportFields).omit("file", "calls", "clients", "skipped").fields,
+  ...omitting(historyReportFields, "file", "calls", "clients", "skipped"),
   guarantee: optional(historyReportFields.guarantee),
 });
 
@@ -134,7 +145,7 @@ export const testReportFields = {
   ),
   /** The fraction of calls that succeeded, and the minimum fraction that the test required. */
   availability: described(
-    S.Struct({ actual: S.NonNegative, required: S.NullOr(S.NonNegative) }),
+    S.Struct({ actual: NonNegative, required: S.NullOr(NonNegative) }),
     "The fraction of calls that succeeded, and the fraction that had to.",
   ),
   messages: Messages,

@@ -1,14 +1,16 @@
 /** The JSON format of traces. Trace files and scripts rely on these fields. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import { ACTION_KINDS, CLIENT_EVENTS, REDUCTIONS, RELAXABLE_DEFAULTS } from "./constants.ts";
 import {
-  recordOf,
   count,
   type Decoded,
   defaulted,
   described,
+  Finite,
   JsonValue,
+  NonNegative,
   optional,
+  recordOf,
   struct,
   Text,
   Texts,
@@ -22,7 +24,7 @@ export type { Json } from "./fields.ts";
  */
 export type ArrayKinds = Readonly<Record<string, "list" | "map">>;
 
-const Duration = S.JsonNumber.pipe(S.nonNegative());
+const Duration = NonNegative;
 
 export const MessageOrNull = S.NullOr(S.Struct({ tag: S.String, payload: JsonValue }));
 
@@ -93,9 +95,7 @@ const clientEventFields = {
    * Set on the first event that violates the consistency guarantee, to what would have been
    * allowed: the list of linearizable responses, or the oldest version that the session may see.
    */
-  expected: optional(JsonValue).annotations({
-    description: "At a violation: the answers, or the oldest version, allowed.",
-  }),
+  expected: optional(JsonValue, "At a violation: the answers, or the oldest version, allowed."),
 };
 /** A client's invocation or response, as recorded for a `linearizable` or `session` property. */
 export interface ClientEvent extends Decoded<typeof clientEventFields> {}
@@ -192,7 +192,7 @@ export const stepFields = {
   /** The time that passes in the step; absent if none does. */
   duration: optional(Duration, "The time that passes in the step; absent if none does."),
   /** For a drift, the time that the node's clock gains; negative if it loses time. */
-  drift: optional(S.JsonNumber, "The time that the node's clock gains; negative if it loses time."),
+  drift: optional(Finite, "The time that the node's clock gains; negative if it loses time."),
   /**
    * How long the step's message has been in flight, capped at the scenario's `delay`. Absent if it
    * is 0, or the scenario has no `delay`.

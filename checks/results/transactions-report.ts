@@ -1,11 +1,11 @@
 /** The result of checking a history of transactions against one isolation level. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import {
-  recordOf,
   count,
   type Decoded,
   described,
   optional,
+  recordOf,
   struct,
   Text,
   Texts,
@@ -38,9 +38,10 @@ const anomalyFields = {
   name: S.Literal(...(Object.keys(ANOMALIES) as AnomalyName[])),
   title: S.String,
   /** The weakest isolation level that forbids every anomaly of this kind. */
-  excludes: S.propertySignature(LevelSchema).annotations({
-    description: "The weakest level that forbids every anomaly of this kind. Stronger ones do too.",
-  }),
+  excludes: described(
+    LevelSchema,
+    "The weakest level that forbids every anomaly of this kind. Stronger ones do too.",
+  ),
   /** All isolation levels that forbid this particular occurrence of the anomaly. */
   forbiddenBy: optional(S.Array(LevelSchema), "All levels that forbid this example."),
   /** The transactions involved in the anomaly, which `why` calls T1, T2 and so on. */
@@ -66,9 +67,7 @@ export interface Anomaly extends Decoded<typeof anomalyFields> {}
 
 export const transactionsReportFields = {
   /** The isolation level that was checked. */
-  level: S.propertySignature(LevelSchema).annotations({
-    description: "The isolation level that was checked.",
-  }),
+  level: described(LevelSchema, "The isolation level that was checked."),
   /**
    * Whether the history is consistent with the isolation level (`possible`, the only pass) or
    * violates it (`excluded`). It is `vacuous` if no commit or no read succeeded, and `unknown` if

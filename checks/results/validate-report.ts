@@ -1,10 +1,11 @@
 /** The public option and report types of trace validation (`validate`). Scripts rely on them. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import {
   count,
   type Decoded,
   described,
   JsonValue,
+  NonNegative,
   optional,
   struct,
   Text,
@@ -284,7 +285,7 @@ export const validateReportFields = {
   ...stopFields,
   /** The defect found in the model, if any. */
   problem: S.NullOr(ProblemSchema),
-  seconds: S.NonNegative,
+  seconds: NonNegative,
 };
 /**
  * The result of `validate`: whether a run of the model explains the logs, and if not, which line it

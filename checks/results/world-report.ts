@@ -4,7 +4,7 @@
  * differs from the fault-free run. Traces extend the format of a model's traces. Scripts rely on
  * these fields.
  */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../models/language/schema.ts";
 import {
   CHOICE_GROUPS,
   LASTING_FAULTS,
@@ -13,12 +13,14 @@ import {
   WORLD_FAULTS,
 } from "./constants.ts";
 import {
-  recordOf,
   count,
   type Decoded,
   described,
   JsonValue,
+  NonNegative,
+  omitting,
   optional,
+  recordOf,
   struct,
   Text,
   Texts,
@@ -228,7 +230,7 @@ const worldStepFields = {
   ...stepFields,
   event: described(S.Literal(...WORLD_EVENTS), "What happens; `action` is the nearest in a model."),
   /** Virtual time, in milliseconds. */
-  time: described(S.NonNegative, "Virtual time, in ms."),
+  time: described(NonNegative, "Virtual time, in ms."),
   /** A description of the step, such as `a: mkdir /f.lock`. */
   text: S.String,
   /** The host's output and notes during the step, and its synchronous disk calls. */
@@ -244,20 +246,23 @@ const worldStepFields = {
    */
   cause: described(S.NullOr(count), "The step that has scheduled or sent this event, from 1."),
   /** The variables of the violated property after this step; absent if they did not change. */
-  observed: optional(JsonValue).annotations({
-    description: "The variables of the violated property after this step, if they have changed.",
-  }),
+  observed: optional(
+    JsonValue,
+    "The variables of the violated property after this step, if they have changed.",
+  ),
   /** In a very long run, the number of steps that are left out before this one; absent if none. */
-  skipped: optional(count).annotations({
-    description: "In a run of over 2,000 steps, the number that is left out before this one.",
-  }),
+  skipped: optional(
+    count,
+    "In a run of over 2,000 steps, the number that is left out before this one.",
+  ),
   /**
    * For a statement to a real server, the server's work on it and its reply: the number of the step
    * in which the statement arrives.
    */
-  statement: optional(count).annotations({
-    description: "The step in which a real server got the statement that this step belongs to.",
-  }),
+  statement: optional(
+    count,
+    "The step in which a real server got the statement that this step belongs to.",
+  ),
   /** What makes the step notable, such as a vote or a commit; absent if nothing does. */
   marks: optional(S.Array(MarkSchema), "What makes the step notable, such as a vote or a commit."),
   /** The disk calls that `text` and `notes` describe; absent if there are none. */
@@ -275,16 +280,18 @@ const worldStepFields = {
     "The replies of a real server among `sends`, each with its index there.",
   ),
   /** A statement to a real server with its parameters; present only if `text` abbreviates it. */
-  fullText: optional(S.String).annotations({
-    description: "A statement to a real server with its parameters, if `text` abbreviates it.",
-  }),
+  fullText: optional(
+    S.String,
+    "A statement to a real server with its parameters, if `text` abbreviates it.",
+  ),
   /**
    * In a world with a real server, the HTTP request that this step delivers, answers, or serves
    * with a statement; absent if unknown. `id` counts from 1, and `text` is like `POST /orders`.
    */
-  request: optional(S.Struct({ id: count, text: S.String })).annotations({
-    description: "In a world with a real server, the HTTP request that this step serves, if known.",
-  }),
+  request: optional(
+    S.Struct({ id: count, text: S.String }),
+    "In a world with a real server, the HTTP request that this step serves, if known.",
+  ),
 };
 /**
  * A step of a simulated run: one event, with the callbacks that it triggers immediately. `action`
@@ -296,7 +303,7 @@ export interface WorldStep extends Step, Decoded<typeof worldStepFields> {}
 const Call = S.Struct({
   client: S.String,
   key: Text,
-  call: JsonValue as S.Schema.Any as S.Schema<Operation["call"]>,
+  call: JsonValue as S.Schema.AnyNoContext as S.Schema<Operation["call"]>,
   answer: JsonValue,
   /**
    * The call began at position `start` in the history's order of events, and returned at position
@@ -383,7 +390,8 @@ const worldTraceFields = {
 export interface WorldTrace
   extends Omit<Counterexample, "steps">, Decoded<typeof worldTraceFields> {}
 const WorldTraceSchema = struct<WorldTrace>({
-  ...S.Struct(counterexampleFields).omit(
+  ...omitting(
+    counterexampleFields,
     "chosen",
     "down",
     "apart",
@@ -393,7 +401,7 @@ const WorldTraceSchema = struct<WorldTrace>({
     "arrays",
     "loop",
     "trap",
-  ).fields,
+  ),
   ...worldTraceFields,
 }).annotations({ identifier: "WorldTrace" });
 
@@ -479,15 +487,15 @@ export const worldReportFields = {
      * The option `duration`, in virtual ms. Null for the default, which is not a fixed time but
      * `DEFAULT_WORLD_DURATION` followed by `EXTRA_STEPS` steps.
      */
-    duration: described(S.NullOr(S.NonNegative), "In virtual ms; null for the default."),
-    settle: S.NonNegative,
-    delays: S.Array(S.NonNegative),
+    duration: described(S.NullOr(NonNegative), "In virtual ms; null for the default."),
+    settle: NonNegative,
+    delays: S.Array(NonNegative),
     longest: optional(
-      S.NonNegative,
+      NonNegative,
       "The longest delay that meets a timer or another operation, in ms.",
     ),
-    outages: S.Array(S.NonNegative),
-    drift: S.NonNegative,
+    outages: S.Array(NonNegative),
+    drift: NonNegative,
   }),
   /** How many runs were tried, and how far the search was exhaustive. */
   search: S.Struct({
@@ -531,7 +539,7 @@ export const worldReportFields = {
     /** The total number of steps in all runs. */
     steps: count,
     /** The virtual time of all runs together, in seconds. */
-    simulatedSeconds: S.NonNegative,
+    simulatedSeconds: NonNegative,
     /** For each fault with a budget, how often it occurred. */
     faults: S.Array(S.Struct({ fault: S.String, times: count })),
     /** For each `sometimes` property, the number of runs that met it. */
@@ -568,7 +576,7 @@ export const worldReportFields = {
     ),
   }),
   /** Elapsed wall-clock time, in seconds. */
-  seconds: S.NonNegative,
+  seconds: NonNegative,
   /**
    * Why the search stopped early; null if it did not. `history` and `logs` mean that checking a
    * run's client history, or its logs, exceeded a limit.
@@ -642,7 +650,7 @@ export const worldReportFields = {
   ),
   /** The lines that the hosts printed in the reported run; absent if there are none. */
   output: optional(
-    S.Array(S.Struct({ host: S.String, time: S.NonNegative, text: S.String })),
+    S.Array(S.Struct({ host: S.String, time: NonNegative, text: S.String })),
     "The lines that the hosts printed in the reported run.",
   ),
   /** Why the world cannot be simulated, if the verdict is `invalid-model`. */

@@ -6,8 +6,7 @@
  * The broker is an outbox too: each hop repeats a letter until the next has stored it. The consumer
  * puts out each content as an `apply` event, all again after a restart, and so its log only grows.
  */
-import { Schema as S } from "@effect/schema";
-import { Natural, Positive, variant } from "../codec.ts";
+import { Natural, Positive, Schema as S, variant } from "../codec.ts";
 import type { Event } from "../core.ts";
 import { define } from "../define.ts";
 import { NOTHING, type Step } from "../step.ts";

@@ -4,8 +4,7 @@
  * request is answered with the outcome, once its node knows it. `services/bank.ts` runs any number
  * of transactions with the same roles.
  */
-import { Schema as S } from "@effect/schema";
-import { Positive, variant } from "../codec.ts";
+import { Positive, Schema as S, variant } from "../codec.ts";
 import { define } from "../define.ts";
 import { NOTHING } from "../step.ts";
 import {

@@ -2,9 +2,8 @@
  * Makes a `Protocol` of the roles of a commit protocol. A role says when each of its timers runs
  * instead of setting them, so that a node that has recovered from its log has all that it needs.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, variant } from "../codec.ts";
+import { codecOf, Schema as S, variant } from "../codec.ts";
 import {
   after,
   type Boot,

@@ -6,8 +6,7 @@
  * A closed connection counts as the peer's crash, so a partition can break atomicity. A node that
  * restarts has lost its state, and takes no further part.
  */
-import { Schema as S } from "@effect/schema";
-import { Positive, variant } from "../codec.ts";
+import { Positive, Schema as S, variant } from "../codec.ts";
 import { define } from "../define.ts";
 import type { Group } from "../parts/group.ts";
 import { NOTHING } from "../step.ts";

@@ -3,8 +3,7 @@
  * node manages one transaction: it takes the request `begin`, and answers once all branches have
  * confirmed or cancelled. It repeats its decision until then, also after a restart.
  */
-import { Schema as S } from "@effect/schema";
-import { Natural, Positive, variant } from "../codec.ts";
+import { Natural, Positive, Schema as S, variant } from "../codec.ts";
 import { define } from "../define.ts";
 import { NOTHING, type Step } from "../step.ts";
 import {

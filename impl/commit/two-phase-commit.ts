@@ -15,8 +15,7 @@
  * until all have responded, also after a restart. There is no cooperative termination protocol, so
  * an uncertain participant blocks while the coordinator is down.
  */
-import { Schema as S } from "@effect/schema";
-import { Positive, variant } from "../codec.ts";
+import { Positive, Schema as S, variant } from "../codec.ts";
 import { define } from "../define.ts";
 import { NOTHING } from "../step.ts";
 import {

@@ -1,5 +1,5 @@
 /** The options, timers and clock behind a leader's lease (Raft thesis, 6.4.1). */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../codec.ts";
 import { after, type Timer } from "../core.ts";
 
 export const LeaseOptions = S.Struct({

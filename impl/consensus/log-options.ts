@@ -2,8 +2,7 @@
  * The options that all replicated logs have. They must be equal on all nodes of a cluster. Lengths
  * count the characters or bytes of commands, and a fixed cost for each entry.
  */
-import { Schema as S } from "@effect/schema";
-import { Natural, Positive } from "../codec.ts";
+import { Natural, Positive, Schema as S } from "../codec.ts";
 import { DEFAULT_TIMING, type Timing } from "./replicated-log.ts";
 
 export const LogOptions = S.Struct({

@@ -14,9 +14,16 @@
  * It repeats the request (timer `retry`) until then. A request makes each proposer start a ballot
  * after a random, growing delay (timer `ballot`).
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, Natural, optionsOf, Positive, TextOrBytes, variant } from "../codec.ts";
+import {
+  codecOf,
+  Natural,
+  optionsOf,
+  Positive,
+  Schema as S,
+  TextOrBytes,
+  variant,
+} from "../codec.ts";
 import {
   after,
   type Boot,

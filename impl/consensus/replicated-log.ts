@@ -2,8 +2,7 @@
  * What Raft, Multi-Paxos and ZAB have in common: a replicated log, whose committed entries are the
  * `install` and `apply` events of every node. `services/replicated.ts` puts a state machine on it.
  */
-import { Schema as S } from "@effect/schema";
-import { codecOf, Natural, TextOrBytes, variant } from "../codec.ts";
+import { codecOf, Natural, Schema as S, TextOrBytes, variant } from "../codec.ts";
 import type { Codec, Core, Protocol, Types } from "../core.ts";
 
 /** A longer command is refused as `too-large`. */

@@ -2,8 +2,7 @@
  * Snapshots in pieces of bounded size, one for each message or record (Raft thesis, 5.1). The
  * transfer is go-back-N: the receiver takes pieces only in order, and reports how many it has.
  */
-import { Schema as S } from "@effect/schema";
-import { Natural } from "../codec.ts";
+import { Natural, Schema as S } from "../codec.ts";
 
 /** A chunk of the snapshot up to `index`, or a part of a long chunk: number `at` of `count`. */
 export const Piece = S.Struct({

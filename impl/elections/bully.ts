@@ -5,9 +5,8 @@
  * A node is taken to have crashed if it does not respond, or its link is down, for `timeout`. A
  * false suspicion or a network partition produces two leaders.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, NO_VALUES, Positive, variant } from "../codec.ts";
+import { codecOf, NO_VALUES, Positive, Schema as S, variant } from "../codec.ts";
 import { type Boot, type Core, type Input, type Output, output } from "../core.ts";
 import { define } from "../define.ts";
 import { Group } from "../parts/group.ts";

@@ -2,7 +2,7 @@
  * The Chang-Roberts election (CACM 22, 1979) on a unidirectional ring (`ring.ts`). The smallest id
  * among the initiators wins. A station drops the ids that arrive before it starts.
  */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../codec.ts";
 import { define } from "../define.ts";
 import { Station } from "./chang-roberts/station.ts";
 import { RING, RingNode, RingOptions, type RingTypes } from "./ring.ts";

@@ -3,9 +3,16 @@
  * nodes vote, and all others observe. Two servers may believe that they lead, but only one has a
  * quorum: what the leader does must be safe anyway, as ZAB is.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, Natural, NO_VALUES, optionsOf, Positive, variant } from "../codec.ts";
+import {
+  codecOf,
+  Natural,
+  NO_VALUES,
+  optionsOf,
+  Positive,
+  Schema as S,
+  variant,
+} from "../codec.ts";
 import { after, type Boot, type Core, type Input, type Output, type Protocol } from "../core.ts";
 import { Waiting } from "../parts/waiting.ts";
 import { OutputBuilder } from "../output-builder.ts";

@@ -2,9 +2,8 @@
  * Runs a station of a unidirectional ring whose nodes never crash. Node n sends to node n + 1.
  * The request `start` is answered with whether the node is elected.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, NO_VALUES, Positive, variant } from "../codec.ts";
+import { codecOf, NO_VALUES, Positive, Schema as S, variant } from "../codec.ts";
 import { type Boot, type Core, type Event, type Input, type Output, output } from "../core.ts";
 import { Group } from "../parts/group.ts";
 import { Waiting } from "../parts/waiting.ts";

@@ -5,9 +5,8 @@
  * It needs a perfect failure detector: a node whose link has been down for `timeout` must have
  * crashed, and never returns.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, NO_VALUES, Positive, variant } from "../codec.ts";
+import { codecOf, NO_VALUES, Positive, Schema as S, variant } from "../codec.ts";
 import { type Boot, type Core, type Input, type Output, output } from "../core.ts";
 import { define } from "../define.ts";
 import { Group } from "../parts/group.ts";

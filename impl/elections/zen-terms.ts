@@ -3,9 +3,8 @@
  * text. The master takes the request `publish`, and answers once a majority has accepted that state
  * or a later one of its term. The result is the version that they have accepted.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, Natural, Positive, Text, variant } from "../codec.ts";
+import { codecOf, Natural, Positive, Schema as S, Text, variant } from "../codec.ts";
 import {
   type Boot,
   type Core,

@@ -1,6 +1,5 @@
 /** The first record of a log. With other members, for example, quorums would no longer intersect. */
-import { Schema as S } from "@effect/schema";
-import { variant } from "../codec.ts";
+import { Schema as S, variant } from "../codec.ts";
 import type { Boot } from "../core.ts";
 
 /** The version of the log's format, and what must not change at a restart, such as `node 2`. */

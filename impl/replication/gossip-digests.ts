@@ -7,9 +7,8 @@
  * far as it is known. Nothing is durable: as in Cassandra, a restart begins a new generation, whose
  * state replaces the old one everywhere.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, Natural, NO_VALUES, Positive, variant } from "../codec.ts";
+import { codecOf, Natural, NO_VALUES, Positive, Schema as S, variant } from "../codec.ts";
 import {
   after,
   type Boot,

@@ -5,9 +5,8 @@
  * Any node takes `read` and `write`, one at a time, and repeats its messages until a quorum has
  * responded. The result is the value that was read or written.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, Natural, Positive, Text, variant } from "../codec.ts";
+import { codecOf, Natural, Positive, Schema as S, Text, variant } from "../codec.ts";
 import {
   after,
   type Boot,

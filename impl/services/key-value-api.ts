@@ -1,6 +1,5 @@
 /** The HTTP interface of the key-value store. `docs/reference/cluster-http.md` describes it. */
-import { Schema as S } from "@effect/schema";
-import { codecOf, Natural } from "../codec.ts";
+import { codecOf, Natural, Schema as S } from "../codec.ts";
 import {
   type Api,
   type Call,

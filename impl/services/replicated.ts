@@ -3,9 +3,8 @@
  * writes to the leader and retries them until it has applied them itself, which gives it their
  * results. Reads do not enter the log.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, optionsOf, Positive, variant } from "../codec.ts";
+import { codecOf, optionsOf, Positive, Schema as S, variant } from "../codec.ts";
 import type {
   LogCore,
   LogRequest,

@@ -1,6 +1,5 @@
 /** The application that a consensus protocol replicates, and the requests of its clients. */
-import { Schema as S } from "@effect/schema";
-import { codecOf, variant } from "../codec.ts";
+import { codecOf, Schema as S, variant } from "../codec.ts";
 import { AdminRequest } from "../consensus/replicated-log.ts";
 import type { Codec, Types } from "../core.ts";
 

@@ -13,8 +13,7 @@
  * traitor, and relays "retreat". The other two each hold attack, attack and retreat, so both
  * attack.
  */
-import { Schema as S } from "@effect/schema";
-import { codecOf, Natural, NO_VALUES, variant } from "../codec.ts";
+import { codecOf, Natural, NO_VALUES, Schema as S, variant } from "../codec.ts";
 import { define } from "../define.ts";
 import type { Group } from "../parts/group.ts";
 import { ATTACK, Commander, Lieutenant, type Report, RETREAT } from "./oral-messages/generals.ts";

@@ -14,8 +14,7 @@
  * replica 3. Even with the primary's vote, y gets two prepares of the three it needs, so only x can
  * be prepared in this view.
  */
-import { Schema as S } from "@effect/schema";
-import { codecOf, optionsOf, Positive } from "../codec.ts";
+import { codecOf, optionsOf, Positive, Schema as S } from "../codec.ts";
 import { DEFAULT_TIMING } from "../consensus/replicated-log.ts";
 import type { Protocol } from "../core.ts";
 import { foundersOf, foundingOf } from "../parts/founding.ts";

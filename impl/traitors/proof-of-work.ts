@@ -3,9 +3,8 @@
  * block, and mines on the longest chain. Blocks have no payload, and a timer stands for the time
  * that real work would take. The request `find` mines a block at once, and is answered with its hash.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, Positive, variant } from "../codec.ts";
+import { codecOf, Positive, Schema as S, variant } from "../codec.ts";
 import {
   after,
   type Boot,

@@ -5,9 +5,8 @@
  * the value once the node has delivered it. As in the model `reliable-broadcast`, a node echoes only
  * what the source has sent it.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, Natural, NO_VALUES, Text, variant } from "../codec.ts";
+import { codecOf, Natural, NO_VALUES, Schema as S, Text, variant } from "../codec.ts";
 import { type Boot, type Core, type Input, type Output, output, refused } from "../core.ts";
 import { define } from "../define.ts";
 import { Group } from "../parts/group.ts";

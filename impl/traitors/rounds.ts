@@ -3,9 +3,8 @@
  * all links are up. A round must outlast a message's delay plus the difference between those
  * moments. Node 0 is the commander. The request `decide` is answered with the node's decision.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, Positive, variant } from "../codec.ts";
+import { codecOf, Positive, Schema as S, variant } from "../codec.ts";
 import {
   type Addressed,
   after,

@@ -2,8 +2,7 @@
  * Signed Messages, SM(m): Lamport, Shostak & Pease, "The Byzantine Generals Problem" (1982), section
  * 4. It tolerates m traitors among any number of generals, in synchronous rounds (`rounds.ts`).
  */
-import { Schema as S } from "@effect/schema";
-import { codecOf, NO_VALUES } from "../codec.ts";
+import { codecOf, NO_VALUES, Schema as S } from "../codec.ts";
 import type { Protocol } from "../core.ts";
 import { define } from "../define.ts";
 import {

@@ -7,8 +7,15 @@
  * Network   none: a participant that decides reads the states of all others in one joint step.
  * Left out  Failures and liveness: a participant that has crashed is one that takes no step.
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, cite, int, sometimes, vocabulary } from "../language/protocol.ts";
+import {
+  always,
+  become,
+  cite,
+  int,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../language/protocol.ts";
 
 const Participant = S.Struct({ phase: S.Literal("working", "prepared", "committed", "aborted") });
 type Participant = typeof Participant.Type;

@@ -18,7 +18,6 @@
  *           at-least-once delivery. Without deduplication in the consumer, an order is shipped
  *           twice: `consumer-without-memory`.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -29,6 +28,7 @@ import {
   leadsTo,
   type NodeId,
   put,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

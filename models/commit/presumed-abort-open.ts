@@ -12,7 +12,6 @@
  * Left out  No votes, timeouts and inquiries: they only prompt a node to send a decision, which it
  *           may do anyway. What the transactions do.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -22,6 +21,7 @@ import {
   int,
   NodeId,
   put,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

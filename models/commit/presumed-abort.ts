@@ -22,7 +22,6 @@
  * until the coordinator recovers or a peer knows the decision. Nor does every failure abort the
  * transaction: once the commit record is in the log, the transaction will commit.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import {
   add,
@@ -34,6 +33,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

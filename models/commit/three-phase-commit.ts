@@ -19,7 +19,6 @@
  * takes 12 steps, counting the start, each send, each receipt, the crash and both timeouts; or 8,
  * if a broadcast counts as one step, including a crash during it.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import {
   add,
@@ -31,6 +30,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
   type Context,

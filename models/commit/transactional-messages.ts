@@ -32,8 +32,16 @@
  *           with two checks. `nothing-fails` has 67, since it starts before the half message is
  *           sent.
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, cite, int, leadsTo, sometimes, vocabulary } from "../language/protocol.ts";
+import {
+  always,
+  become,
+  cite,
+  int,
+  leadsTo,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../language/protocol.ts";
 
 const Producer = S.Struct({
   phase: S.Literal("idle", "preparing", "running", "ended"),

@@ -28,7 +28,6 @@
  *           duplicate is still in flight. Here equal calls are identical, and `one-branch` has 21
  *           states with any number of duplicates.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import {
   add,
@@ -41,6 +40,7 @@ import {
   int,
   leadsTo,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

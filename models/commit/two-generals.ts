@@ -7,13 +7,13 @@
  * Network   may lose messages. Both generals are loyal.
  * Left out  Other algorithms: `strategos synthesize two-generals` rules out all of a few rounds.
  */
-import { Schema as S } from "@effect/schema";
 import {
   atQuiescence,
   become,
   cite,
   int,
   type NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

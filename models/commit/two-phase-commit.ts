@@ -14,7 +14,6 @@
  *           abort goes to all participants, not only to those whose yes vote has arrived, since
  *           another yes vote may be in flight.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -25,6 +24,7 @@ import {
   int,
   leadsTo,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -7,7 +7,6 @@
  * Network   none: the only node stands for the whole system.
  * Left out  Who proposes and who learns a value, and liveness.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -15,6 +14,7 @@ import {
   cite,
   empty,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -17,8 +17,7 @@
  * Claims    An article says that Consul elects with Raft. It does, but that alone does not make its
  *           reads fresh: see `default`.
  */
-import { Schema as S } from "@effect/schema";
-import { become, cite, type Context, int, type Model } from "../language/protocol.ts";
+import { become, cite, type Context, int, type Model, Schema as S } from "../language/protocol.ts";
 import raftReads from "./raft-reads.ts";
 import { holds } from "./shared/expected.ts";
 

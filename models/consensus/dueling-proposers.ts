@@ -9,7 +9,6 @@
  *           follow the latest proposer. Individual acceptors: one node represents a majority.
  *           Values, which do not affect progress. The model `paxos` has all of these.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -17,6 +16,7 @@ import {
   eventually,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -8,7 +8,6 @@
  * Left out  Retries: a client makes one attempt. With numbered rounds, and nodes that promise to
  *           ignore older ones, this becomes Paxos.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -18,6 +17,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

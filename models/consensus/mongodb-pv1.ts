@@ -17,7 +17,6 @@
  *           and commit several entries in one step; here that takes several steps, which reach the
  *           same states.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -28,6 +27,7 @@ import {
   int,
   lastTerm,
   list,
+  Schema as S,
   sometimes,
   termAt,
   vocabulary,

@@ -12,7 +12,6 @@
  * Claims    Articles say that the server of highest priority wins the election. Any server with a
  *           priority above 0 can win; the one of highest priority only becomes primary eventually.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -22,6 +21,7 @@ import {
   int,
   list,
   NodeId,
+  Schema as S,
   sometimes,
   type Together,
   vocabulary,

@@ -10,7 +10,6 @@
  * Left out  Pre-votes, heartbeats and rejections, which only liveness needs. Reads. The contents of
  *           a snapshot. A value is a number, which stands for a batch of commands or a no-op.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -20,6 +19,7 @@ import {
   int,
   NodeId,
   put,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

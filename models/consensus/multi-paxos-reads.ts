@@ -14,7 +14,6 @@
  * Claims    "Clients read from the leader" does not make reads linearizable: in `from-any-leader`,
  *           a deposed leader returns a stale value.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   become,
@@ -23,6 +22,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -9,7 +9,6 @@
  *           each ballot once, so at most one gets a majority. Rejections, which only liveness
  *           needs. Reads and client responses: a command is a number, and may be submitted again.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -23,6 +22,7 @@ import {
   logsAgree,
   NodeId,
   put,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -10,8 +10,14 @@
  *           the paper, a proposer does not check that a reported ballot is below its own.
  * Claims    Articles say that Paxos does not tolerate lying nodes. That is true.
  */
-import { Schema as S } from "@effect/schema";
-import { cite, type Context, int, type Model, type NodeId } from "../language/protocol.ts";
+import {
+  cite,
+  type Context,
+  int,
+  type Model,
+  type NodeId,
+  Schema as S,
+} from "../language/protocol.ts";
 import paxos from "./paxos.ts";
 import { holds } from "./shared/expected.ts";
 

@@ -12,7 +12,6 @@
  *           carry only part of the log. The model `raft` has all of these, and can simulate every
  *           run of this one.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -22,6 +21,7 @@ import {
   lastTerm,
   list,
   logsMatch,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -12,7 +12,6 @@
  * Left out  Term numbers: a server is either in the newest term or behind. Logs: no vote is denied
  *           for an outdated log, and a leader commits one entry in its term.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -23,6 +22,7 @@ import {
   int,
   leadsTo,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

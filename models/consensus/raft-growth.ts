@@ -13,7 +13,6 @@
  *           that two single-server changes cannot. Both are true (`two-at-once`, `one-at-a-time`),
  *           provided that the first change is committed before the second (`does-not-wait`).
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -21,6 +20,7 @@ import {
   type Context,
   int,
   lastTerm,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -15,7 +15,6 @@
  *           together gain or lose in a run, not a rate. Clocks count ticks, and nothing happens
  *           between two.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   become,
@@ -26,6 +25,7 @@ import {
   lastTerm,
   list,
   NodeId,
+  Schema as S,
   sometimes,
   timeout,
   vocabulary,

@@ -16,13 +16,13 @@
  *           are only if the leader first commits an entry of its term (`changes-too-early`), and
  *           its previous change (`changes-again-at-once`).
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
   cite,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

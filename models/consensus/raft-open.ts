@@ -13,7 +13,6 @@
  *           any server that is not a voter. Refusals and leadership transfers carry only their
  *           term. The term and the vote are durable at once.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -28,6 +27,7 @@ import {
   type Outcome,
   Peer,
   put,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

@@ -14,7 +14,6 @@
  *           log, and never its commit index. Crashes, which are in the model `raft`. Holding back
  *           commands during a leadership transfer, which only affects latency.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -31,6 +30,7 @@ import {
   NodeId,
   Peer,
   put,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

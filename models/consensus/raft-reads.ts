@@ -16,13 +16,13 @@
  * Claims    "Clients read from the leader" does not make reads linearizable: in `from-any-leader`,
  *           a deposed leader returns a stale value.
  */
-import { Schema as S } from "@effect/schema";
 import {
   become,
   cite,
   int,
   lastTerm,
   list,
+  Schema as S,
   sometimes,
   termAt,
   vocabulary,

@@ -8,7 +8,6 @@
  *           model `raft-atomic`. Any command may be retried at any time, at any leader.
  * Left out  Responses, so a client never knows whether it has to retry. Session expiry.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -16,6 +15,7 @@ import {
   int,
   lastTerm,
   list,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -10,7 +10,6 @@
  *           the leader sends everything that a follower is not known to have. A snapshot is sent
  *           and written atomically.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   alwaysStep,
@@ -26,6 +25,7 @@ import {
   NodeId,
   Peer,
   put,
+  Schema as S,
   sometimes,
   termAt,
   vocabulary,

@@ -11,8 +11,7 @@
  *           where a real one would send two commands of one term.
  * Claims    Articles say that Raft does not tolerate lying nodes. That is true.
  */
-import { Schema as S } from "@effect/schema";
-import { cite, type Context, int, list, type Model } from "../language/protocol.ts";
+import { cite, type Context, int, list, type Model, Schema as S } from "../language/protocol.ts";
 import raft from "./raft.ts";
 import { holds } from "./shared/expected.ts";
 

@@ -13,7 +13,6 @@
  *           they make a server step down earlier, which safety does not need. Snapshots, membership
  *           changes and reads have separate models.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -33,6 +32,7 @@ import {
   NodeId,
   Peer,
   put,
+  Schema as S,
   sometimes,
   termAt,
   vocabulary,

@@ -8,8 +8,16 @@
  * Network   none: a replica reads and extends the log in one joint step.
  * Left out  Where commands come from, and liveness.
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, cite, int, list, sometimes, vocabulary } from "../language/protocol.ts";
+import {
+  always,
+  become,
+  cite,
+  int,
+  list,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../language/protocol.ts";
 
 const Entries = list(int(1, "values"), "length");
 

@@ -10,7 +10,6 @@
  *           involved, as in the model `raft-atomic`.
  * Left out  How a new member catches up.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -21,6 +20,7 @@ import {
   int,
   list,
   NodeId,
+  Schema as S,
   sometimes,
   termAt,
   type Together,

@@ -8,7 +8,6 @@
  *           involved, as in the model `raft-atomic`.
  * Left out  How observers discover the leader, which is in the model `fast-leader-election`.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -17,6 +16,7 @@ import {
   empty,
   int,
   list,
+  Schema as S,
   sometimes,
   type Together,
   vocabulary,

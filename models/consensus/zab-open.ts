@@ -11,7 +11,6 @@
  * Left out  Leader election and heartbeats, which only liveness needs. Reads. The contents of
  *           transactions, so that a snapshot is just a prefix of the history.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -22,6 +21,7 @@ import {
   list,
   NodeId,
   put,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -14,7 +14,6 @@
  *           while there is no newer leader: a deposed leader also completes a `sync`, without
  *           contacting a quorum. What a single client can rely on is in `zab-sessions`.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -22,6 +21,7 @@ import {
   cite,
   empty,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

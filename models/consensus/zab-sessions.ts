@@ -17,7 +17,6 @@
  *           across a change of leader, because a server refuses clients that have seen more than it
  *           has (`accepts-any-client`). A client may still miss the writes of others (`zab-reads`).
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -25,6 +24,7 @@ import {
   int,
   list,
   NodeId,
+  Schema as S,
   session,
   sometimes,
   type Together,

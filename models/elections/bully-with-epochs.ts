@@ -15,13 +15,13 @@
  *           both fixed, all nodes agree in the end (`old-news`, `late-answer-passes`), unlike in
  *           `bully`. Epochs do not prevent two leaders (`late-answer`, `network-is-cut`).
  */
-import { Schema as S } from "@effect/schema";
 import {
   atQuiescence,
   become,
   cite,
   int,
   type NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

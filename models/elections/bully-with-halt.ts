@@ -15,7 +15,6 @@
  *           paper starts with the highest of the lower nodes, and other orders allow two leaders
  *           (`halts-in-any-order`).
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import {
   always,
@@ -28,6 +27,7 @@ import {
   list,
   NodeId,
   Peer,
+  Schema as S,
   sometimes,
   type Together,
   vocabulary,

@@ -15,7 +15,6 @@
  *           leader (`two-of-three-crash`). The article asks for half of the nodes in one place, and
  *           for more than half in another. Half is too few (`half-suffices`).
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -24,6 +23,7 @@ import {
   cite,
   empty,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

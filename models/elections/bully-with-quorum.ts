@@ -15,7 +15,6 @@
  *           (`steps-down-late`). If only the link between two nodes fails, it does neither
  *           (`one-link-fails`). That takes votes, each given to one candidate, as in `zen-terms`.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   atQuiescence,
@@ -24,6 +23,7 @@ import {
   empty,
   NodeId,
   Peer,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

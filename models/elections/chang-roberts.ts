@@ -14,7 +14,6 @@
  *           won. Ids increase along the ring, which is the worst case when the smallest wins: every
  *           id travels as far as the first node, for a total of n(n+1)/2 messages.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import {
   always,
@@ -26,6 +25,7 @@ import {
   eventually,
   int,
   type NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -13,8 +13,15 @@
  * Claims    An article states that a second link prevents split brain. It only takes one more
  *           failure: see `both-links-fail`.
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, cite, int, sometimes, vocabulary } from "../language/protocol.ts";
+import {
+  always,
+  become,
+  cite,
+  int,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../language/protocol.ts";
 
 const Server = S.Struct({
   leads: S.Boolean,

@@ -18,7 +18,6 @@
  *           but four tolerate only one failure, like three, and six only two, like five. The claim
  *           that votes are never split holds as long as a quorum is running.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import {
   always,
@@ -32,6 +31,7 @@ import {
   NodeId,
   type Outcome,
   put,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -17,7 +17,6 @@
  * Claims    An article says that ZooKeeper elects Kafka's leaders. It decides only which broker is
  *           the controller, and stores the leaders that this one appoints: see `no-appointment`.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -27,6 +26,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -16,7 +16,6 @@
  *           Messages that arrive before it starts wait in its mailbox. No crashes and no message
  *           loss.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import {
   always,
@@ -27,6 +26,7 @@ import {
   type Context,
   int,
   list,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

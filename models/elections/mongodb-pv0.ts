@@ -20,7 +20,6 @@
  *           primary crashes, no other server is elected for the rest of the 30 seconds: see
  *           `primary-dies`.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -32,6 +31,7 @@ import {
   list,
   NodeId,
   put,
+  Schema as S,
   type Setting,
   sometimes,
   vocabulary,

@@ -16,7 +16,6 @@
  * Claims    An article says that Redis elects with Raft. Epochs and majorities are as in Raft, but
  *           the candidates do not vote, and one that lacks a write can win (`stale-replica-wins`).
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -27,6 +26,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -19,7 +19,6 @@
  *           one in each epoch, and a majority wins, so a minority elects nobody (`minority`). But
  *           no write waits for a majority, and an acknowledged one can be lost (`loses-a-write`).
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -31,6 +30,7 @@ import {
   int,
   NodeId,
   Peer,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

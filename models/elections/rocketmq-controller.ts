@@ -18,7 +18,6 @@
  * Claims    An article says that RocketMQ elects with Raft. In this mode only the controllers do. A
  *           master needs no majority of the brokers: see `last-broker`.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -30,6 +29,7 @@ import {
   list,
   NodeId,
   Peer,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

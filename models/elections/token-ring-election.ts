@@ -18,7 +18,6 @@
  *           that all concurrent lists disappear. The elected leader need not be alive either: it
  *           may crash after joining the list, which triggers another election.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -31,6 +30,7 @@ import {
   list,
   NodeId,
   type Outcome,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

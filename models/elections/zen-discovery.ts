@@ -15,7 +15,6 @@
  *           for late messages. They do not: without terms, two masters may commit different states
  *           with the same version (`commit-in-flight`). The model `zen-terms` adds terms.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -27,6 +26,7 @@ import {
   type JointOutcome,
   list,
   NodeId,
+  Schema as S,
   sometimes,
   type Together,
   vocabulary,

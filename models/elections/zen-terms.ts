@@ -12,7 +12,6 @@
  *           states, for two terms, two values and three versions. `published-bounds` explores these
  *           bounds completely: 201,427 states, for a fixed set of voters that never restart.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import {
   add,
@@ -24,6 +23,7 @@ import {
   lastTerm,
   list,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

@@ -8,7 +8,6 @@
  *           was empty, is initially in flight.
  * Left out  Elections, and all other followers: the two servers form a majority.
  */
-import { Schema as S } from "@effect/schema";
 import {
   alwaysStep,
   become,
@@ -17,6 +16,7 @@ import {
   int,
   list,
   type NodeId,
+  Schema as S,
   sometimes,
   termAt,
   vocabulary,

@@ -9,13 +9,13 @@
  * Left out  Advancing clocks. There are two timestamps: the transaction's, and a later one, to
  *           which a new lease moves its holder's clock.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
   cite,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   type Together,
   vocabulary,

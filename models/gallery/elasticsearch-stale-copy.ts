@@ -8,8 +8,16 @@
  * Network   none. A write is one atomic step of the master and all participating copies.
  * Left out  Recovery of a stale copy, and the election of the master.
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, cite, int, NodeId, sometimes, vocabulary } from "../language/protocol.ts";
+import {
+  always,
+  become,
+  cite,
+  int,
+  NodeId,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../language/protocol.ts";
 
 const Writes = int(0, 9);
 

@@ -7,8 +7,15 @@
  * Network   none. A member crashes and restarts from its database.
  * Left out  Replication: the log is complete on every member, and survives crashes.
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, cite, int, sometimes, vocabulary } from "../language/protocol.ts";
+import {
+  always,
+  become,
+  cite,
+  int,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../language/protocol.ts";
 
 const Entries = int(0, "entries");
 const Database = S.Struct({

@@ -7,7 +7,6 @@
  * Network   delivers every message once, in any order.
  * Left out  Clients that keep working after their lease has expired: a lock alone cannot stop them.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -16,6 +15,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

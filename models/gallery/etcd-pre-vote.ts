@@ -8,8 +8,15 @@
  * Network   none. An election is one atomic step of a majority. One server may crash permanently.
  * Left out  Logs, and terms beyond the third: only the relative order of terms matters.
  */
-import { Schema as S } from "@effect/schema";
-import { alwaysPossible, become, cite, int, sometimes, vocabulary } from "../language/protocol.ts";
+import {
+  alwaysPossible,
+  become,
+  cite,
+  int,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../language/protocol.ts";
 
 const LAST = 3;
 const Server = S.Struct({ phase: S.Literal("follower", "leader"), term: int(1, LAST) });

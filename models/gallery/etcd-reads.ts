@@ -9,8 +9,15 @@
  * Left out  Writes that reach no majority, and the values written: a read returns the leader's
  *           commit index.
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, cite, int, sometimes, vocabulary } from "../language/protocol.ts";
+import {
+  always,
+  become,
+  cite,
+  int,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../language/protocol.ts";
 
 const Entries = int(0, 9);
 const Client = S.Struct({ written: Entries, read: S.NullOr(Entries) });

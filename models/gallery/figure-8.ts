@@ -10,7 +10,6 @@
  *           is one atomic step of the leader and the receiving followers.
  * Left out  Crashes: a server that takes no part in a step is equivalent to a crashed one.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -20,6 +19,7 @@ import {
   isUpToDate,
   lastTerm,
   list,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -7,7 +7,6 @@
  * Network   none. Acquiring a lock is one atomic step of all members that reach each other.
  * Left out  Unlocking, and merging the two clusters.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -17,6 +16,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   type Together,
   vocabulary,

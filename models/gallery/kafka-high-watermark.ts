@@ -9,8 +9,16 @@
  * Left out  The request for an epoch's end offset, from which a follower learns where to truncate:
  *           a leader that has not been replaced has every record that its follower has.
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, cite, int, NodeId, sometimes, vocabulary } from "../language/protocol.ts";
+import {
+  always,
+  become,
+  cite,
+  int,
+  NodeId,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../language/protocol.ts";
 
 const Offset = int(0, "records");
 /** `end` is the log end offset; `highWatermark` counts the records known to be committed. */

@@ -8,7 +8,6 @@
  * Network   delivers every message once, in any order.
  * Left out  Other terms, and logs: neither is needed to get two leaders.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -17,6 +16,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -8,8 +8,16 @@
  * Network   none. Each election and each write is one atomic step of a majority.
  * Left out  Lease expiry, and with it all elections except those that follow a leadership transfer.
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, cite, int, sometimes, vocabulary, within } from "../language/protocol.ts";
+import {
+  always,
+  become,
+  cite,
+  int,
+  Schema as S,
+  sometimes,
+  vocabulary,
+  within,
+} from "../language/protocol.ts";
 
 const Entries = int(0, 9);
 const Client = S.Struct({ written: Entries, read: S.NullOr(Entries) });

@@ -8,7 +8,6 @@
  * Left out  The other Raft members, and the elections and commits that involve a member without its
  *           log.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -16,6 +15,7 @@ import {
   cite,
   empty,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

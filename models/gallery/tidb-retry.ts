@@ -7,8 +7,15 @@
  * Network   delivers every message once, in any order.
  * Left out  Locks, and more than one key.
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, cite, int, sometimes, vocabulary } from "../language/protocol.ts";
+import {
+  always,
+  become,
+  cite,
+  int,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../language/protocol.ts";
 
 const Count = int(0, "clients");
 const Record = S.Struct({ version: Count, value: Count });

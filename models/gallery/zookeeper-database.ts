@@ -9,7 +9,6 @@
  *           leader's database.
  * Left out  Commits: a leader's writes reach the other servers at the next election.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -19,6 +18,7 @@ import {
   isUpToDate,
   lastTerm,
   list,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

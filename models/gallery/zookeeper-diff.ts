@@ -9,7 +9,6 @@
  *           one atomic step each.
  * Left out  Commits: a transaction that only its leader has logged cannot be committed.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -18,6 +17,7 @@ import {
   int,
   lastTerm,
   list,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

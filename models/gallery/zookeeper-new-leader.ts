@@ -11,13 +11,13 @@
  *           transactions, in memory only. The acknowledgement by a quorum is also one step.
  * Left out  Writes: initially, exactly one server has a transaction.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
   cite,
   type Context,
   int,
+  Schema as S,
   sometimes,
   type Together,
   vocabulary,

@@ -2,7 +2,7 @@
  * Validates the arguments of the language's functions, for models that were not type-checked. The
  * checks throw, so the report has the offending line, or the rule.
  */
-import { Schema as S } from "@effect/schema";
+import { isSchema, resemblesSchema, schemaArgument } from "./schema-tree.ts";
 
 /** Throws the error for a wrong argument. `call` shows the correct usage. */
 export function refuse(expected: string, call: string): never {
@@ -18,23 +18,23 @@ export function refuseWith(error: Error): never {
 export const isRecord = (value: unknown): boolean =>
   typeof value === "object" && value !== null && !(Symbol.iterator in value);
 
-/** Whether a value is a schema or an optional field, of this library or of a related one. */
-const hasSyntaxTree = (value: unknown): boolean => "ast" in Object(value);
-
 /** Throws unless `value` is a schema. `call` shows the correct usage in the error message. */
-export const expectSchema = (value: unknown, call: string): void => {
-  if (!hasSyntaxTree(value)) refuse("a schema", call);
-};
+export const expectSchema = (value: unknown, call: string): void =>
+  void schemaArgument(value, call);
 
 /** Throws unless the argument of `signed` is a record of schemas. */
 export const expectFields = (fields: object): void => {
-  if (S.isSchema(fields))
+  if (isSchema(fields))
     throw new Error(
       "signed takes fields, not a schema: write signed({ value: Value }), without S.Struct",
     );
   if (!isRecord(fields)) refuse("fields", "signed({ value: Value })");
   for (const [name, field] of Object.entries(fields))
-    expectSchema(field, `signed({ ${name}: int(0, 1) }), or S.Struct({ ... }) for a nested record`);
+    if (!resemblesSchema(field))
+      refuse(
+        "a schema",
+        `signed({ ${name}: int(0, 1) }), or S.Struct({ ... }) for a nested record`,
+      );
 };
 
 /** Throws unless all values are functions. `call` shows the correct usage in the error message. */

@@ -7,7 +7,7 @@ import type { Model } from "./protocol-types.ts";
 const DECLARED = new WeakMap<Model, readonly unknown[]>();
 
 const leavesOf = (value: unknown): readonly unknown[] =>
-  typeof value === "object" && value !== null && !("ast" in value)
+  typeof value === "object" && value !== null
     ? Object.entries(value).flatMap(([key, part]) => [key, ...leavesOf(part)])
     : [value];
 

@@ -2,9 +2,9 @@
  * Properties over *facts*: what has ever been true of one node. They are data rather than
  * predicates over all nodes, so that a solver can read them.
  */
-import type { Schema as S } from "@effect/schema";
 import { expectSchema, expectTable, expectThat, isRecord, refuse } from "./arguments.ts";
 import type { Claim, FactRules, Facts, Property } from "./protocol-rules.ts";
+import type { Schema as S } from "./schema.ts";
 import { declareProperty } from "./unlisted.ts";
 
 const FACTS = "facts(Schema, observe({ role: (node) => [fact] }))";

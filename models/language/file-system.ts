@@ -5,7 +5,6 @@
  * the search tries every subset of the changes that `disk.ts` allows. Each call marks its result
  * (`file-calls.ts`), so that a crash can also fall between the calls of one rule.
  */
-import { Schema as S } from "@effect/schema";
 import { expectSchema, expectThat, isRecord, refuse } from "./arguments.ts";
 import {
   applied,
@@ -21,6 +20,7 @@ import {
 } from "./disk.ts";
 import { marked } from "./file-calls.ts";
 import type { Outcome, Role } from "./protocol-types.ts";
+import { Schema as S } from "./schema.ts";
 
 /** `data` for `data/log`, and `.` for `log`. */
 type DirectoryOf<Path extends string> = Path extends `${infer Top}/${infer Rest}`
@@ -374,7 +374,7 @@ export const fileSystem = <const Path extends string, Block, I>(
     ...(Object.fromEntries(
       Object.entries(calls).map(([name, call]) => [name, marking(name, call as AnyCall)]),
     ) as typeof calls),
-    role: (role) => withDisk(role, fieldsOf(paths, S.typeSchema(block)), most) as never,
+    role: (role) => withDisk(role, fieldsOf(paths, block), most) as never,
     writeBack,
     initial: (files = {}) => {
       if (!isRecord(files) || !Object.values(files).every(Array.isArray))
@@ -453,7 +453,10 @@ const writeBack = <N extends WithDisk<unknown, unknown>>(
   return { state: { ...node, disk: applied(node.disk, { ...change, block: "torn" }) }, sends: [] };
 };
 
-const fieldsOf = <Block>(paths: readonly [string, ...string[]], block: S.Schema<Block>) => {
+const fieldsOf = <Block>(
+  paths: readonly [string, ...string[]],
+  block: S.Schema<Block, unknown>,
+) => {
   const [path, inode] = [S.Literal(...paths), S.Int];
   const blocks = S.Array(S.Union(block, S.Literal("torn")));
   const Change = S.Union(
@@ -485,7 +488,7 @@ const withDisk = (role: StructRole, fields: S.Struct.Fields, most: number): Role
   const change = S.Literal(...(Array.from({ length: most }, (_, at) => at) as [number]));
   return {
     ...role,
-    state: S.Struct({ ...own, ...fields }) as S.Schema.Any as S.Schema.AnyNoContext,
+    state: S.Struct({ ...own, ...fields }) as S.Schema.AnyNoContext as S.Schema.AnyNoContext,
     durable: [...(role.durable ?? []), ...added],
     unsynced: { ...role.unsynced, dirty: "clean" },
     timers: { ...role.timers, WriteBack: { change, torn: S.Boolean } },

@@ -5,13 +5,14 @@
  * The history variable stores no past events, only the configurations that are possible now: a
  * state of the shared object, with the responses of those pending calls that have been linearized.
  */
-import { Schema as S } from "@effect/schema";
 import { expectClient, expectSchema, refuse } from "./arguments.ts";
 import { type RecordedEvent, testedBy, withEvent } from "./client-events.ts";
 import { equal, put, setOfDistinct } from "./collections.ts";
 import type { SharedObject } from "./objects.ts";
 import type { Property } from "./protocol-rules.ts";
 import { NodeId, type Observed } from "./protocol-values.ts";
+import { Schema as S } from "./schema.ts";
+import { isConstant } from "./schema-tree.ts";
 
 /** A pending call: its invocation or, once it has been linearized, its future response. */
 type Pending<Call, Answer> = { readonly call: Call } | { readonly answer: Answer };
@@ -50,7 +51,7 @@ export interface Linearizable<State, Call, Answer> {
    * The schema of the history variable. To record more, spread its `fields` into another struct.
    */
   readonly history: S.Struct<{
-    [F in keyof Calls<State, Call, Answer>]: S.Schema<Calls<State, Call, Answer>[F]>;
+    [F in keyof Calls<State, Call, Answer>]: S.Schema<Calls<State, Call, Answer>[F], unknown>;
   }>;
   /** The value of the history variable before any call, for the model's `history.initial`. */
   readonly initial: Calls<State, Call, Answer>;
@@ -299,10 +300,10 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
   );
   return {
     history: S.Struct({
-      possible: S.typeSchema(S.ReadonlySet(Configuration)).annotations({
+      possible: S.ReadonlySet(Configuration).annotations({
         documentation: "the object states and pending calls consistent with all responses",
       }),
-      unexplained: S.typeSchema(S.NullOr(Unexplained)).annotations({
+      unexplained: S.NullOr(Unexplained).annotations({
         documentation: "the first non-linearizable response, or `null`",
       }),
     }),
@@ -352,7 +353,7 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
       return withEvent({ ...history, possible }, { client, event: "give-up" });
     },
     property: testedBy(
-      { returnsValues: answer.ast._tag !== "Literal" },
+      { returnsValues: !isConstant(answer) },
       {
         kind: "always",
         observation: { history: ({ unexplained }: Calls<State, Call, Answer>) => unexplained },

@@ -2,11 +2,11 @@
  * Fills in the parts that an author may leave out, so that readers of a model need not handle their
  * absence. A malformed part is kept as it is, for the checker to report.
  */
-import { Schema as S } from "@effect/schema";
 import { isRecord } from "./arguments.ts";
 import type { Scenario } from "./protocol-scenarios.ts";
 import type { Model } from "./protocol-types.ts";
 import type { Vocabulary, WrittenVocabulary } from "./protocol-vocabulary.ts";
+import { Schema as S } from "./schema.ts";
 
 export const completeVocabulary = (written: WrittenVocabulary): Vocabulary => {
   const { parameters = S.Struct({}) } = { ...written };

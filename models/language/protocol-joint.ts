@@ -2,9 +2,9 @@
  * The types of joint steps, which update several nodes atomically: an abstraction for models that
  * leave out the protocol's messages.
  */
-import type { Schema as S } from "@effect/schema";
 import type { Cited, Context, Outcome } from "./protocol-rules.ts";
 import type { NodeId } from "./protocol-values.ts";
+import type { Schema as S } from "./schema.ts";
 
 /**
  * The result of a step that changes several nodes at once: a `become(...)` for the initiating node,

@@ -5,7 +5,6 @@
  * The argument of `vocabulary` is checked against a copy of itself in which each mistake is replaced
  * by an explanation. The rest of the model is typed by a copy in which each mistake is corrected.
  */
-import type { Schema as S } from "@effect/schema";
 import type {
   Consistent,
   Empty,
@@ -14,6 +13,7 @@ import type {
   Vocabulary,
   WrittenVocabulary,
 } from "./protocol-vocabulary.ts";
+import type { Schema as S } from "./schema.ts";
 
 /**
  * The type that the argument of `vocabulary` must have.
@@ -70,7 +70,7 @@ type AsSchema<T, P extends Purpose> = T extends Fields
   ? { correct: S.Struct<T>; explain: FieldsInAStruct }[P]
   : T;
 
-type AsFields<T, P extends Purpose> = T extends S.Schema.Any & { readonly fields: infer F }
+type AsFields<T, P extends Purpose> = T extends S.Schema.AnyNoContext & { readonly fields: infer F }
   ? { correct: F; explain: FieldsWithoutAStruct }[P]
   : T;
 

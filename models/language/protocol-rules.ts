@@ -1,6 +1,6 @@
 /** The types of rules and properties. */
-import type { Schema as S } from "@effect/schema";
 import type { NodeId, NodesOf, Observation, Observed, Send } from "./protocol-values.ts";
+import type { Schema as S } from "./schema.ts";
 
 // ── Rules: a guard, the next state, and the messages sent ───────────────────────────────────────
 

@@ -2,10 +2,10 @@
  * The types of scenarios and bugs: the bounds of an exploration, its faults, and the expected
  * result.
  */
-import type { Schema as S } from "@effect/schema";
 import type { Joint } from "./protocol-joint.ts";
 import type { Recursion } from "./protocol-recursion.ts";
 import type { ObsoleteTable, Quorum, RuleTable, Within } from "./protocol-rules.ts";
+import type { Schema as S } from "./schema.ts";
 import type { StoreFaults } from "./store-types.ts";
 
 /**

@@ -2,7 +2,6 @@
  * The types of the model language. To write a model, start with `protocol.ts`; "go to definition"
  * in a model leads here.
  */
-import type { Schema as S } from "@effect/schema";
 import type { Joint } from "./protocol-joint.ts";
 import type { Recursion, Scenes } from "./protocol-recursion.ts";
 import type { Bug, Scenario } from "./protocol-scenarios.ts";
@@ -22,6 +21,7 @@ import type {
 } from "./protocol-rules.ts";
 import type { NodeId, NodesOf, Observed, Send, Standing } from "./protocol-values.ts";
 import type { Declared, Empty, Fields, Kind, Vocabulary } from "./protocol-vocabulary.ts";
+import type { Schema as S } from "./schema.ts";
 import type {
   NamedStoreOperations,
   NamedStoreRequests,

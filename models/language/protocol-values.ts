@@ -1,5 +1,5 @@
 /** Basic types of the model language: node ids, outgoing messages and observed values. */
-import { type Brand, Schema as S } from "@effect/schema";
+import { Schema as S } from "./schema.ts";
 
 /**
  * The schema of a node's id, for fields that name a node. Use it instead of `S.String`, so that the
@@ -13,13 +13,13 @@ import { type Brand, Schema as S } from "@effect/schema";
  * ```
  * @category Schemas
  */
-export const NodeId: S.brand<typeof S.String, "NodeId"> = S.String.pipe(S.brand("NodeId"));
+export const NodeId: S.Schema<NodeId, string> = S.String.pipe(S.brand("NodeId"));
 /**
  * The id of a node, such as `self` or a message's `from`. The compiler accepts no plain string in
  * its place.
  * @category Schemas
  */
-export type NodeId = string & Brand.Brand<"NodeId">;
+export type NodeId = string & S.Brand<"NodeId">;
 
 /**
  * The nodes of one role. A plain list at run time; its type limits which messages they can be sent.

@@ -1,5 +1,5 @@
 /** The types of a vocabulary: the state, messages, timers and requests of each role. */
-import type { Schema as S } from "@effect/schema";
+import type { Schema as S } from "./schema.ts";
 import type { NamedStore } from "./store-named-types.ts";
 import type { Store } from "./store-types.ts";
 

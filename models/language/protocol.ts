@@ -4,7 +4,6 @@
  * A model is read in this order: vocabulary, rules, properties, scenarios, bugs. `vocabulary` takes
  * the schemas and returns functions typed for that protocol, so that all other types are inferred.
  */
-import { Schema as S } from "@effect/schema";
 import {
   expectBound,
   expectCondition,
@@ -44,6 +43,8 @@ import { isPropertyOptions, messageIn } from "./property-options.ts";
 import type { OfWitness, Timed } from "./protocol-rules.ts";
 import { NodeId } from "./protocol-values.ts";
 import type { WrittenVocabulary } from "./protocol-vocabulary.ts";
+import { Schema as S } from "./schema.ts";
+import { annotationOf, MixedCertificateId } from "./schema-tree.ts";
 import { STORE, storesOf } from "./store-names.ts";
 import { storeOperations } from "./store-operations.ts";
 import { withStores } from "./store.ts";
@@ -131,14 +132,7 @@ export {
 } from "./votes.ts";
 export { NodeId };
 
-export {
-  /**
-   * Effect's schema library, with which a model declares the shapes of its states and messages:
-   * `S.Struct`, `S.Literal`, `S.Boolean` and so on. Import it as `Schema as S`.
-   * @category Schemas
-   */
-  S as Schema,
-};
+export { S as Schema };
 
 // ── Values ──────────────────────────────────────────────────────────────────────────────────────
 
@@ -244,7 +238,7 @@ export const SignedId: unique symbol = Symbol.for("strategos/signed");
 
 type Unsigned = S.Struct.Fields & { readonly by?: never };
 type Signed<F extends Unsigned> = S.Struct<F & { by: typeof NodeId }>;
-type Certificate<F extends Unsigned> = S.Struct<F & { by: S.ReadonlySet$<typeof NodeId> }>;
+type Certificate<F extends Unsigned> = S.Struct<F & { by: S.SetOf<typeof NodeId> }>;
 
 /**
  * Creates the schema of a record that is signed by the node in its field `by`.
@@ -298,10 +292,13 @@ export function certificate<F extends Unsigned>(vote: Signed<F>): Certificate<F>
  * @category Byzantine faults
  */
 export function certificate<F extends Unsigned>(vote: Signed<F>, needed: Bound): S.Struct<F>;
-export function certificate(vote: S.Struct<S.Struct.Fields>, needed?: Bound): S.Schema.All {
+export function certificate(
+  vote: S.Struct<S.Struct.Fields>,
+  needed?: Bound,
+): S.Schema.AnyNoContext {
   expectSchema(vote, "certificate(Vote), where Vote is signed({ ... })");
-  const { ast, fields } = vote;
-  const signed = { [SignedId]: ast.annotations[SignedId] ?? null };
+  const { fields } = vote;
+  const signed = { [SignedId]: annotationOf(vote, SignedId) ?? null };
   if (needed === undefined)
     return S.Struct({ ...fields, by: S.ReadonlySet(NodeId) }).annotations(signed);
   expectBound(
@@ -331,14 +328,18 @@ export function certificate(vote: S.Struct<S.Struct.Fields>, needed?: Bound): S.
 export function mixedCertificate<F extends Unsigned>(
   vote: Signed<F>,
   needed: Bound,
-): S.ReadonlySetFromSelf<S.Struct<F>>;
-export function mixedCertificate(vote: S.Struct<S.Struct.Fields>, needed: Bound): S.Schema.All {
+): S.SetOf<S.Struct<F>>;
+export function mixedCertificate(
+  vote: S.Struct<S.Struct.Fields>,
+  needed: Bound,
+): S.Schema.AnyNoContext {
   expectSchema(vote, "mixedCertificate(Vote, needed), where Vote is signed({ ... })");
   expectBound(needed, "the number of signers", "mixedCertificate(Vote, 3)");
-  const { ast, fields } = vote;
+  const { fields } = vote;
   const { by: _, ...contents } = fields;
-  const signed = { [SignedId]: ast.annotations[SignedId] ?? null };
-  return S.ReadonlySetFromSelf(S.Struct(contents)).annotations({ ...signed, ...exactly(needed) });
+  const signed = { [SignedId]: annotationOf(vote, SignedId) ?? null };
+  const annotations = { ...signed, ...exactly(needed), [MixedCertificateId]: true };
+  return S.ReadonlySet(S.Struct(contents)).annotations(annotations);
 }
 
 const exactly = (needed: Bound) => ({ [BoundsId]: { min: needed, max: needed } });

@@ -2,12 +2,12 @@
  * Session guarantees as model properties: a client never sees data older than what it has itself
  * read or written, regardless of what other clients see.
  */
-import { Schema as S } from "@effect/schema";
 import { expectClient, expectSchema, refuse } from "./arguments.ts";
 import { testedBy, withEvent } from "./client-events.ts";
 import { put } from "./collections.ts";
 import type { Property } from "./protocol-rules.ts";
 import { NodeId } from "./protocol-values.ts";
+import { Schema as S } from "./schema.ts";
 
 /** Per guarantee: a client's `of` operation is never older than its earlier `after` operation. */
 const GUARANTEES = {
@@ -35,7 +35,7 @@ interface Versions {
  */
 export interface Session {
   /** The schema of the history variable, for the vocabulary's `history`. */
-  readonly history: S.Struct<{ [F in keyof Versions]: S.Schema<Versions[F]> }>;
+  readonly history: S.Struct<{ [F in keyof Versions]: S.Schema<Versions[F], unknown> }>;
   /**
    * The value of the history variable before any read or write, for the model's `history.initial`.
    */
@@ -115,10 +115,10 @@ export const session = <I>(
   const Outdated = S.Struct({ client: NodeId, version, expected: version });
   return {
     history: S.Struct({
-      latest: S.typeSchema(S.ReadonlyMap({ key: NodeId, value: version })).annotations({
+      latest: S.ReadonlyMap({ key: NodeId, value: version }).annotations({
         documentation: "for each client, the minimum version that the guarantee allows",
       }),
-      outdated: S.typeSchema(S.NullOr(Outdated)).annotations({
+      outdated: S.NullOr(Outdated).annotations({
         documentation: "the first version that was too old, or `null`",
       }),
     }),

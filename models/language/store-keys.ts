@@ -1,7 +1,8 @@
 /** The prefixes and the order of a store's keys. */
-import { Option, Schema as S, SchemaAST as AST } from "@effect/schema";
 import { isRecord } from "./arguments.ts";
 import { equal } from "./collections.ts";
+import type { Schema as S } from "./schema.ts";
+import { listedKeysOf } from "./schema-prefixes.ts";
 
 /**
  * Whether a key has a prefix: the start of a string, the leading items of a tuple, or some fields
@@ -16,35 +17,9 @@ export const hasPrefix = (key: unknown, prefix: unknown): boolean => {
   return Object.entries(Object(prefix)).every(([name, one]) => equal(Object(key)[name], one));
 };
 
-const isNodeId = (ast: AST.AST): boolean =>
-  Option.exists(AST.getBrandAnnotation(ast), (brands) => brands.includes("NodeId"));
-
-const prefixesOf = (ast: AST.AST): readonly AST.AST[] => {
-  if (isNodeId(ast)) return [ast];
-  if (AST.isUnion(ast)) return ast.types.flatMap(prefixesOf);
-  if (AST.isRefinement(ast)) return AST.isNumberKeyword(baseOf(ast)) ? [ast] : prefixesOf(ast.from);
-  if (AST.isLiteral(ast)) return [typeof ast.literal === "string" ? AST.stringKeyword : ast];
-  if (AST.isTupleType(ast) && ast.rest.length === 0)
-    return ast.elements.map((_, at) => new AST.TupleType(ast.elements.slice(0, at + 1), [], true));
-  if (AST.isTypeLiteral(ast) && ast.indexSignatures.length === 0) return [AST.partial(ast)];
-  return [ast];
-};
-
-const baseOf = (ast: AST.AST): AST.AST => (AST.isRefinement(ast) ? baseOf(ast.from) : ast);
-
-/** The schema of the prefixes of a key. */
-export const prefixSchema = (key: S.Schema.AnyNoContext): S.Schema.AnyNoContext => {
-  const prefixes = prefixesOf(AST.typeAST(key.ast));
-  // A union of node ids and strings would be ambiguous, so such keys have only whole prefixes.
-  const isAmbiguous = prefixes.some(isNodeId) && prefixes.includes(AST.stringKeyword);
-  return isAmbiguous ? key : S.make(AST.Union.make([...new Set(prefixes)]));
-};
-
 /** Whether the schema lists its keys, and none of them has this prefix, which is thus a mistake. */
-export const isPrefixOfNoKey = ({ ast }: S.Schema.AnyNoContext, prefix: unknown): boolean =>
-  (AST.isUnion(ast) ? ast.types : [ast]).every(
-    (member) => AST.isLiteral(member) && !hasPrefix(member.literal, prefix),
-  );
+export const isPrefixOfNoKey = (key: S.Schema.AnyNoContext, prefix: unknown): boolean =>
+  listedKeysOf(key)?.every((listed) => !hasPrefix(listed, prefix)) ?? false;
 
 /**
  * The order of a listing's pages: numbers by size, strings by their code units, and tuples and

@@ -1,6 +1,6 @@
 /** The types of the stores in `stores`, which also list, watch and run transactions. */
-import type { Schema as S } from "@effect/schema";
 import type { Send } from "./protocol-values.ts";
+import type { Schema as S } from "./schema.ts";
 import type {
   Expected,
   Key,

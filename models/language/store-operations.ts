@@ -1,9 +1,9 @@
 /** The functions by which rules send requests to a store. They check their arguments. */
-import { Schema as S } from "@effect/schema";
 import { expectNoMore, expectThat, isRecord, refuse } from "./arguments.ts";
 import { built } from "./built.ts";
 import { equal } from "./collections.ts";
 import type { Send } from "./protocol-values.ts";
+import { Schema as S } from "./schema.ts";
 import { isPrefixOfNoKey } from "./store-keys.ts";
 import { type DeclaredStore, operationName } from "./store-names.ts";
 

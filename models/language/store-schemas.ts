@@ -1,8 +1,8 @@
 /** The schemas of a store's state, requests and replies. */
-import { Schema as S } from "@effect/schema";
 import { NodeId } from "./protocol-values.ts";
 import type { Role, Tags } from "./protocol-vocabulary.ts";
-import { prefixSchema } from "./store-keys.ts";
+import { Schema as S } from "./schema.ts";
+import { prefixSchema } from "./schema-prefixes.ts";
 import {
   BREAK_WATCH,
   type DeclaredStore,
@@ -19,7 +19,7 @@ export const optionalField = (schema: S.Schema.AnyNoContext) =>
   Object.assign(S.optional(schema), { isGenerated: true });
 
 /** A struct whose fields depend on the store's declaration, and so have no static types. */
-const structOf = (fields: S.Struct.Fields): S.Schema.AnyNoContext => S.make(S.Struct(fields).ast);
+const structOf = (fields: S.Struct.Fields): S.Schema.AnyNoContext => S.Struct(fields);
 
 const idOf = ({ id }: DeclaredStore) => id && { id: optionalField(id) };
 const flag = optionalField(S.Literal(true));

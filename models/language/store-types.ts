@@ -1,6 +1,6 @@
 /** The types of a shared store: its declaration, its operations and their replies. */
-import type { Schema as S } from "@effect/schema";
 import type { NodeId, Send } from "./protocol-values.ts";
+import type { Schema as S } from "./schema.ts";
 
 type Fields = S.Struct.Fields;
 type Empty = Record<never, never>;

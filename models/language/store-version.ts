@@ -1,5 +1,5 @@
 /** The versions of a store's keys, and the revisions of a store. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "./schema.ts";
 
 /** The schema annotation that identifies `StoreVersion`. */
 export const StoreVersionId: unique symbol = Symbol.for("strategos/store-version");

@@ -3,10 +3,10 @@
  * expands each to the role of `store-server.ts`, and to a message for each reply that a role has a
  * rule for.
  */
-import { Schema as S } from "@effect/schema";
 import { expectSchema, expectThat, isRecord, refuse } from "./arguments.ts";
 import type { Bug } from "./protocol-scenarios.ts";
 import type { Context, Model, Role, Vocabulary } from "./protocol-types.ts";
+import { Schema as S } from "./schema.ts";
 import {
   BREAK_WATCH,
   type DeclaredStore,

@@ -14,13 +14,13 @@
  *           are accurate: a slow network is indistinguishable from a partitioned one
  *           (`slow-network`).
  */
-import { Schema as S } from "@effect/schema";
 import {
   become,
   cite,
   infinitelyOften,
   type NodeId,
   Peer,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -12,7 +12,6 @@
  * Claims    Keeping each certificate for a fixed time, such as thirty days, is enough only if it
  *           reaches every node within that time. A single node that misses it resurrects the item.
  */
-import { Schema as S } from "@effect/schema";
 import {
   become,
   cite,
@@ -20,6 +19,7 @@ import {
   int,
   NodeId,
   type JointOutcome,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

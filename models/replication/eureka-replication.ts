@@ -11,13 +11,13 @@
  * Claims    Articles describe this as incremental backup. Servers never compare their registries,
  *           and converge only through renewals.
  */
-import { Schema as S } from "@effect/schema";
 import {
   alwaysStep,
   become,
   cite,
   infinitelyOften,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

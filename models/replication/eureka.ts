@@ -14,7 +14,6 @@
  *           stays for two leases, because a renewal adds the lease duration twice, or forever if
  *           too few other instances renew.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -22,6 +21,7 @@ import {
   infinitelyOften,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   type Together,
   vocabulary,

@@ -12,7 +12,6 @@
  * Claims    A digest of one version number per node is sufficient, however small the messages are,
  *           provided that older updates are sent first.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -23,6 +22,7 @@ import {
   int,
   NodeId,
   Peer,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

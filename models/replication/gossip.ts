@@ -13,7 +13,6 @@
  *           need not know all others: the live nodes converge if each exchanges with arbitrary
  *           peers. Direct mail alone is not enough, because any message may be lost.
  */
-import { Schema as S } from "@effect/schema";
 import {
   alwaysStep,
   become,
@@ -21,6 +20,7 @@ import {
   infinitelyOften,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -14,7 +14,6 @@
  *           Without `acks=all` it does not wait: see `acks-one`. With `acks=all`, the ISR may be
  *           the leader alone: see `one-in-sync`.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -25,6 +24,7 @@ import {
   int,
   list,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

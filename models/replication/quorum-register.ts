@@ -15,7 +15,6 @@
  *           back its result before it returns (`repairs-first`); asynchronous read repair does not
  *           help (`repairs-later`).
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   become,
@@ -23,6 +22,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

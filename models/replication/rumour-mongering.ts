@@ -13,12 +13,12 @@
  *           and 6 % for k = 2. This model gives 20.3 % and 6.0 % for 200 nodes, with coin and
  *           feedback.
  */
-import { Schema as S } from "@effect/schema";
 import {
   become,
   cite,
   infinitelyOften,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

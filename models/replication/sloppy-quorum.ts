@@ -11,8 +11,16 @@
  * Claims    Articles state that a read returns the last write if R + W > N. A single fallback node
  *           breaks that (`one-stands-in`), even for a client that reads its own write.
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, cite, int, NodeId, sometimes, vocabulary } from "../language/protocol.ts";
+import {
+  always,
+  become,
+  cite,
+  int,
+  NodeId,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../language/protocol.ts";
 
 const Version = int(0, 9);
 

@@ -13,8 +13,7 @@
  *           with probability 1, are not checked. A node's own vote is always among the n - t,
  *           and never suffices alone, so n >= t + 2.
  */
-import { Schema as S } from "@effect/schema";
-import { int, vocabulary } from "../language/protocol.ts";
+import { int, Schema as S, vocabulary } from "../language/protocol.ts";
 import * as round from "./shared/ben-or.ts";
 import { holdsAbove, offBy } from "./shared/thresholds.ts";
 

@@ -9,7 +9,6 @@
  * Left out  Probabilities, and so termination: a coin may fall either way, and nodes stop after the
  *           last round. A node's own vote is always among the n - t.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -21,6 +20,7 @@ import {
   int,
   NodeId,
   oneOf,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

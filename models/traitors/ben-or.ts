@@ -11,8 +11,7 @@
  *           decision the next round is unanimous, so all decide the same; that step, and termination
  *           with probability 1, are not checked. A node's own vote is always among the n - t.
  */
-import { Schema as S } from "@effect/schema";
-import { int, vocabulary } from "../language/protocol.ts";
+import { int, Schema as S, vocabulary } from "../language/protocol.ts";
 import * as round from "./shared/ben-or.ts";
 import { holdsAbove, offBy } from "./shared/thresholds.ts";
 

@@ -8,7 +8,6 @@
  * Network   delivers every message of a loyal node once, in any order, over authenticated channels.
  * Left out  The consensus that is built on it.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -19,6 +18,7 @@ import {
   empty,
   hasVoted,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

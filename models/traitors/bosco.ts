@@ -10,7 +10,6 @@
  * Left out  The underlying consensus: a node stops with the estimate that it would propose there.
  *           Values are bits, and a node's own vote is always among the n - t.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -21,6 +20,7 @@ import {
   empty,
   hasVoted,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -10,8 +10,7 @@
  *           and the first Ready of each sender, and discards votes that it no longer needs. A loyal
  *           source echoes as it broadcasts.
  */
-import { Schema as S } from "@effect/schema";
-import { become, cite, type Model, vocabulary } from "../language/protocol.ts";
+import { become, cite, type Model, Schema as S, vocabulary } from "../language/protocol.ts";
 import reliableBroadcast from "./reliable-broadcast.ts";
 
 type Rule = Model["rules"][string][string];

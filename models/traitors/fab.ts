@@ -15,7 +15,6 @@
  *           learners. The election and the new leader's query: replicas lead in turn, and report
  *           when they time out. A certificate may have more than n - t reports.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -29,6 +28,7 @@ import {
   leaderOf,
   mixedCertificate,
   NodeId,
+  Schema as S,
   signed,
   sometimes,
   vocabulary,

@@ -9,7 +9,6 @@
  * Left out  More than two values. A node stops when it delivers: if n > 5t, no other value can
  *           still get n - 2t witnesses.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -21,6 +20,7 @@ import {
   hasVoted,
   int,
   NodeId,
+  Schema as S,
   type Send,
   sometimes,
   vocabulary,

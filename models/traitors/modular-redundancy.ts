@@ -11,7 +11,6 @@
  *           function. Modules crash only while sending to the voters, which cannot distinguish that
  *           from an earlier crash.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -19,6 +18,7 @@ import {
   int,
   NodeId,
   put,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -10,7 +10,6 @@
  * Left out  Orders besides attack and retreat. The paper's recursion is unrolled: OM(m - k) among
  *           the generals outside a path of k relays exchanges the messages that extend that path.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -21,6 +20,7 @@ import {
   list,
   NodeId,
   position,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

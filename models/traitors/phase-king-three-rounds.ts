@@ -12,8 +12,16 @@
  *           value, "undecided". An undecided king announces 0, and a silent one is taken to; other
  *           accounts have the king announce its own preference.
  */
-import { Schema as S } from "@effect/schema";
-import { add, become, cite, empty, hasVoted, int, vocabulary } from "../language/protocol.ts";
+import {
+  add,
+  become,
+  cite,
+  empty,
+  hasVoted,
+  int,
+  Schema as S,
+  vocabulary,
+} from "../language/protocol.ts";
 import {
   allFinish,
   loyalKingUnites,

@@ -10,8 +10,16 @@
  *           distinct kings, one has a loyal king, who brings unanimity, which then persists. That
  *           gives agreement; this last step is not checked.
  */
-import { Schema as S } from "@effect/schema";
-import { add, become, cite, empty, hasVoted, int, vocabulary } from "../language/protocol.ts";
+import {
+  add,
+  become,
+  cite,
+  empty,
+  hasVoted,
+  int,
+  Schema as S,
+  vocabulary,
+} from "../language/protocol.ts";
 import {
   allFinish,
   loyalKingUnites,

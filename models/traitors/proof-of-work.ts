@@ -18,7 +18,6 @@
  *           (2012), gives the exact value. Nakamoto's section 11 approximates it, and gets less
  *           than half of that value for a tenth of the hash power and six confirmations.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   alwaysStep,
@@ -28,6 +27,7 @@ import {
   int,
   list,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

@@ -12,7 +12,6 @@
  *           it covers only the order, which lets traitors assemble more messages. The algorithm
  *           tolerates that. Signers form a set, so no general signs twice.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -22,6 +21,7 @@ import {
   cite,
   empty,
   int,
+  Schema as S,
   signed,
   sometimes,
   vocabulary,

@@ -17,7 +17,6 @@
  *           only a leader's first proposal: a replica votes for the first valid one. Random leaders:
  *           replicas lead in turn.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -29,6 +28,7 @@ import {
   int,
   leaderOf,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";

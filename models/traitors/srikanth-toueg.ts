@@ -9,7 +9,6 @@
  * Left out  The message's content and round: each has its own instance of the protocol. A node
  *           joins after t + 1 echoes, the fewest that are safe; any number up to n - 2t will do.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -21,6 +20,7 @@ import {
   hasVoted,
   int,
   NodeId,
+  Schema as S,
   type Send,
   sometimes,
   vocabulary,

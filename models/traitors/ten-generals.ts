@@ -18,7 +18,6 @@
  *           traitors, every message of a traitor is accepted, as in a show of hands. One lie then
  *           represents all the lies that the relay rounds would require: 11 for four traitors.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -27,6 +26,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

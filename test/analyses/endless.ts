@@ -1,6 +1,12 @@
 /** A model whose scenarios make one phase of an analysis endless, though each of its calls is quick. */
-import { Schema as S } from "@effect/schema";
-import { always, become, int, vocabulary, within } from "../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  Schema as S,
+  vocabulary,
+  within,
+} from "../../models/language/protocol.ts";
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({ nodes: int(1, 60), ways: int(1, 2) }),

@@ -19,23 +19,6 @@ describe("the built program", () => {
     expect(out).toBe((await strategosHere(args)).out);
   });
 
-  it("exposes the whole schema library to user modules, although it loads lazily", async () => {
-    const folder = temporaryFolder();
-    write(
-      folder,
-      "parts.ts",
-      'import * as all from "@effect/schema";',
-      'import { HashMap, pipe, Schema } from "@effect/schema";',
-      'import { Schema as S } from "strategos/model";',
-      "console.log(Schema === S, HashMap.size(pipe(HashMap.empty(), HashMap.set(1, 2))));",
-      "console.log(Object.keys(all).length > 100, all.Effect.runSync(all.Effect.succeed(3)));",
-      "export default null;",
-    );
-    const { status, err } = await strategos(["check", "parts.ts"], { cwd: folder });
-    expect(err).toMatch(/^true 1\ntrue 3\nstrategos: parts.ts exports no model: /);
-    expect(status).toBe(2);
-  });
-
   it.each([
     [{ FORCE_COLOR: undefined }, false],
     [{ FORCE_COLOR: "1" }, true],

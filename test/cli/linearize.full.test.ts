@@ -1,10 +1,11 @@
 /** Tests `strategos linearize` end to end, on history files. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { LinearizeDocument } from "../../checks/reports/documents/history-documents.ts";
 import type { HistoriesPage } from "../../checks/reports/histories/page-data.ts";
+import { Schema as S } from "../../models/language/protocol.ts";
+import { decoderOf } from "../../models/language/schema-codec.ts";
 import { Project } from "../docs/project.ts";
 import { jsonLinesOf, simulated } from "../histories/linearizability/simulated.ts";
 import { pageIn } from "../pages/page-in.ts";
@@ -117,7 +118,7 @@ describe("linearize", () => {
 
   it("lists unreadable files in its JSON output", async () => {
     const { out } = await run("good.jsonl", "missing.edn", "--json");
-    expect(S.decodeSync(S.parseJson(LinearizeDocument))(out).unreadable).toEqual(["missing.edn"]);
+    expect(decoderOf(LinearizeDocument)(JSON.parse(out)).unreadable).toEqual(["missing.edn"]);
   });
 
   it("shows the key of each operation if a conflict spans several keys", async () => {

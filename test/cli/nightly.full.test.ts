@@ -1,10 +1,10 @@
 /** Tests which commands skip, and which run, the scenarios and bugs marked `nightly`. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { AllDocument, ConformDocument } from "../../checks/reports/documents/documents.ts";
 import { ListDocument } from "../../checks/reports/documents/catalogue-documents.ts";
 import { checkAll } from "../../checks/index.ts";
 import type { CheckAllReport } from "../../checks/results/check-all-report.ts";
+import { decoderOf } from "../../models/language/schema-codec.ts";
 import { counter as counting, graph } from "../support/toys.ts";
 import { counter } from "./counter.ts";
 import { deadRulesIn } from "./dead-rules.ts";
@@ -110,7 +110,7 @@ describe("check --all", () => {
 
   it("lists skipped nightly checks in JSON", async () => {
     const read = JSON.parse((await run("night", "--json")).out);
-    const { nightly: left } = S.decodeUnknownSync(AllDocument)(read);
+    const { nightly: left } = decoderOf(AllDocument)(read);
     const about = { model: "night", module: "night.ts" };
     const prefix = "npx strategos check night.ts";
     expect(left).toEqual([
@@ -223,7 +223,7 @@ describe("a nightly scenario or bug", () => {
     expect(out).toMatch(/most = 3; .*: holds \(4 states\); nightly\n/);
     expect(out).toContain("violates low of few in 2 steps; nightly\n");
     const { out: json } = await here("list", "night.ts", "--json");
-    const [model] = S.decodeUnknownSync(ListDocument)(JSON.parse(json)).models;
+    const [model] = decoderOf(ListDocument)(JSON.parse(json)).models;
     expect(model?.scenarios.map((scenario) => scenario.nightly)).toEqual([undefined, true]);
     expect(model?.bugs.map((bug) => bug.nightly)).toEqual([true]);
   });
@@ -272,7 +272,7 @@ describe("conform", () => {
     [["--scenario", "three"], ["three"], undefined],
   ])("with %j compares %j", async (args, compared, left) => {
     const { out } = await here("conform", "night.ts", ...adapter, ...args, "--json");
-    const read = S.decodeUnknownSync(ConformDocument)(JSON.parse(out));
+    const read = decoderOf(ConformDocument)(JSON.parse(out));
     expect(read.results.map(({ scenario }) => scenario)).toEqual(compared);
     expect(read.nightly).toEqual(left);
   });

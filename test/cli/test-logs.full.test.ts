@@ -1,9 +1,9 @@
 /** Tests `strategos test --model`, and `validate` on the folder that it leaves. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { TestDocument } from "../../checks/reports/documents/history-documents.ts";
+import { decoderOf } from "../../models/language/schema-codec.ts";
 import { strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 /** An echo node. The first is a coordinator, and the others log the event of the argument. */
@@ -26,9 +26,9 @@ const tested = async (...more: readonly string[]) => {
   const flags = `-w echo --nodes nb,na --time-limit 0.5 --out run --model ${MODEL}`.split(" ");
   const ended = await strategosHere(["test", ...flags, ...program, ...more], { cwd });
   const saved = (name: string): string => readFileSync(join(cwd, "run", name), "utf8");
-  const report = S.decodeUnknownSync(TestDocument)(JSON.parse(saved("test.json")), {
-    onExcessProperty: "error",
-  });
+  const report = decoderOf(TestDocument, { onExcessProperty: "error" })(
+    JSON.parse(saved("test.json")),
+  );
   const again = (...args: string[]) => strategosHere(["validate", MODEL, "run", ...args], { cwd });
   return { ...ended, report, page: saved("test.html"), again };
 };

@@ -2,7 +2,6 @@
 import { existsSync } from "node:fs";
 import type * as syncFiles from "node:fs";
 import type * as files from "node:fs/promises";
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { conform, UsageError } from "../../checks/index.ts";
 import { conformEnding } from "../../checks/reports/conform/conform-ending.ts";
@@ -14,7 +13,13 @@ import {
   type StartAsyncNode,
 } from "../../checks/sim.ts";
 import type { RunningNode, StartNode } from "../../impl/adapter.ts";
-import { become, int, type Model, vocabulary } from "../../models/language/protocol.ts";
+import {
+  become,
+  int,
+  type Model,
+  Schema as S,
+  vocabulary,
+} from "../../models/language/protocol.ts";
 import { leases, leaseServer } from "./leases.ts";
 import { askers, differenceIn, questions, withBug } from "./toys.ts";
 

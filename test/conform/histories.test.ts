@@ -1,7 +1,13 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import type { Adapter, StartNode } from "../../impl/adapter.ts";
-import { add, become, empty, NodeId, vocabulary } from "../../models/language/protocol.ts";
+import {
+  add,
+  become,
+  empty,
+  NodeId,
+  Schema as S,
+  vocabulary,
+} from "../../models/language/protocol.ts";
 import { mail } from "../support/toys.ts";
 import { askers, differenceIn, questions, withBug } from "./toys.ts";
 

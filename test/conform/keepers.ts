@@ -2,12 +2,12 @@
  * Toy model for restart tests: one node (`keeper`) writes a counter to disk and sends it to the
  * others (`watcher`).
  */
-import { Schema as S } from "@effect/schema";
 import type { Adapter, Loss, NodeEvent, RunningNode, StartNode } from "../../impl/adapter.ts";
 import {
   become,
   int,
   NodeId,
+  Schema as S,
   vocabulary,
   type Model,
   type Send,

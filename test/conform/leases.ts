@@ -1,12 +1,12 @@
 /** A toy lease server: its model, and an asynchronous implementation with bugs to switch on. */
 import type * as files from "node:fs/promises";
-import { Schema as S } from "@effect/schema";
 import { asyncAdapter, type AsyncAdapter, type StartAsyncNode } from "../../checks/sim.ts";
 import {
   become,
   type Model,
   NodeId,
   type Scenario,
+  Schema as S,
   vocabulary,
 } from "../../models/language/protocol.ts";
 

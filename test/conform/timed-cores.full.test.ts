@@ -1,11 +1,16 @@
 /** `adapt` for a core with a timer and links, against a model with time and connections. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { conform } from "../../checks/index.ts";
 import { adapt } from "../../impl/adapter.ts";
 import { codecOf, NO_VALUES, variant } from "../../impl/codec.ts";
 import { after, type Core, output, type Protocol } from "../../impl/core.ts";
-import { become, countdown, timeout, vocabulary } from "../../models/language/protocol.ts";
+import {
+  become,
+  countdown,
+  Schema as S,
+  timeout,
+  vocabulary,
+} from "../../models/language/protocol.ts";
 import { differenceIn } from "./toys.ts";
 
 const { model, rules, to } = vocabulary({

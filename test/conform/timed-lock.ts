@@ -1,5 +1,4 @@
 /** A lock that expires by the clock: its model, and an implementation with bugs to switch on. */
-import { Schema as S } from "@effect/schema";
 import type { Adapter, RunningNode, StartNode } from "../../impl/adapter.ts";
 import {
   always,
@@ -8,6 +7,7 @@ import {
   int,
   type Model,
   type Scenario,
+  Schema as S,
   timeout,
   vocabulary,
 } from "../../models/language/protocol.ts";

@@ -3,13 +3,13 @@
  * implementations.
  */
 import { isDeepStrictEqual } from "node:util";
-import { Schema as S } from "@effect/schema";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../impl/adapter.ts";
 import {
   add,
   become,
   empty,
   NodeId,
+  Schema as S,
   vocabulary,
   type Context,
   type Model,

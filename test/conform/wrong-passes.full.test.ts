@@ -1,5 +1,4 @@
 /** Code that is wrong must not pass for want of being tested, and correct code must not fail. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { check, conform, reproduce } from "../../checks/index.ts";
 import { asyncAdapter } from "../../checks/sim.ts";
@@ -11,6 +10,7 @@ import {
   countdown,
   int,
   type Model,
+  Schema as S,
   timeout,
   vocabulary,
 } from "../../models/language/protocol.ts";

@@ -20,7 +20,7 @@ export class Project {
     if (isEmpty) return;
     mkdirSync(this.#programs, { recursive: true });
     symlinkSync(inject("installed"), join(this.folder, "node_modules/strategos"));
-    for (const name of ["@effect", "fast-check", "ts-pattern", "vitest"])
+    for (const name of ["fast-check", "ts-pattern", "vitest"])
       symlinkSync(join(root, "node_modules", name), join(this.folder, "node_modules", name));
     this.write("package.json", '{ "type": "module" }\n');
     this.#install("strategos", join(inject("installed"), "dist/checks/cli/main.js"));

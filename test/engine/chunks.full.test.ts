@@ -1,5 +1,4 @@
 /** Chunks and split cells change nothing in a report, whatever reads the states. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { host } from "../../checks/base/host/host.ts";
 import { checkLivenessProperty } from "../../checks/engine/liveness/check.ts";
@@ -19,6 +18,7 @@ import {
   int,
   type Model,
   type Scenario,
+  Schema as S,
   vocabulary,
 } from "../../models/language/protocol.ts";
 import { prngOf } from "../fuzz/prng.ts";

@@ -1,5 +1,4 @@
 /** Tests the reference checker's step properties, deadlocks and vacuity against manual results. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   always,
@@ -8,6 +7,7 @@ import {
   become,
   int,
   noDeadlock,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

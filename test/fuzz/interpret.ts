@@ -1,5 +1,4 @@
 /** Builds a random model from its plain-data description, using only the public API. */
-import { Schema as S } from "@effect/schema";
 import { RELAXABLE_DEFAULTS } from "../../checks/results/constants.ts";
 import {
   add,
@@ -12,6 +11,7 @@ import {
   list,
   noDeadlock,
   NodeId,
+  Schema as S,
   sometimes,
   within,
   type Context,

@@ -1,5 +1,4 @@
 /** Tests the fewest lies, of the engine and of its oracle, against hand-computed counts. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/analyses/check/check.ts";
 import {
@@ -7,6 +6,7 @@ import {
   become,
   int,
   NodeId,
+  Schema as S,
   vocabulary,
   type Scenario,
 } from "../../models/language/protocol.ts";

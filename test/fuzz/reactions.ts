@@ -1,5 +1,4 @@
 /** Executes the rules of a random model: next phase, field updates and sent messages. */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   become,
@@ -7,6 +6,7 @@ import {
   put,
   type Context,
   type Outcome,
+  Schema as S,
   type Send,
 } from "../../models/language/protocol.ts";
 import { phaseName } from "./names.ts";

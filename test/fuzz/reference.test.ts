@@ -1,11 +1,11 @@
 /** Tests the reference explorer against hand-computed and published state counts. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   always,
   atQuiescence,
   become,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

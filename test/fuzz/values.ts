@@ -1,6 +1,12 @@
 /** Value helpers of the reference explorer: canonical keys, and finite domains of schemas. */
-import { Schema as S, SchemaAST as AST } from "@effect/schema";
-import { BoundsId, type NodeId, type Setting } from "../../models/language/protocol.ts";
+import * as AST from "@effect/schema/SchemaAST";
+import {
+  BoundsId,
+  type NodeId,
+  Schema as S,
+  type Setting,
+} from "../../models/language/protocol.ts";
+import { annotationAt, isNodeId, treeOf } from "../../models/language/schema-tree.ts";
 
 /** Returns a canonical string key, independent of the order of fields and set members. */
 export const keyOf = (value: unknown): string => {
@@ -21,9 +27,7 @@ export const product = <T>(columns: readonly (readonly T[])[]): readonly (readon
 
 /** Returns the payload field that names a failure detector timer's peer. */
 export const firstNodeField = (fields: S.Struct.Fields): string => {
-  const found = Object.entries(fields).find(
-    ([, field]) => S.isSchema(field) && AST.getBrandAnnotation(field.ast)._tag === "Some",
-  );
+  const found = Object.entries(fields).find(([, field]) => isNodeId(treeOf(field)));
   return String(found?.[0]);
 };
 
@@ -31,23 +35,24 @@ export const firstNodeField = (fields: S.Struct.Fields): string => {
 export const payloads = (
   fields: S.Struct.Fields,
   { everyone, parameters }: Setting<string, object>,
-): readonly object[] => domain(S.Struct(fields).ast, everyone, parameters).map(Object);
+): readonly object[] => domain(treeOf(S.Struct(fields)), everyone, parameters).map(Object);
 
 const domain = (ast: AST.AST, everyone: readonly NodeId[], parameters: object): Values => {
   const among = (part: AST.AST): Values => domain(part, everyone, parameters);
-  const bounds = AST.getAnnotation<Bounds>(BoundsId)(ast);
-  if (bounds._tag === "Some") return range(bounds.value, parameters);
-  if (AST.getBrandAnnotation(ast)._tag === "Some") return everyone;
+  const bounds = annotationAt(ast, BoundsId) as Bounds | undefined;
+  if (bounds !== undefined) return range(bounds, parameters);
+  if (isNodeId(ast)) return everyone;
+  if (AST.isNull(ast)) return [null];
   if (AST.isLiteral(ast)) return [ast.literal];
-  if (AST.isBooleanKeyword(ast)) return [false, true];
+  if (AST.isBoolean(ast)) return [false, true];
   if (AST.isUnion(ast)) return ast.types.flatMap(among);
-  if (AST.isTypeLiteral(ast)) {
+  if (AST.isObjects(ast)) {
     const named = ast.propertySignatures.map(({ name, type }) =>
       among(type).map((value) => [name, value] as const),
     );
     return product(named).map((row) => Object.fromEntries(row));
   }
-  throw new RangeError(`the reference cannot enumerate the values of ${String(ast)}`);
+  throw new RangeError(`the reference cannot enumerate the values of ${ast._tag}`);
 };
 type Values = readonly unknown[];
 

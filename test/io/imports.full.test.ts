@@ -27,19 +27,18 @@ it("lets a module import everything that the package exports", async () => {
   expect(out).toContain("two-phase-commit, scenario nobody-crashes\n");
 });
 
-it("resolves submodules of the schema library to one instance", async () => {
+it("supplies @effect/schema as the Schema of the modelling language", async () => {
   const folder = temporaryFolder();
   write(
     folder,
     "parts.ts",
-    'import * as S from "@effect/schema/Schema";',
-    'import * as HashMap from "@effect/schema/HashMap";',
+    'import * as supplied from "@effect/schema";',
     'import { Schema } from "strategos/model";',
-    "console.log(Schema.Struct === S.Struct, HashMap.size(HashMap.empty()));",
+    "console.log(supplied.Schema === Schema);",
     "export default null;",
   );
   const { err } = await strategos(["check", "parts.ts"], { cwd: folder });
-  expect(err).toMatch(/^true 0\n/);
+  expect(err).toMatch(/^true\n/);
 });
 
 /**

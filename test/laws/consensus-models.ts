@@ -2,7 +2,6 @@
  * Random protocols with rounds. Nodes vote for a leader's value or their own, and decide on a
  * quorum or its certificate. Each design choice is drawn at random, so that some protocols agree.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -20,6 +19,7 @@ import {
   type Model,
   NodeId,
   passesFor,
+  Schema as S,
   signed,
   vocabulary,
 } from "../../models/language/protocol.ts";

@@ -1,6 +1,13 @@
 /** Random models whose recorders grow, read, swap, clear and overflow the history's fields. */
-import { Schema as S } from "@effect/schema";
-import { add, always, empty, int, type Model, sometimes } from "../../models/language/protocol.ts";
+import {
+  add,
+  always,
+  empty,
+  int,
+  type Model,
+  Schema as S,
+  sometimes,
+} from "../../models/language/protocol.ts";
 import type { Prng } from "../fuzz/prng.ts";
 import { messageModelOf, randomMessages } from "./message-models.ts";
 import type { Any } from "./table-models.ts";

@@ -2,7 +2,6 @@
  * Small random models for partial-order reduction. Properties read one variable of each node and
  * not the other two, and rules are guarded updates, many of which commute or have no effect.
  */
-import { Schema as S } from "@effect/schema";
 import * as language from "../../models/language/protocol.ts";
 import {
   become,
@@ -11,6 +10,7 @@ import {
   type NetworkKind,
   type Property,
   type Scenario,
+  Schema as S,
 } from "../../models/language/protocol.ts";
 import type { Prng } from "../fuzz/prng.ts";
 import type { Any } from "./table-models.ts";

@@ -3,9 +3,8 @@
  * not check.
  */
 import { strict as assert } from "node:assert";
-import { Schema as S } from "@effect/schema";
 import { bounds, follow, replay, simulate } from "../../checks/index.ts";
-import { always, become, int, vocabulary } from "../../models/language/protocol.ts";
+import { always, become, int, Schema as S, vocabulary } from "../../models/language/protocol.ts";
 import { law } from "./law.ts";
 import { checked, reference } from "./outcome.ts";
 import { type Any, KINDS, modelOf, randomSpec } from "./table-models.ts";

@@ -1,6 +1,5 @@
 /** Metamorphic laws of the modelling language: equivalent formulations get the same verdict. */
 import { strict as assert } from "node:assert";
-import { Schema as S } from "@effect/schema";
 import * as language from "../../models/language/protocol.ts";
 import {
   add,
@@ -10,6 +9,7 @@ import {
   int,
   type Model,
   put,
+  Schema as S,
 } from "../../models/language/protocol.ts";
 import { law } from "./law.ts";
 import { checked, expectSameStatuses, reference, varied } from "./outcome.ts";

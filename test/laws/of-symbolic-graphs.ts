@@ -1,6 +1,5 @@
 /** The laws of symbolic graphs: their interpreter agrees with Node, and their verdicts with the search. */
 import { strict as assert } from "node:assert";
-import { Schema as S } from "@effect/schema";
 import { OutsideSchema, unlessThrows } from "../../checks/base/errors.ts";
 import { Random } from "../../checks/base/random.ts";
 import { OutsideLocalGraphs } from "../../checks/engine/lemmas/graphs/support.ts";
@@ -28,6 +27,7 @@ import {
   list,
   mixedCertificate,
   NodeId,
+  Schema as S,
   signed,
   vocabulary,
 } from "../../models/language/protocol.ts";

@@ -1,7 +1,6 @@
 /** Metamorphic laws of traitors (Byzantine nodes): their roles, and flaws of signatures. */
 import { strict as assert } from "node:assert";
-import type { Schema as S } from "@effect/schema";
-import { type Model, passesFor } from "../../models/language/protocol.ts";
+import { type Model, passesFor, type Schema as S } from "../../models/language/protocol.ts";
 import { law } from "./law.ts";
 import {
   checked,

@@ -2,7 +2,6 @@
  * Generates small models with signed votes, each in two forms: with flaws of verification as a bug,
  * and with the same weakness written into the schemas of its messages.
  */
-import { Schema as S } from "@effect/schema";
 import * as language from "../../models/language/protocol.ts";
 import {
   add,
@@ -13,6 +12,7 @@ import {
   int,
   type Model,
   passesFor,
+  Schema as S,
   signed,
 } from "../../models/language/protocol.ts";
 import type { Prng } from "../fuzz/prng.ts";

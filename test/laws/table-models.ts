@@ -2,9 +2,15 @@
  * Small random models whose rules are lookup tables. Each begins as a pattern that stresses
  * fairness or a state-space reduction, and some of its transitions are then randomised.
  */
-import { Schema as S } from "@effect/schema";
 import * as language from "../../models/language/protocol.ts";
-import { become, int, type Model, NodeId, type Property } from "../../models/language/protocol.ts";
+import {
+  become,
+  int,
+  type Model,
+  NodeId,
+  type Property,
+  Schema as S,
+} from "../../models/language/protocol.ts";
 import type { Prng } from "../fuzz/prng.ts";
 
 type Target = "from" | "hub" | "nodes" | "self";

@@ -2,11 +2,18 @@
  * Generates small threshold protocols. Their nodes move between a few phases as they count two kinds
  * of votes: `Yes` has no value, and `Pick` has one. `Go` is a message that is no vote.
  */
-import { Schema as S } from "@effect/schema";
 import { range } from "../../checks/base/collections.ts";
 import type { FaultSize } from "../../checks/results/prove-report.ts";
 import * as language from "../../models/language/protocol.ts";
-import { add, atLeast, become, empty, hasVoted, int } from "../../models/language/protocol.ts";
+import {
+  add,
+  atLeast,
+  become,
+  empty,
+  hasVoted,
+  int,
+  Schema as S,
+} from "../../models/language/protocol.ts";
 import { type Model, NodeId } from "../../models/language/protocol.ts";
 import type { Prng } from "../fuzz/prng.ts";
 import type { Any } from "./table-models.ts";

@@ -2,7 +2,6 @@
  * Generates small quorum models whose learners count votes, and sometimes use them in ways that
  * `countsVotes` must detect.
  */
-import { Schema as S } from "@effect/schema";
 import * as language from "../../models/language/protocol.ts";
 import {
   add,
@@ -11,6 +10,7 @@ import {
   int,
   type Model,
   NodeId,
+  Schema as S,
   signed,
 } from "../../models/language/protocol.ts";
 import type { Prng } from "../fuzz/prng.ts";

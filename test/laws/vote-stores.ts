@@ -1,7 +1,7 @@
 /** Random ways in which a collector stores, clears, moves and counts the votes of two voters. */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import * as language from "../../models/language/protocol.ts";
+import { Schema as S } from "../../models/language/protocol.ts";
 import type { Prng } from "../fuzz/prng.ts";
 import type { Any } from "./table-models.ts";
 

@@ -1,5 +1,4 @@
 /** Tests injected bugs: the model parts they replace, and which property decides the verdict. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   add,
@@ -8,6 +7,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../models/language/protocol.ts";

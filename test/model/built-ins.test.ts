@@ -1,5 +1,4 @@
 /** The checker's table and guards cover every built-in method of collections, and each clock. */
-import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { check } from "../../checks/index.ts";
@@ -18,6 +17,7 @@ import {
   become,
   equal,
   int,
+  Schema as S,
   vocabulary,
 } from "../../models/language/protocol.ts";
 import type { Any } from "../laws/table-models.ts";

@@ -1,6 +1,12 @@
 /** A test model in which any one part can be replaced by an invalid one. */
-import { Schema as S } from "@effect/schema";
-import { become, int, list, NodeId, vocabulary } from "../../models/language/protocol.ts";
+import {
+  become,
+  int,
+  list,
+  NodeId,
+  Schema as S,
+  vocabulary,
+} from "../../models/language/protocol.ts";
 import type { Model, Outcome } from "../../models/language/protocol.ts";
 import { check } from "../../checks/index.ts";
 

@@ -1,4 +1,3 @@
-import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Fields } from "../../checks/base/values.ts";
@@ -6,7 +5,7 @@ import { fieldNumbererOf, sharingFields } from "../../checks/model/fields.ts";
 import { codecOf } from "../../checks/model/schema/codec.ts";
 import { shapeOf } from "../../checks/model/schema/read.ts";
 import { structFields } from "../../checks/model/schema/shape.ts";
-import { equal, int, list } from "../../models/language/protocol.ts";
+import { equal, int, list, Schema as S } from "../../models/language/protocol.ts";
 import { arbitraryOf } from "./schema/arbitrary.ts";
 import { nodes, rich } from "./schema/rich.ts";
 

@@ -1,5 +1,4 @@
 /** `forEach`: one property for each node of a role. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { unmetExpectations, expectationOf } from "../../checks/analyses/suite/expectation.ts";
 import { check, follow, replay, simulate, type CheckReport } from "../../checks/index.ts";
@@ -12,6 +11,7 @@ import {
   infinitelyOften,
   int,
   leadsTo,
+  Schema as S,
   sometimes,
   vocabulary,
   type Model,

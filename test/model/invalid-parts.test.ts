@@ -1,7 +1,6 @@
 /** Invalid parts of a model, other than rules, are reported by name. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { always, become, vocabulary } from "../../models/language/protocol.ts";
+import { always, become, Schema as S, vocabulary } from "../../models/language/protocol.ts";
 import { check } from "../../checks/index.ts";
 import { checkWith, first, observe } from "./faulty.ts";
 

@@ -2,13 +2,13 @@
  * Misspelt field names that a model's functions read are reported with their source location.
  */
 import { inspect } from "node:util";
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import {
   always,
   become,
   int,
+  Schema as S,
   vocabulary,
   within,
   type Model,

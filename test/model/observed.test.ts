@@ -1,5 +1,4 @@
 /** Tests that properties can observe sets and maps, at any nesting depth. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import {
@@ -7,6 +6,7 @@ import {
   alwaysStep,
   become,
   empty,
+  Schema as S,
   vocabulary,
   type Model,
   type Property,

@@ -1,7 +1,13 @@
 /** Tests detection of impure rules, which read the clock, random numbers or shared variables. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { always, become, int, vocabulary, type NodeId } from "../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  Schema as S,
+  vocabulary,
+  type NodeId,
+} from "../../models/language/protocol.ts";
 import { check } from "../../checks/index.ts";
 
 const { model, observe, rules } = vocabulary({

@@ -1,10 +1,10 @@
 /** Tests the quorum predicate that rules call, and the arguments that it rejects. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import {
   always,
   become,
+  Schema as S,
   vocabulary,
   type Context,
   type Model,

@@ -1,5 +1,5 @@
 /** Tests rejection of model and scenario parts that would be ignored or are not deterministic. */
-import { Schema as S } from "@effect/schema";
+import * as Effect from "@effect/schema/Schema";
 import { describe, expect, it } from "vitest";
 import { check, replay } from "../../checks/index.ts";
 import {
@@ -7,6 +7,7 @@ import {
   become,
   int,
   NodeId,
+  Schema as S,
   vocabulary,
   within,
   type Model,
@@ -98,11 +99,10 @@ describe("a scenario is rejected", () => {
   });
 });
 
-/** A number schema of another library, whose AST has other names and no methods. */
-const foreign = Object.assign(() => 0, { ast: { _tag: "Number", checks: undefined } }) as never;
+/** A schema of a user's own copy of `effect`. */
+const foreign = Effect.Int as never;
 const OF_ANOTHER =
-  "a schema of another library, or of another version; " +
-  'write it with import { Schema } from "strategos/model"';
+  'a schema of another library; write it with import { Schema } from "strategos/model"';
 
 describe("a model is rejected", () => {
   it("with malformed durable fields that a bug replaces", async () => {
@@ -130,8 +130,11 @@ describe("a model is rejected", () => {
     ],
     [withRole({ state: { count: Number } }), "role node: state: expected a schema"],
     [withRole({ state: foreign }), `role node: state: ${OF_ANOTHER}`],
-    [withRole({ receives: { Note: { n: S.Array(foreign) } } }), `receives.Note.n: ${OF_ANOTHER}`],
-    [withRole({ state: S.Struct({ count: foreign }) }), `role node: state: ${OF_ANOTHER}`],
+    [withRole({ receives: { Note: { n: foreign } } }), `receives.Note.n: ${OF_ANOTHER}`],
+    [
+      withRole({ receives: { Note: { n: S.optional(S.Int) } } }),
+      "receives.Note.n: only a field of S.Struct can be optional; use S.NullOr(...)",
+    ],
     [withRule("restart"), 'unknown rule of node "restart"; did you mean "Restart"?'],
     [withRule("Round"), 'unknown rule of node "Round"'],
     [

@@ -8,9 +8,10 @@ import { restatementOf } from "../../models/language/restated-properties.ts";
 import { root, temporaryFolder } from "../cli/strategos.ts";
 
 const FOLDER = join(root, "models/consensus");
-const SOURCE = readFileSync(join(FOLDER, "paxos.ts"), "utf8")
-  .replace('"@effect/schema"', '"../language/protocol.ts"')
-  .replaceAll(/(?<=from )"(\..*)"/g, (_, path: string) => JSON.stringify(join(FOLDER, path)));
+const SOURCE = readFileSync(join(FOLDER, "paxos.ts"), "utf8").replaceAll(
+  /(?<=from )"(\..*)"/g,
+  (_, path: string) => JSON.stringify(join(FOLDER, path)),
+);
 
 const copyWith = async (text: string, replacement: string, source = SOURCE): Promise<Model> => {
   expect(source).toContain(text);

@@ -10,6 +10,7 @@ import {
   type Setting,
   type Tags,
 } from "../../models/language/protocol.ts";
+import { treeOf } from "../../models/language/schema-tree.ts";
 import { keyOf, product, subsets } from "./closure.ts";
 import { type Signature, valuesOf } from "./values.ts";
 
@@ -82,7 +83,7 @@ export class System {
   /** Every tag, with every value of its fields. */
   eventsOf(tags: Tags = {}): readonly Content[] {
     return Object.entries(tags).flatMap(([tag, fields]) =>
-      valuesOf(S.Struct(fields).ast, this.#setting).map(({ value, signatures }) => ({
+      valuesOf(treeOf(S.Struct(fields)), this.#setting).map(({ value, signatures }) => ({
         tag,
         payload: value as object,
         signatures,

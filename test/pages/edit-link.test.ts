@@ -10,6 +10,7 @@ import {
   textOfLink,
   unpackText,
 } from "../../checks/pages/explore/editor/edit-link.ts";
+import { modelOfText } from "../support/edited.ts";
 import { CLOCK, CLOCK_LINK } from "./clock-draft.ts";
 
 describe("a link to the editor", () => {
@@ -67,6 +68,27 @@ describe("a link with a patch", () => {
     expect(text).not.toBe(source);
     expect(hash.length).toBeLessThan(200);
     expect(await textOfLink(parseEditLink(hash), source)).toBe(text);
+  });
+
+  it.each([
+    [
+      "a line each",
+      "paxos",
+      { old: "  NodeId,\n  sometimes,\n", new: "  NodeId,\n  remove,\n  sometimes,\n" },
+    ],
+    [
+      "one line",
+      "phase-king",
+      {
+        old: 'import { add, become, cite, empty, hasVoted, int, vocabulary } from "strategos/model";\n',
+        new: 'import { add, become, cite, empty, hasVoted, int, put, vocabulary } from "strategos/model";\n',
+      },
+    ],
+  ])("opens if it adds to the imports of an earlier catalogue, on %s", async (_, name, change) => {
+    const patch = await packText(JSON.stringify([change]));
+    const text = (await textOfLink({ patch }, editorTextOf(name)))!;
+    expect(text).toContain(change.new);
+    expect(await modelOfText(text)).toMatchObject({ name });
   });
 
   it("gives way to the whole text if that is shorter", async () => {

@@ -1,5 +1,4 @@
 /** The page of a trace names the fields that the property's observation reads, and no others. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
@@ -7,7 +6,15 @@ import { stagingOf } from "../../checks/pages/trace/moments.ts";
 import { stateNotesOf } from "../../checks/pages/trace/diagram/notes.ts";
 import { situationsOf } from "../../checks/pages/trace/situations.ts";
 import { traceView, violationViewOptions } from "../../checks/reports/trace/trace-view.ts";
-import { add, always, become, empty, int, vocabulary } from "../../models/language/protocol.ts";
+import {
+  add,
+  always,
+  become,
+  empty,
+  int,
+  Schema as S,
+  vocabulary,
+} from "../../models/language/protocol.ts";
 
 const Orders = S.ReadonlySet(int(1, 1));
 const { model, observe, rules } = vocabulary({

@@ -7,13 +7,13 @@
  *           each, and loses messages from anywhere in them.
  * Left out  Nothing.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
   int,
   leadsTo,
   list,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

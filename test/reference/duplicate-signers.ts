@@ -1,5 +1,4 @@
 /** monad-bft #2086: the signers of a quorum certificate are counted with repetitions. */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -8,6 +7,7 @@ import {
   int,
   type NodeId,
   passesFor,
+  Schema as S,
   signed,
   sometimes,
   vocabulary,

@@ -6,7 +6,6 @@
  *           each acceptor step accesses it atomically.
  * Left out  Ballot 0, in which the specification enables no action.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   alwaysStep,
@@ -15,6 +14,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../models/language/protocol.ts";

@@ -8,7 +8,6 @@
  * Left out  Traitors. One node stands for the proposers of all rounds, and counts the votes for
  *           everyone. A quorum changes the round in one step, and only it gets the proposal.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -16,6 +15,7 @@ import {
   become,
   empty,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../models/language/protocol.ts";

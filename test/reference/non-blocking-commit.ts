@@ -8,8 +8,7 @@
  *           it votes may still have reached others.
  * Left out  The stuttering steps of the specification, so fewer transitions are generated.
  */
-import { Schema as S } from "@effect/schema";
-import { become, int, temporal, vocabulary } from "../../models/language/protocol.ts";
+import { become, int, Schema as S, temporal, vocabulary } from "../../models/language/protocol.ts";
 
 const Count = int(0, "processes");
 const Vote = S.Literal("yes", "no");

@@ -10,7 +10,6 @@
  * All three servers are proposers, acceptors and learners. Clients and servers share one numbering;
  * client i puts its value at server i mod 3, and then reads from the next server.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -19,6 +18,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../models/language/protocol.ts";

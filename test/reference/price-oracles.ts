@@ -1,11 +1,11 @@
 /** Oracles, which may lie, sign a price. A client takes one that enough of them have signed. */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
   become,
   empty,
   int,
+  Schema as S,
   signed,
   sometimes,
   vocabulary,

@@ -7,8 +7,7 @@
  * Network   none.
  * Left out  Other constants: an hour has 2 seconds, give or take 1, and time ends at 5.
  */
-import { Schema as S } from "@effect/schema";
-import { become, int, temporal, vocabulary } from "../../models/language/protocol.ts";
+import { become, int, Schema as S, temporal, vocabulary } from "../../models/language/protocol.ts";
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({}),

@@ -2,12 +2,12 @@
  * An owner signs orders to pay or to close the account, which relays take to a bank. A relay can
  * only withhold or repeat them, unless a signature covers too little.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
   int,
   passesFor,
+  Schema as S,
   signed,
   sometimes,
   vocabulary,

@@ -7,8 +7,14 @@
  * Network   none: the ring is one node, and a message wakes its receiver at once.
  * Left out  Other sizes.
  */
-import { Schema as S } from "@effect/schema";
-import { become, int, list, temporal, vocabulary } from "../../models/language/protocol.ts";
+import {
+  become,
+  int,
+  list,
+  Schema as S,
+  temporal,
+  vocabulary,
+} from "../../models/language/protocol.ts";
 
 const Place = int(0, 2);
 const Ring = S.Struct({

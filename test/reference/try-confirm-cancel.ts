@@ -7,13 +7,13 @@
  * Network   a set of messages. Each is delivered once, in any order; some calls are duplicated.
  * Left out  Accounts: reserved and spent amounts follow from the fence row.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
   become,
   empty,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../models/language/protocol.ts";

@@ -8,7 +8,6 @@
  *           indistinguishable from a slow one). A broadcast is one message per receiver, whereas
  *           TwoPhase.tla has one for all; the states correspond one to one.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -17,6 +16,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../models/language/protocol.ts";

@@ -7,7 +7,6 @@
  *           each acceptor step accesses it atomically.
  * Left out  Proposers: a phase 1a or 2a message can appear whenever the sent messages allow it.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -16,6 +15,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../models/language/protocol.ts";

@@ -1,5 +1,5 @@
 /** The members of the catalogue's models, their pinned results, and the values of their defaults. */
-import { SchemaAST } from "@effect/schema";
+import { parameterNamesOf } from "../../checks/model/instance/parameters.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { loadCatalogue } from "./checkout.ts";
 import { type Fact, factsAbout } from "./surface.ts";
@@ -22,9 +22,7 @@ export const catalogueFacts = (root: string): readonly Fact[] =>
   );
 
 const partsOf = (model: Model): Readonly<Record<string, readonly string[]>> => ({
-  parameters: SchemaAST.getPropertySignatures(model.vocabulary.parameters.ast).map(({ name }) =>
-    String(name),
-  ),
+  parameters: parameterNamesOf(model),
   defaults: Object.entries(model.defaults ?? {}).map(
     ([name, compute]) => `${name}=${valuesOf(compute).join()}`,
   ),

@@ -16,6 +16,7 @@ import {
   session,
   vocabulary,
 } from "../../models/language/protocol.ts";
+import { decoderOf } from "../../models/language/schema-codec.ts";
 import capRegister from "../../models/replication/cap-register.ts";
 import { viewOf } from "../pages/views.ts";
 
@@ -131,7 +132,7 @@ describe("a write that is in flight when its client times out", () => {
       { ...read, event: "call" },
       { ...read, event: "answer", answer: 1, expected: [0] },
     ]);
-    expect(S.decodeUnknownSync(TraceSchema)(JSON.parse(JSON.stringify(trace)))).toEqual(trace);
+    expect(decoderOf(TraceSchema)(JSON.parse(JSON.stringify(trace)))).toEqual(trace);
     expect(
       textOf(trace)
         .replaceAll(/\n +rules in \S+| +line \d+| \(test\/\S+/g, "")

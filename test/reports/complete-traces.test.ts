@@ -1,5 +1,4 @@
 /** A trace accounts for every message, and states which initial state it starts from. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import { mermaidText } from "../../checks/reports/trace/mermaid.ts";
@@ -7,6 +6,7 @@ import {
   always,
   become,
   int,
+  Schema as S,
   vocabulary,
   type Model,
   type Scenario,

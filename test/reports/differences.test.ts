@@ -1,4 +1,3 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import { arrayKindsOf } from "../../checks/model/schema/arrays.ts";
@@ -9,7 +8,8 @@ import { valueDifferences } from "../../checks/reports/trace/differences.ts";
 import { mermaidText } from "../../checks/reports/trace/mermaid.ts";
 import { changesText } from "../../checks/reports/trace/phrases.ts";
 import type { Json } from "../../checks/results/report.ts";
-import { always, become, int, vocabulary } from "../../models/language/protocol.ts";
+import { always, become, int, Schema as S, vocabulary } from "../../models/language/protocol.ts";
+import { decoderOf } from "../../models/language/schema-codec.ts";
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({}),
@@ -179,7 +179,7 @@ describe("a diff with known kinds of arrays", () => {
     const words = { title: "counterexample", end: "violates never" };
     expect(plainTraceText(trace, words, false)).toContain("row[2]: 3 -> 5");
     expect(mermaidText(trace, "t", "e")).toContain("row[2]: 3 -#62; 5");
-    const read = S.decodeUnknownSync(Counterexample)(JSON.parse(JSON.stringify(trace)));
+    const read = decoderOf(Counterexample)(JSON.parse(JSON.stringify(trace)));
     expect(plainTraceText(read, words, false)).toBe(plainTraceText(trace, words, false));
   });
 });

@@ -1,11 +1,11 @@
 /** If a search hits a limit, the report names the cause of the state explosion. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import {
   always,
   become,
   int,
   list,
+  Schema as S,
   signed,
   vocabulary,
   type Model,

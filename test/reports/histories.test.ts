@@ -1,5 +1,4 @@
 /** Tests the text, the page data and the JSON of reports on histories. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { defaultGuarantee } from "../../checks/histories/invariants/check-invariants.ts";
 import type { ObjectKind } from "../../checks/histories/linearizability/history.ts";
@@ -16,6 +15,7 @@ import { stripColours } from "../../checks/reports/render/terminal.ts";
 import { conclusionOf } from "../../checks/results/conclusion.ts";
 import type { HistoryReport } from "../../checks/results/linearize-report.ts";
 import type { Json } from "../../checks/results/trace.ts";
+import { decoderOf } from "../../models/language/schema-codec.ts";
 import {
   checkAll,
   failed,
@@ -72,7 +72,7 @@ describe("the report of a check without search", () => {
     for (const sentence of [...view!.remarks, view!.conflict!.sentence])
       expect(textOf(report)).toContain(sentence);
     const document: unknown = JSON.parse(jsonText({ version: 1, histories: [report] }));
-    S.decodeUnknownSync(LinearizeDocument)(document, { onExcessProperty: "error" });
+    decoderOf(LinearizeDocument, { onExcessProperty: "error" })(document);
   });
 
   it("passes failed calls to its test apart from the others", async () => {

@@ -1,11 +1,11 @@
 /** Tests the encoding of values in the ITF trace format, and the ITF validator itself. */
 import { isDeepStrictEqual } from "node:util";
-import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { shapeOf } from "../../checks/model/schema/read.ts";
 import { toJson } from "../../checks/model/schema/to-json.ts";
 import { itfOf } from "../../checks/reports/trace/itf-values.ts";
+import { Schema as S } from "../../models/language/protocol.ts";
 import { arbitraryOf } from "../model/schema/arbitrary.ts";
 import { nodes, rich } from "../model/schema/rich.ts";
 import { expressionFaults, faultsOf, valueOf } from "./itf-grammar.ts";

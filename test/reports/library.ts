@@ -1,7 +1,6 @@
 /**
  * Toy models for tests of trace formats: one with values of every type, one with a two-node step.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -9,6 +8,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   vocabulary,
 } from "../../models/language/protocol.ts";
 

@@ -1,5 +1,4 @@
 /** A message of a traitor is marked as a lie only if no loyal node in its place would send it. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, follow, simulate, type Counterexample } from "../../checks/index.ts";
 import { plainTraceText } from "../../checks/reports/trace/counterexample-text.ts";
@@ -9,6 +8,7 @@ import {
   become,
   eventually,
   int,
+  Schema as S,
   vocabulary,
   type Model,
   type Scenario,

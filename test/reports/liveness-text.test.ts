@@ -1,5 +1,4 @@
 /** The parts of a report on a liveness property, or on `alwaysPossible`, agree with each other. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, follow } from "../../checks/index.ts";
 import {
@@ -8,6 +7,7 @@ import {
   become,
   eventually,
   leadsTo,
+  Schema as S,
   vocabulary,
   type Model,
 } from "../../models/language/protocol.ts";

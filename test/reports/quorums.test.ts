@@ -1,5 +1,4 @@
 /** Tests that every picture of a trace shows the votes and signatures on which its steps depend. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { instanceOf } from "../../checks/model/instance.ts";
 import { toJson } from "../../checks/model/schema/to-json.ts";
@@ -29,6 +28,7 @@ import {
   int,
   type Model,
   NodeId,
+  Schema as S,
   vocabulary,
 } from "../../models/language/protocol.ts";
 import pbft from "../../models/traitors/pbft.ts";

@@ -1,4 +1,3 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { ValidateDocument } from "../../checks/reports/documents/documents.ts";
 import { withEnding } from "../../checks/reports/render/ending.ts";
@@ -9,6 +8,7 @@ import { validateBody } from "../../checks/reports/validate/validate-text.ts";
 import type { LimitOptions } from "../../checks/results/check-options.ts";
 import { conclusionOf } from "../../checks/results/conclusion.ts";
 import type { ValidateOptions, ValidateReport } from "../../checks/results/validate-report.ts";
+import { decoderOf } from "../../models/language/schema-codec.ts";
 import { put, register, restart, rounds, validateNodes, write } from "../validate/logs.ts";
 
 const validateText = (report: ValidateReport, limits?: LimitOptions): string =>
@@ -20,9 +20,7 @@ const textOf = async (
   options: ValidateOptions & LimitOptions = {},
 ) => {
   const report = await validateNodes(register, logs, options);
-  S.decodeUnknownSync(ValidateDocument, { onExcessProperty: "error" })(
-    JSON.parse(jsonText(report)),
-  );
+  decoderOf(ValidateDocument, { onExcessProperty: "error" })(JSON.parse(jsonText(report)));
   const text = stripColours(validateText(report, options));
   return text.replaceAll(/logs\.ts:\d+/g, "logs.ts:LINE");
 };

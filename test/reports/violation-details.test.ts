@@ -1,10 +1,9 @@
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import { plainTraceText } from "../../checks/reports/trace/counterexample-text.ts";
 import { violationDetails } from "../../checks/reports/trace/violation-details.ts";
 import type { Counterexample } from "../../checks/results/report.ts";
-import { always, become, int, vocabulary } from "../../models/language/protocol.ts";
+import { always, become, int, Schema as S, vocabulary } from "../../models/language/protocol.ts";
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({ tills: int(1, 5) }),

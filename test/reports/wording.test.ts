@@ -21,6 +21,6 @@ it.for([
   const cwd = temporaryFolder();
   write(cwd, `${name}.ts`, CLOCK.replace("int(0, 3)", `S.${name}()`));
   const { status, err } = await strategosHere(["check", `${name}.ts`], { cwd });
-  expect(err).toContain(`S.${name} is not a function; did you mean ${meant}?`);
+  expect(err).toContain(`Schema has no ${name}; use ${meant}`);
   expect(status).toBe(2);
 });

@@ -1,7 +1,13 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
-import { always, become, int, vocabulary, type Model } from "../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  Schema as S,
+  vocabulary,
+  type Model,
+} from "../../models/language/protocol.ts";
 
 const Term = int(0, 2);
 const { model, observe, rules, to } = vocabulary({

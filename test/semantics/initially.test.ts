@@ -1,7 +1,6 @@
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
-import { always, become, vocabulary, within } from "../../models/language/protocol.ts";
+import { always, become, Schema as S, vocabulary, within } from "../../models/language/protocol.ts";
 
 it("the `initially` constraint can observe whether a node's inbox is empty", async () => {
   const { model, observe, rules, to } = vocabulary({

@@ -2,7 +2,6 @@
  * Tests joint (atomic multi-node) steps with history variables, with bugs that replace them, and
  * with fields.
  */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, replay, type Trace } from "../../checks/index.ts";
 import {
@@ -12,6 +11,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../models/language/protocol.ts";

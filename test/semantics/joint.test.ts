@@ -2,13 +2,13 @@
  * Tests joint (atomic multi-node) steps, caps on messages in flight, and constraints on initial
  * states.
  */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it, vi } from "vitest";
 import { check } from "../../checks/index.ts";
 import {
   always,
   become,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

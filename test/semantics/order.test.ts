@@ -2,10 +2,16 @@
  * Tests that the canonical action order determines the reported trace and property, but not the
  * state counts.
  */
-import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { always, atQuiescence, become, int, vocabulary } from "../../models/language/protocol.ts";
+import {
+  always,
+  atQuiescence,
+  become,
+  int,
+  Schema as S,
+  vocabulary,
+} from "../../models/language/protocol.ts";
 import { check } from "../../checks/index.ts";
 import {
   avoids,

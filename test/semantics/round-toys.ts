@@ -2,7 +2,6 @@
  * Toy synchronous model: `speaker` nodes send numbers ("notes") in round 0, and `listener` nodes
  * log each with its sender.
  */
-import { Schema as S } from "@effect/schema";
 import {
   become,
   equal,
@@ -10,6 +9,7 @@ import {
   list,
   NodeId,
   position,
+  Schema as S,
   vocabulary,
   type Model,
   type Property,

@@ -1,11 +1,11 @@
 /** Tests synchronous rounds without traitors: when messages are delivered, and in which order. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { assertHolds, check, checkAll, simulate } from "../../checks/index.ts";
 import {
   always,
   become,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
   type Model,

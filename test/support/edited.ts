@@ -2,7 +2,7 @@
 import { compileFunction } from "node:vm";
 import type { PlaySetting } from "../../checks/analyses/play/link.ts";
 import { editorScenario } from "../../checks/analyses/play/quick-scenario.ts";
-import { providedFiles } from "../../checks/base/host/paths.ts";
+import { moduleFile, providedFiles } from "../../checks/base/host/paths.ts";
 import { loadModel } from "../../checks/io/loaders/load-model.ts";
 import { entryOf } from "../../checks/io/loaders/model-entry.ts";
 import { compileDraft } from "../../checks/pages/explore/editor/compile-draft.ts";
@@ -12,10 +12,10 @@ import { evaluate, type LinkedModule } from "../../checks/reports/explore/linked
 import type { Model } from "../../models/language/protocol.ts";
 
 const provided = Object.fromEntries(
-  Object.entries({ ...providedFiles(), "@effect/schema": "@effect/schema" }).map(([name, file]) => [
-    name,
-    () => import(file),
-  ]),
+  Object.entries({
+    ...providedFiles(),
+    "@effect/schema": moduleFile("models/language/schema"),
+  }).map(([name, file]) => [name, () => import(file)]),
 );
 
 export const modelOfText = async (text: string): Promise<Model> => {

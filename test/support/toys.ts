@@ -1,10 +1,10 @@
 /** Toy models whose results can be computed by hand, and shared helpers to inspect reports. */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
   int,
   list,
+  Schema as S,
   vocabulary,
   type Model,
   type Property,

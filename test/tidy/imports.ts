@@ -25,6 +25,7 @@ function importsOf({ path, imports }: Code): Import[] {
 const LANGUAGE = /^models\/language\//;
 /** Matches the modules that several models of one folder share. */
 const SHARED = /^models\/[\w-]+\/shared\//;
+const SCHEMA_HELPERS = /^models\/language\/schema[\w-]*\.ts$/;
 const DERIVED = /^models\/.*(?:-refinement|-traitor|\/consul|\/bracha)\.ts$/;
 const CATALOGUE = "models/index.ts";
 const GALLERY = "models/gallery.ts";
@@ -43,7 +44,6 @@ const DOCUMENTS = /^checks\/reports\/documents\//;
  * `check` and `simulate`, since simulation is also a method of a check.
  */
 const LAYERS = `
-  effect.ts
   base/values.ts base/errors.ts base/host base base/memory
   results
   histories histories/formats histories/transactions
@@ -126,6 +126,8 @@ function forbidden(from: string, to: string, node: BabelNode): string | null {
   if (folder !== "models" && folder !== "checks" && folder !== "impl") return null;
   if (LANGUAGE.test(from)) return LANGUAGE.test(to) ? null : "the language imports nothing of ours";
   if (to === "models/language/protocol.ts") return null;
+  // The modelling language does not export how schemas are read and decoded.
+  if (SCHEMA_HELPERS.test(to) && (folder === "checks" || from === "impl/codec.ts")) return null;
   // `ownKey` is internal: the modelling language does not export it.
   if (to === "models/language/collections.ts" && from === "checks/model/identity-tables.ts")
     return null;
@@ -186,10 +188,27 @@ export function findForbiddenImports(files: readonly Code[]): string[] {
   return files.flatMap((file) =>
     importsOf(file).flatMap(({ specifier, target, node, position }) => {
       const why =
-        target === null ? hostOnly(file.path, specifier) : forbidden(file.path, target, node);
+        target === null
+          ? (schemaLibraryOnly(file.path, specifier) ?? hostOnly(file.path, specifier))
+          : forbidden(file.path, target, node);
       return why === null ? [] : [at(file, position, `imports ${specifier}: ${why}`)];
     }),
   );
+}
+
+const USES_EFFECT = new Set([
+  "checks/model/schema/read.ts",
+  "checks/results/fields.ts",
+  "checks/io/modules/module-loader.ts",
+]);
+
+/** Keeps `effect` behind our own `Schema`, so that its next version changes only a few files. */
+function schemaLibraryOnly(from: string, specifier: string): string | null {
+  if (!/^(?:models|checks|impl)\//.test(from)) return null;
+  if (specifier.startsWith("@effect/schema"))
+    return from === "models/language/effect.ts" ? null : "import Schema from the language";
+  const isAllowed = SCHEMA_HELPERS.test(from) || USES_EFFECT.has(from);
+  return specifier !== "#strategos/effect" || isAllowed ? null : "only Schema is built on effect";
 }
 
 function hostOnly(from: string, specifier: string): string | null {

@@ -1,5 +1,4 @@
 /** Type-level tests of the helpers that record client histories for linearizability. */
-import { Schema as S } from "@effect/schema";
 import {
   int,
   linearizable,
@@ -7,11 +6,13 @@ import {
   NodeId,
   register,
   registerOf,
+  Schema as S,
   session,
 } from "../../models/language/protocol.ts";
+import { decoderOf } from "../../models/language/schema-codec.ts";
 
 const clients = linearizable(register(0), registerOf(int(0, 3)));
-const [client] = S.decodeSync(S.Tuple(NodeId))(["client1"]);
+const [client] = decoderOf(S.Tuple(NodeId))(["client1"]);
 
 clients.called(clients.initial, client, { do: "write", value: 1 });
 

@@ -1,5 +1,4 @@
 /** Type-level tests of model definitions: initial states, scenarios and bugs. */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   alwaysStep,
@@ -8,6 +7,7 @@ import {
   int,
   NodeId,
   passesFor,
+  Schema as S,
   signed,
   sometimes,
   vocabulary,

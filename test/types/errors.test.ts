@@ -186,8 +186,7 @@ const mistakes = [
 ] as const;
 
 const source = (code: string): string => `
-  import { Schema as S } from "@effect/schema";
-  import { always, become, cite, int, vocabulary } from "${root}models/language/protocol.ts";
+  import { always, become, cite, int, Schema as S, vocabulary } from "${root}models/language/protocol.ts";
   export const { model, observe, rules, to } = vocabulary({
     parameters: S.Struct({ voters: int(1, 5) }),
     roles: {

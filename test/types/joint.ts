@@ -1,6 +1,12 @@
 /** Type-level tests of joint (multi-node) steps: inferred types, and expected compile errors. */
-import { Schema as S } from "@effect/schema";
-import { become, cite, int, NodeId, vocabulary } from "../../models/language/protocol.ts";
+import {
+  become,
+  cite,
+  int,
+  NodeId,
+  Schema as S,
+  vocabulary,
+} from "../../models/language/protocol.ts";
 
 const { model, rules, to } = vocabulary({
   parameters: S.Struct({ terms: int(1, 3) }),

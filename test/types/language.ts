@@ -3,7 +3,6 @@
  * author might make; if the compiler ever accepts it, the unused directive fails the type check.
  * Nothing here is run.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import {
   always,
@@ -14,6 +13,7 @@ import {
   int,
   list,
   NodeId,
+  Schema as S,
   vocabulary,
 } from "../../models/language/protocol.ts";
 

@@ -1,9 +1,9 @@
 /** Type-level tests of strong fairness, `forEach` and premises: expected compile errors. */
-import { Schema as S } from "@effect/schema";
 import {
   alwaysPossible,
   become,
   eventuallyAlways,
+  Schema as S,
   vocabulary,
 } from "../../models/language/protocol.ts";
 

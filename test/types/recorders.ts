@@ -1,6 +1,5 @@
 /** Type-level tests of recorders, the functions that update a model's history variable. */
-import { Schema as S } from "@effect/schema";
-import { become, int, vocabulary } from "../../models/language/protocol.ts";
+import { become, int, Schema as S, vocabulary } from "../../models/language/protocol.ts";
 
 const { model, rules, to } = vocabulary({
   parameters: S.Struct({ terms: int(1, 3) }),

@@ -1,5 +1,4 @@
 /** Type-level tests of time and connections: inferred types, and expected compile errors. */
-import { Schema as S } from "@effect/schema";
 import {
   become,
   cite,
@@ -9,6 +8,7 @@ import {
   NodeId,
   Peer,
   put,
+  Schema as S,
   sometimes,
   timeout,
   vocabulary,

@@ -1,5 +1,4 @@
 /** Compares `validate` with an exhaustive search that shares no code with it, on random models. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { Random } from "../../checks/base/random.ts";
 import { Feed } from "../../checks/validate/lines/feed.ts";
@@ -8,7 +7,13 @@ import { LogInvariants } from "../../checks/validate/search/invariants.ts";
 import { Moves } from "../../checks/validate/search/moves.ts";
 import { ReachableLines } from "../../checks/validate/search/reachable-lines.ts";
 import { LogSearch } from "../../checks/validate/search/search.ts";
-import { become, int, type Model, vocabulary } from "../../models/language/protocol.ts";
+import {
+  become,
+  int,
+  type Model,
+  Schema as S,
+  vocabulary,
+} from "../../models/language/protocol.ts";
 import { runs } from "../support/tiers.ts";
 import { sourceOf, validateNodes } from "./logs.ts";
 

@@ -1,7 +1,6 @@
 /** Tests `validate` on connections that break. The client dials, so it closes one before the next. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
-import { become, int, vocabulary } from "../../models/language/protocol.ts";
+import { become, int, Schema as S, vocabulary } from "../../models/language/protocol.ts";
 import { validateNodes } from "./logs.ts";
 
 const [state, Note] = [S.Struct({}), { n: int(1, 2) }];

@@ -1,11 +1,11 @@
 /** A lease lock with a fenced store, for the tests of `validate` with time. */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   alwaysStep,
   become,
   countdown,
   int,
+  Schema as S,
   timeout,
   vocabulary,
 } from "../../models/language/protocol.ts";

@@ -1,5 +1,4 @@
 /** Small models and log builders for the tests of `validate`. */
-import { Schema as S } from "@effect/schema";
 import { validateSources } from "../../checks/validate/validate.ts";
 import type { ValidateOptions } from "../../checks/results/validate-report.ts";
 import {
@@ -8,6 +7,7 @@ import {
   become,
   int,
   type Model,
+  Schema as S,
   vocabulary,
 } from "../../models/language/protocol.ts";
 

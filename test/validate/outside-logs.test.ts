@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { Schema as S } from "@effect/schema";
 import { validate } from "../../checks/index.ts";
-import { int, vocabulary } from "../../models/language/protocol.ts";
+import { int, Schema as S, vocabulary } from "../../models/language/protocol.ts";
 import { put, register, validateNodes, write } from "./logs.ts";
 
 const verdictOf = async (logs: Record<string, readonly object[]>) =>

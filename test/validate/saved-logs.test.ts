@@ -1,9 +1,14 @@
 /** Tests logs as containers and logging libraries save them, and what a pass says it left out. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { validate } from "../../checks/validate/validate.ts";
 import twoPhase from "../../models/commit/two-phase-commit.ts";
-import { become, logMapping, NodeId, vocabulary } from "../../models/language/protocol.ts";
+import {
+  become,
+  logMapping,
+  NodeId,
+  Schema as S,
+  vocabulary,
+} from "../../models/language/protocol.ts";
 import lock from "../../checks/templates/models/lock.ts";
 import { put, register, write } from "./logs.ts";
 

@@ -2,7 +2,6 @@
  * ChonkyBFT, the consensus of ZKsync: n = 5f + 1, one round of votes, and reproposals. Its timeout
  * certificates allow far too many messages to list, which makes it the benchmark of bulk runs.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -20,6 +19,7 @@ import {
   list,
   mixedCertificate,
   NodeId,
+  Schema as S,
   signed,
   sometimes,
   vocabulary,

@@ -1,7 +1,6 @@
 /** Prints the cost of a new local state, from a counter that has one in every step. */
-import { Schema as S } from "@effect/schema";
 import { check } from "../../checks/analyses/check/check.ts";
-import { always, become, int, vocabulary } from "../../models/language/protocol.ts";
+import { always, become, int, Schema as S, vocabulary } from "../../models/language/protocol.ts";
 import { cpuSeconds } from "./usage.ts";
 
 const LENGTH = process.argv.includes("--smoke") ? 1_000 : 1_000_000;

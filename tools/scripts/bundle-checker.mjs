@@ -22,7 +22,7 @@ const models = files.map((file) => {
 const provided = Object.fromEntries([
   ...models,
   ["strategos/model", join(root, "models/language/protocol.ts")],
-  ["@effect/schema", join(root, "checks/effect.ts")],
+  ["@effect/schema", join(root, "models/language/schema.ts")],
   ["ts-pattern", fileURLToPath(import.meta.resolve("ts-pattern"))],
 ]);
 

@@ -19,7 +19,6 @@ const entries = [
   "checks/sim",
   "checks/harness",
   "checks/vitest",
-  "checks/effect",
   ...modulesIn("models"),
   ...modulesIn("impl"),
 ];

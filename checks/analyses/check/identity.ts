@@ -3,6 +3,7 @@
  * analysed, and which function of the model is invalid or never returns.
  */
 import type { Model } from "../../../models/language/protocol.ts";
+import { describeSchema, isOptionalField, isSchema } from "../../../models/language/schema-tree.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { digestOf, locateRules } from "../../base/host/host.ts";
 import { isRecord, orNull, withoutUndefined } from "../../base/values.ts";
@@ -49,9 +50,8 @@ const digestReplacer = (_: string, value: unknown): unknown => {
   // Leave a model's `view` out of the digest, since it affects only how pages draw the model. This
   // applies at any depth, because a refinement property contains a second model.
   if (isRecord(value) && "vocabulary" in value) return { ...value, view: undefined };
-  if (typeof value !== "function") return value;
-  // The functions in a schema are the library's, whose text changes with each release and build.
-  return "ast" in value ? JSON.stringify(value.ast) : String(value);
+  if (isSchema(value) || isOptionalField(value)) return describeSchema(value);
+  return typeof value === "function" ? String(value) : value;
 };
 
 /**

@@ -84,7 +84,7 @@ const obstacleIn = ({ vocabulary, joint, traitors }: Model, scenario: Scenario):
   if (vocabulary.synchronous) return "it runs in synchronous rounds, in which no node crashes";
   if (joint !== undefined) return "it has joint steps, whose messages cannot be counted";
   if (typeof traitors === "object") return "it confines traitors to roles, but any server may lie";
-  const isTimed = Object.values(vocabulary.roles).some(({ state }) => declaresCountdown(state.ast));
+  const isTimed = Object.values(vocabulary.roles).some(({ state }) => declaresCountdown(state));
   if (isTimed || scenario.delay !== undefined) return "it measures time";
   return scenario.within?.observation["history"] === undefined
     ? null

@@ -1,6 +1,7 @@
 /** Reads JSON documents from files, with one-line error messages. */
-import { Either, ParseResult, Schema as S } from "@effect/schema";
-import { UsageError } from "../../base/errors.ts";
+import type { Schema as S } from "../../../models/language/schema.ts";
+import { decoderOf, SchemaMismatch } from "../../../models/language/schema-codec.ts";
+import { catchError, UsageError } from "../../base/errors.ts";
 import { type JsonPath, lineOfValue, syntaxErrorPosition } from "./json-positions.ts";
 import { readText } from "./text.ts";
 
@@ -25,17 +26,10 @@ export const decodeJsonFile = <A, I>(
   schema: S.Schema<A, I>,
   { file, text, value }: JsonFile,
 ): A => {
-  const decoded = S.decodeUnknownEither(schema)(value);
-  if (Either.isLeft(decoded))
-    throw new UsageError(`${file}${describeSchemaError(text, decoded.left)}`);
-  return decoded.right;
-};
-
-const describeSchemaError = (text: string, error: ParseResult.ParseError): string => {
-  const [issue] = ParseResult.ArrayFormatter.formatErrorSync(error);
-  const path = issue?.path ?? [];
-  const message = (issue?.message ?? "").replaceAll(/\s+/g, " ");
-  return `:${lineOfValue(text, path)}: ${pathText(path)}: ${message}`;
+  const decoded = catchError(SchemaMismatch, () => decoderOf(schema)(value));
+  if (!(decoded instanceof SchemaMismatch)) return decoded;
+  const { path, message } = decoded;
+  throw new UsageError(`${file}:${lineOfValue(text, path)}: ${pathText(path)}: ${message}`);
 };
 
 /** Formats a path as `counterexample.steps[2].action`. */

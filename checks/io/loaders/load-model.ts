@@ -5,7 +5,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
-import { asModelRefusal, refusingModel, SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
+import { SCHEMA_IMPORT } from "../../../models/language/schema-tree.ts";
+import { asModelRefusal, refusingModel, UsageError } from "../../base/errors.ts";
 import { exportReference, splitReference } from "../../base/export-reference.ts";
 import { encodingOf } from "../../base/host/encoding.ts";
 import { loadedFrom } from "../../base/host/locate-model.ts";

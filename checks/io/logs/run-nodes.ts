@@ -1,8 +1,7 @@
 /** Lets `validate` take the names and the number of nodes from the folder of a `strategos test`. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Schema as S } from "@effect/schema";
-import type { Model } from "../../../models/language/protocol.ts";
+import { type Model, Schema as S } from "../../../models/language/protocol.ts";
 import { defaultParameters, namesReadBy, populationOf } from "../../analyses/suite/node-count.ts";
 import type { LogMapping } from "../../results/log.ts";
 import { decodeJsonFile, readJson } from "../files/json-file.ts";

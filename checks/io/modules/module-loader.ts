@@ -1,16 +1,16 @@
 /**
  * Loads users' modules, in TypeScript or JavaScript, from any folder, with the module loader
- * `jiti`. They can import `strategos`, the schema library and `ts-pattern` without installing these
- * packages, and all share our copy of each.
+ * `jiti`. They can import `strategos` and `ts-pattern` without installing these packages, and all
+ * share our copy of each. The import `@effect/schema` gives them our own `Schema`.
  */
-import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Jiti, JitiOptions, ModuleCache } from "jiti";
+import * as effect from "#strategos/effect";
+import { Schema } from "../../../models/language/schema.ts";
 import { recordCompiledScripts } from "../../base/host/compiled-scripts.ts";
 import { createJiti } from "../../base/host/jiti.ts";
 import { cacheFolder, providedFiles } from "../../base/host/paths.ts";
-import * as used from "../../effect.ts";
 
 export const importModule = (file: string): Promise<unknown> =>
   withLoader(file, loaderOptions(), (jiti) => jiti.import(file));
@@ -115,7 +115,7 @@ const loaderOptions = (provided: Readonly<Record<string, unknown>> = {}): JitiOp
     ...providedFiles(),
     "ts-pattern": esmFileOf("ts-pattern"),
   })),
-  virtualModules: virtualModulesOf(schemaLibrary(), provided),
+  virtualModules: { "@effect/schema": { Schema }, "#strategos/effect": effect, ...provided },
 });
 
 /** Like `import.meta.resolve`, which the CommonJS build lacks. */
@@ -131,52 +131,3 @@ const normaliseAliases = (aliases: Readonly<Record<string, string>>): Record<str
   const sorted = Object.entries(aliases).toSorted((a, b) => depthOf(b) - depthOf(a));
   return { ...Object.fromEntries(sorted), [Symbol.for("pathe:normalizedAlias")]: true };
 };
-
-const SCHEMA = "@effect/schema";
-
-/** Resolves the schema library, its submodules such as `@effect/schema/Schema`, and `provided`. */
-const virtualModulesOf = (
-  library: Readonly<Record<string, unknown>>,
-  provided: Readonly<Record<string, unknown>>,
-): Record<string, unknown> => {
-  const moduleAt = (id: string): unknown => {
-    if (Object.hasOwn(provided, id)) return provided[id];
-    if (id === SCHEMA) return library;
-    return id.startsWith(`${SCHEMA}/`) ? library[id.slice(SCHEMA.length + 1)] : undefined;
-  };
-  return new Proxy<Record<string, unknown>>(
-    {},
-    {
-      has: (_, id) => moduleAt(String(id)) !== undefined,
-      get: (_, id) => moduleAt(String(id)),
-    },
-  );
-};
-
-/**
- * A lazy proxy for the schema library. Loading all of it takes half a second and most models need
- * only the part that is already loaded, so the rest is loaded on first access.
- */
-const schemaLibrary = (): Readonly<Record<string, unknown>> => {
-  const known: Record<PropertyKey, unknown> = { ...used };
-  const loadAll = (): void => {
-    const all: object = createRequire(import.meta.url)("@effect/schema");
-    for (const [name, part] of Object.entries(all)) known[name] ??= part;
-  };
-  return new Proxy(known, {
-    get: (_, name) => {
-      if (!(name in known) && !NO_EXPORTS.has(name)) loadAll();
-      return known[name];
-    },
-    ownKeys: () => {
-      loadAll();
-      return Reflect.ownKeys(known);
-    },
-  });
-};
-
-/**
- * Properties that module loaders read from every module. Reading them from the lazy proxy of
- * `schemaLibrary` must not make it load the rest of the schema library.
- */
-const NO_EXPORTS: ReadonlySet<PropertyKey> = new Set(["then", "default", "__esModule"]);

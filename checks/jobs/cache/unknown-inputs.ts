@@ -47,7 +47,7 @@ export const findUnknownInput = (
 
       const targets = source.imports.get(use.specifier) ?? [];
       const isKnown = (target: string): boolean => files.has(target) || isLanguage(target, file);
-      if (targets.length === 0 || !targets.every(isKnown) || use.specifier.startsWith(SCHEMA))
+      if (targets.length === 0 || !targets.every(isKnown))
         return `${place} imports ${use.specifier}`;
       for (const target of targets) if (files.has(target)) reached.add(target);
     }
@@ -87,18 +87,10 @@ const usesOf = (file: string, { text }: SourceFile): ReturnType<typeof externalU
 };
 
 /**
- * The name under which models import the schema library. It resolves to the whole `effect` package,
- * which also has clocks and randomness, so only some of its exports are deterministic.
- */
-const SCHEMA = "@effect/schema";
-const PURE_OF_SCHEMA =
-  /^(?:Schema(?:AST)?|ParseResult|Either|Option|Array|Brand|Data|Equal|Hash(?:Map|Set)|Match|pipe)$/;
-
-/**
  * For each module that is only partly deterministic, the exports that a cached model may import.
  */
 const PURE_EXPORTS: ReadonlyMap<string, RegExp> = new Map([
-  [SCHEMA, PURE_OF_SCHEMA],
+  ["@effect/schema", /^Schema$/],
   ["strategos", /^(?:CannotHappen|InvalidModel|UsageError)$/],
   ["crypto", /^createHash$/],
   ["util", /^(?:format|inspect|isDeepStrictEqual)$/],
@@ -107,7 +99,6 @@ const PURE_EXPORTS: ReadonlyMap<string, RegExp> = new Map([
 const isPureImport = (specifier: string, names: readonly string[]): boolean => {
   const name = specifier.replace(/^node:/, "");
   if (/^(?:strategos\/model|ts-pattern|assert(?:\/strict)?)$/.test(name)) return true;
-  if (name.startsWith(`${SCHEMA}/`)) return PURE_OF_SCHEMA.test(name.slice(SCHEMA.length + 1));
   const pure = PURE_EXPORTS.get(name);
   return pure !== undefined && names.every((exported) => pure.test(exported));
 };

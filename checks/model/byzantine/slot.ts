@@ -3,8 +3,8 @@
  * message that are marked `position`, such as a relay path, identify its slot. The other fields are
  * its contents. Messages in the same slot are alternative versions of one message.
  */
-import { Schema as S } from "@effect/schema";
-import { PositionId } from "../../../models/language/protocol.ts";
+import { PositionId, type Schema as S } from "../../../models/language/protocol.ts";
+import { annotationOf, isSchema } from "../../../models/language/schema-tree.ts";
 import type { Fields } from "../../base/values.ts";
 import { codecOf } from "../schema/codec.ts";
 import { shapeOfFields } from "../schema/read.ts";
@@ -40,4 +40,4 @@ export const slotOf = (fields: Fields, parameters: object, ids: readonly string[
 };
 
 const isPosition = (field: unknown): boolean =>
-  S.isSchema(field) && field.ast.annotations[PositionId] === true;
+  isSchema(field) && annotationOf(field, PositionId) === true;

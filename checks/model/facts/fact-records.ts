@@ -5,7 +5,6 @@
  * Invariant: a fact that a node has ever held is in that field, or the node has held it from its
  * start until now.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   empty,
@@ -15,6 +14,7 @@ import {
   type Observed,
   type Property,
   type Recorder,
+  Schema as S,
 } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { hasFiles } from "../faults/restarts.ts";

@@ -1,5 +1,5 @@
 /** Reads the facts that a node holds in one state. */
-import type { Context, Observed, Role } from "../../../models/language/protocol.ts";
+import type { Context, Observed, Role, Schema as S } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { callModel } from "../apply.ts";
 import { guardedContext } from "../misspelt-reads.ts";
@@ -30,11 +30,11 @@ export const factReaderOf = (name: string, role: Role, observe: ObserveFunction)
   const refusing = (keys: readonly string[]): PropertyDescriptorMap =>
     Object.fromEntries(keys.map((key) => [key, { get: () => refuse(key) }]));
 
-  const { fields } = role.state as { readonly fields?: Record<string, { readonly ast: unknown }> };
-  if (fields === undefined && declaresCountdown(role.state.ast)) refuse("a state with a countdown");
+  const { fields } = role.state as Partial<S.Struct<S.Struct.Fields>>;
+  if (fields === undefined && declaresCountdown(role.state)) refuse("a state with a countdown");
   const unstable = [
     ...Object.keys(role.unsynced ?? {}),
-    ...Object.keys(fields ?? {}).filter((field) => declaresCountdown(fields![field]!.ast)),
+    ...Object.keys(fields ?? {}).filter((field) => declaresCountdown(fields![field]!)),
   ];
   const inState = refusing(unstable);
   const inContext = refusing(["up", "inboxEmpty", "timely"]);

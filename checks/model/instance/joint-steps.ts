@@ -1,6 +1,5 @@
 /** Enumerates joint (atomic multi-node) steps: one per initiator, payload and set of partners. */
-import type { Schema as S } from "@effect/schema";
-import type { Bug, Model } from "../../../models/language/protocol.ts";
+import type { Bug, Model, Schema as S } from "../../../models/language/protocol.ts";
 import { subsetsByMask } from "../../base/combinatorics.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import type { Budgets } from "../faults/budgets.ts";

@@ -1,6 +1,8 @@
 /** Resolves, validates and parses the parameters of a model. */
-import { Either, ParseResult, Schema as S, SchemaAST as AST } from "@effect/schema";
-import type { Model } from "../../../models/language/protocol.ts";
+import { BoundsId, type Model } from "../../../models/language/protocol.ts";
+import { assertFits, SchemaMismatch } from "../../../models/language/schema-codec.ts";
+import { UNDESCRIBED } from "../../../models/language/schema-filters.ts";
+import { annotationOf } from "../../../models/language/schema-tree.ts";
 import { catchError, InvalidParameter, OutsideSchema, UsageError } from "../../base/errors.ts";
 import type { Fields } from "../../base/values.ts";
 import type { Json } from "../../results/report.ts";
@@ -9,7 +11,7 @@ import { UNBOUNDED_RANGE, type DeclaredBounds, declaredBounds } from "../schema/
 import { schemaErrorOf } from "../schema/explain.ts";
 import { fromJson } from "../schema/json.ts";
 import { print } from "../schema/print.ts";
-import { shapeOf, typeOfField } from "../schema/read.ts";
+import { type DeclaredField, declaredFieldsOf, shapeOf } from "../schema/read.ts";
 import type { Literal, Shape } from "../schema/shape.ts";
 import { actualOf, expectedOf } from "../schema/wording.ts";
 import { unknownPart } from "../validation/named.ts";
@@ -148,28 +150,16 @@ export const textToParameter = (model: Model, name: string, text: string): unkno
   throw new InvalidParameter(name, `: expected ${expectedOf(shape, null)}, actual ${actual}`);
 };
 
-interface Parameter {
-  readonly ast: AST.AST;
-  readonly optional: boolean;
-}
-
-const fieldsOf = (model: Model): ReadonlyMap<string, Parameter> => {
-  let ast = AST.typeAST(model.vocabulary.parameters.ast);
-  while (ast._tag === "Refinement") ast = ast.from;
-  if (ast._tag !== "TypeLiteral" || ast.indexSignatures.length > 0)
-    throw new UsageError(`the parameters of ${model.name} are not a struct`);
-  return new Map(
-    ast.propertySignatures.map((field) => [
-      String(field.name),
-      { ast: typeOfField(field), optional: field.isOptional },
-    ]),
-  );
+const fieldsOf = (model: Model): ReadonlyMap<string, DeclaredField> => {
+  const fields = declaredFieldsOf(model.vocabulary.parameters);
+  if (fields === null) throw new UsageError(`the parameters of ${model.name} are not a struct`);
+  return fields;
 };
 
-const assertParameter = (name: string, field: Parameter, values: Fields): void => {
+const assertParameter = (name: string, field: DeclaredField, values: Fields): void => {
   const value = values[name];
   if (value === undefined && field.optional) return;
-  const shape = shapeOf(S.make(field.ast), values);
+  const shape = shapeOf(field.schema, values);
   if (value === undefined)
     throw new InvalidParameter(name, ` is missing: expected ${expectedOf(shape, null)}`);
 
@@ -185,43 +175,40 @@ const assertParameter = (name: string, field: Parameter, values: Fields): void =
 
 /** Checks constraints between parameters (filters on the whole struct). @throws UsageError */
 const assertConsistent = (model: Model, values: Fields): void => {
-  const decode = S.decodeUnknownEither(S.typeSchema(model.vocabulary.parameters), {
-    onExcessProperty: "error",
-  });
-  const decoded = decode(values);
-  if (Either.isRight(decoded)) return;
+  const mismatch = callModel(
+    () => catchError(SchemaMismatch, () => assertFits(model.vocabulary.parameters, values)),
+    { rule: "the filter of the parameters" },
+  );
+  if (mismatch === undefined) return;
 
-  const [issue] = ParseResult.ArrayFormatter.formatErrorSync(decoded.left);
-  const [name] = issue?.path ?? [];
-  const error = `: ${readableMessage(issue?.message ?? "")}`;
+  const [name] = mismatch.path;
+  const error = `: ${readableMessage(mismatch.message)}`;
   if (name !== undefined) throw new InvalidParameter(String(name), error);
   const all = Object.entries(values).map(([key, value]) => `${key} ${print(value)}`);
   throw new UsageError(`${all.join(", ")}${error}`);
 };
 
-/** Replaces a schema filter's default error message, which only prints the whole type. */
+/** Replaces the message of a filter without a description, which only repeats the values. */
 const readableMessage = (message: string): string =>
-  message === "" || message.startsWith("Expected {")
-    ? "these values are incompatible"
-    : message.replaceAll(/\s+/g, " ");
+  message === "" || message.includes(UNDESCRIBED) ? "these values are incompatible" : message;
 
 /** Returns a schema's bounds if either names a parameter, as in `int(1, "nodes")`; else null. */
-const namedBounds = (ast: AST.AST): DeclaredBounds | null => {
-  const bounds = declaredBounds(ast);
+const namedBounds = ({ schema }: DeclaredField): DeclaredBounds | null => {
+  const bounds = declaredBounds(annotationOf(schema, BoundsId));
   return typeof bounds?.min === "string" || typeof bounds?.max === "string" ? bounds : null;
 };
 
 /** A parameter's schema, with any bound that refers to another parameter treated as unbounded. */
-const standaloneShapeOf = ({ ast }: Parameter): Shape => {
-  const bounds = namedBounds(ast);
-  if (bounds === null) return shapeOf(S.make(ast), {});
+const standaloneShapeOf = (field: DeclaredField): Shape => {
+  const bounds = namedBounds(field);
+  if (bounds === null) return shapeOf(field.schema, {});
   const min = typeof bounds.min === "number" ? bounds.min : UNBOUNDED_RANGE.min;
   const max = typeof bounds.max === "number" ? bounds.max : UNBOUNDED_RANGE.max;
   return { kind: "int", min, max };
 };
 
-const rangeText = (field: Parameter): string => {
-  const bounds = namedBounds(field.ast);
+const rangeText = (field: DeclaredField): string => {
+  const bounds = namedBounds(field);
   if (bounds !== null) return `${bounds.min}..${bounds.max}`;
   const shape = standaloneShapeOf(field);
   if (shape.kind === "literal") return shape.values.map(String).join(" | ");

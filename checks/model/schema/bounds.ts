@@ -1,6 +1,4 @@
-/** Extracts the bounds of integers and lists from a schema. */
-import { Schema as S, SchemaAST as AST } from "@effect/schema";
-import { BoundsId } from "../../../models/language/protocol.ts";
+/** The bounds that `int` and `list` declare, which may name parameters. */
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 
@@ -16,11 +14,8 @@ export interface ResolvedBounds {
   readonly max: number;
 }
 
-/**
- * The bounds that `int` and `list` of the model language attach to a schema; null if it has none.
- */
-export const declaredBounds = ({ annotations }: AST.Annotated): DeclaredBounds | null => {
-  const found = annotations[BoundsId];
+/** Reads the annotation `BoundsId` of a schema; null if it has none. */
+export const declaredBounds = (found: unknown): DeclaredBounds | null => {
   if (typeof found !== "object" || found === null || !("min" in found && "max" in found))
     return null;
   return isBound(found.min) && isBound(found.max) ? { min: found.min, max: found.max } : null;
@@ -67,54 +62,8 @@ const resolveOperand = (bound: Bound, parameters: object, path: string): number 
   throw new UsageError(`${where}${what} is not a whole number but ${JSON.stringify(value)}`);
 };
 
-/** The integer range of a numeric schema filter; null for other filters, which stay predicates. */
-export const rangeOfNumber = (ast: AST.Refinement): ResolvedBounds | null => {
-  const { schemaId, json } = annotationsOf(ast);
-  if (IMPLIED_BY_INTEGER.has(schemaId)) return UNBOUNDED_RANGE;
-  if (!COMPARISONS.has(schemaId)) return null;
-
-  const min = tightestMin(json["minimum"], integerAbove(json["exclusiveMinimum"]));
-  const max = tightestMax(json["maximum"], integerBelow(json["exclusiveMaximum"]));
-  return min === UNBOUNDED_RANGE.min && max === UNBOUNDED_RANGE.max ? null : { min, max };
-};
-
-/** The length range of a schema filter on lists; null for other filters. */
-export const rangeOfLength = (ast: AST.Refinement): ResolvedBounds | null => {
-  const { schemaId, json } = annotationsOf(ast);
-  if (!LENGTHS.has(schemaId)) return null;
-  return { min: tightestMin(json["minItems"]), max: tightestMax(json["maxItems"]) };
-};
-
-export const isIntegerRefinement = (ast: AST.Refinement): boolean =>
-  annotationsOf(ast).schemaId === S.IntSchemaId;
-
 /** The bounds of an unbounded integer: the range of safe integers. */
 export const UNBOUNDED_RANGE: ResolvedBounds = {
   min: Number.MIN_SAFE_INTEGER,
   max: Number.MAX_SAFE_INTEGER,
 };
-
-const IMPLIED_BY_INTEGER = new Set<unknown>([S.IntSchemaId, S.FiniteSchemaId, S.NonNaNSchemaId]);
-const COMPARISONS = new Set<unknown>([
-  S.BetweenSchemaId,
-  S.GreaterThanSchemaId,
-  S.GreaterThanOrEqualToSchemaId,
-  S.LessThanSchemaId,
-  S.LessThanOrEqualToSchemaId,
-]);
-const LENGTHS = new Set<unknown>([S.MinItemsSchemaId, S.MaxItemsSchemaId, S.ItemsCountSchemaId]);
-
-const annotationsOf = ({ annotations }: AST.Refinement) => ({
-  schemaId: annotations[AST.SchemaIdAnnotationId],
-  json: { ...(annotations[AST.JSONSchemaAnnotationId] as Readonly<Record<string, unknown>>) },
-});
-
-const tightestMin = (...limits: readonly unknown[]): number =>
-  Math.max(UNBOUNDED_RANGE.min, ...limits.filter(isNumber).map(Math.ceil)) + 0;
-const tightestMax = (...limits: readonly unknown[]): number =>
-  Math.min(UNBOUNDED_RANGE.max, ...limits.filter(isNumber).map(Math.floor)) + 0;
-const integerAbove = (limit: unknown): unknown =>
-  isNumber(limit) ? Math.floor(limit) + 1 : undefined;
-const integerBelow = (limit: unknown): unknown =>
-  isNumber(limit) ? Math.ceil(limit) - 1 : undefined;
-const isNumber = (value: unknown): value is number => typeof value === "number";

@@ -2,8 +2,8 @@
  * Finds and advances the countdowns in a node's state. A *countdown* is a number, such as the
  * remaining time of a lease, that decreases to 0 as time passes.
  */
-import { CountdownId, equal } from "../../../models/language/protocol.ts";
-import { isCompound } from "../../base/values.ts";
+import { CountdownId, equal, type Schema as S } from "../../../models/language/protocol.ts";
+import { containsAnnotation } from "../../../models/language/schema-tree.ts";
 import { leavesOf, type Leaves } from "./map-leaves.ts";
 import { isSignedShape, mapParts, partsOf, type Shape } from "./shape.ts";
 
@@ -13,12 +13,9 @@ const COUNTDOWNS: Leaves<number> = leavesOf(isCountdown, (value) => typeof value
 
 export const holdsCountdown: Leaves<number>["occurIn"] = COUNTDOWNS.occurIn;
 
-/**
- * Whether a schema's syntax tree contains a countdown. Unlike `holdsCountdown`, this works before
- * the model's parameters are known.
- */
-export const declaresCountdown = (ast: unknown): boolean =>
-  isCompound(ast) && (CountdownId in ast || Object.values(ast).some(declaresCountdown));
+/** Unlike `holdsCountdown`, this works before the model's parameters are known. */
+export const declaresCountdown = (schema: S.Struct.Field): boolean =>
+  containsAnnotation(schema, CountdownId);
 
 /** The largest value of any countdown in a schema; 0 if it has none. */
 export const longestCountdown = (shape: Shape): number =>

@@ -1,6 +1,6 @@
 /** Validators that recognise common mistakes in a model, and say what to write instead. */
-import { Schema as S } from "@effect/schema";
 import type { Property } from "../../../models/language/protocol.ts";
+import { isSchema } from "../../../models/language/schema-tree.ts";
 import { UsageError } from "../../base/errors.ts";
 import { locateRules } from "../../base/host/host.ts";
 import { isRecord } from "../../base/values.ts";
@@ -50,7 +50,7 @@ export const notFair: Validator = (value, context, part) => {
 
 /** Rejects a schema given where the fields of a message, timer or request are expected. */
 export const notASchema: Validator = (value, context, part) => {
-  if (!S.isSchema(value)) return;
+  if (!isSchema(value)) return;
   throw new UsageError(
     `${context}: ${part}: expected fields, actual a schema; write { value: Value }, without S.Struct`,
   );

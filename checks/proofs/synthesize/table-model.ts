@@ -3,7 +3,6 @@
  * model verifies the algorithm independently of the solver, and of the runs and conditions that the
  * solver was given.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -11,6 +10,7 @@ import {
   list,
   type Model,
   type NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -154,7 +154,7 @@ export const resolutionOf = (
   { delay, resolution = 1 }: Scenario,
 ): Pick<Scenario, "resolution"> =>
   delay !== undefined ||
-  Object.values(vocabulary.roles).some(({ state }) => declaresCountdown(state.ast))
+  Object.values(vocabulary.roles).some(({ state }) => declaresCountdown(state))
     ? { resolution }
     : {};
 

@@ -148,7 +148,7 @@ const storeBoundsOf = (model: Model, scenario: Scenario): readonly StoreBound[] 
     ...boundIf(
       stores.some(
         ({ value, compare, isNamed }) =>
-          (compare === "value" || isNamed) && declaresCountdown(value.ast),
+          (compare === "value" || isNamed) && declaresCountdown(value),
       ),
       "a condition on a value holds if its countdowns have only run down",
       REMEDIES.aged,

@@ -1,5 +1,5 @@
 /** Schemas of the JSON documents that `list` and `gallery` print. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../../models/language/schema.ts";
 import { NETWORKS } from "../../model/instance/network-kinds.ts";
 import {
   count,
@@ -17,7 +17,7 @@ const Amount = S.Union(count, S.Literal(UNLIMITED));
 
 const Sides = S.Struct({ times: Amount, sides: S.Array(Texts) });
 
-const Parameter = described(S.String, "The parameter that bounds the drift.");
+const Parameter = S.String.annotations({ description: "The parameter that bounds the drift." });
 
 const Limits = recordOf(Amount);
 
@@ -44,10 +44,10 @@ export const ListDocument = S.Struct({
           name: S.String,
           range: S.String,
           default: S.Boolean,
-          meaning: S.optional(described(S.String, "The comment above the parameter in the model.")),
+          meaning: optional(S.String, "The comment above the parameter in the model."),
         }),
       ),
-      roles: S.optional(S.Array(S.Struct({ name: S.String, ordered: Text }))),
+      roles: optional(S.Array(S.Struct({ name: S.String, ordered: Text }))),
       scenarios: S.Array(
         S.Struct({
           name: S.String,
@@ -82,18 +82,18 @@ export const ListDocument = S.Struct({
           expect: S.Union(
             S.Struct({
               verdict: S.Literal("holds-within-bounds"),
-              states: S.optional(count),
-              generated: S.optional(count),
-              depth: S.optional(count),
-              storeVersion: S.optional(count),
-              roundsVersion: S.optional(count),
+              states: optional(count),
+              generated: optional(count),
+              depth: optional(count),
+              storeVersion: optional(count),
+              roundsVersion: optional(count),
             }),
             S.Struct({
               verdict: S.Literal("violated"),
               property: S.String,
-              length: S.optional(count),
-              storeVersion: S.optional(count),
-              roundsVersion: S.optional(count),
+              length: optional(count),
+              storeVersion: optional(count),
+              roundsVersion: optional(count),
             }),
           ),
         }),
@@ -150,15 +150,14 @@ const FamousBugSchema = S.Struct({
   model: S.String,
   shown: S.Union(
     S.Struct({ bug: S.String }),
-    described(
-      S.Struct({
-        fails: S.String,
-        holds: S.String,
-        of: optional(S.String, "The model of the scenario that holds, if it differs from `model`."),
-        because: described(S.String, "Why the flaw does not occur in the scenario that holds."),
-      }),
-      "For a flaw of the protocol itself: one scenario that fails and one that holds.",
-    ),
+    S.Struct({
+      fails: S.String,
+      holds: S.String,
+      of: optional(S.String, "The model of the scenario that holds, if it differs from `model`."),
+      because: described(S.String, "Why the flaw does not occur in the scenario that holds."),
+    }).annotations({
+      description: "For a flaw of the protocol itself: one scenario that fails and one that holds.",
+    }),
   ),
   told: optional(BugDetails),
 });

@@ -3,7 +3,7 @@
  * `checks/results` with a few more fields. Trace files are decoded with these schemas, and the JSON
  * Schemas in `docs/schemas` are generated from them.
  */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../../models/language/schema.ts";
 import { boundsReportFields } from "../../results/bounds-report.ts";
 import { checkAllReportFields } from "../../results/check-all-report.ts";
 import { ComparedSchema, ElectionSchema, SideBySideSchema } from "../../results/compare-report.ts";
@@ -42,7 +42,7 @@ const conclusionField = {
 /** JSON fields that are written to files but not to stdout. `module` locates the model. */
 const fileFields = {
   ...schemaField,
-  module: S.optional(described(S.String, "The file of the model, if it is not in the catalogue.")),
+  module: optional(S.String, "The file of the model, if it is not in the catalogue."),
 };
 
 /** Builds the schema of a JSON document: a report's fields, plus `$schema` and `conclusion`. */
@@ -78,8 +78,8 @@ export const SimulateDocument = documentOf({ ...fileFields, ...simulateReportFie
 
 /** JSON output of `simulate` for a world, which is real code on simulated hosts. */
 export const WorldDocument = documentOf({
-  module: S.optional(described(S.String, "The file of the world.")),
-  exported: S.optional(described(S.String, "The name under which that file exports it.")),
+  module: optional(S.String, "The file of the world."),
+  exported: optional(S.String, "The name under which that file exports it."),
   ...worldReportFields,
 });
 
@@ -102,7 +102,7 @@ export const PathDocument = documentOf({ ...fileFields, ...followedFields });
 export const ConformDocument = versioned({
   model: S.String,
   impl: described(Text, "Path of the adapter file; null for a built-in adapter."),
-  nightly: S.optional(described(Texts, "Nightly scenarios that were skipped.")),
+  nightly: optional(Texts, "Nightly scenarios that were skipped."),
   tooLarge: optional(Texts, "Scenarios that were skipped because they need lemmas."),
   results: S.Array(ConformResultSchema),
   reproduction: optional(ReproductionSchema, "In place of results, for --trace, --path and --bug."),

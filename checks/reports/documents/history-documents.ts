@@ -1,5 +1,5 @@
 /** Schemas of the JSON documents of `linearize`, `transactions` and `test`. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../../models/language/schema.ts";
 import { optional, Texts } from "../../results/fields.ts";
 import { historyReportFields } from "../../results/linearize-report.ts";
 import { testReportFields } from "../../results/test-report.ts";

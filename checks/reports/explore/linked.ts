@@ -33,7 +33,7 @@ export const evaluate = async (
   const loaded = new Map<number | string, Module>();
   for (const name of modules.flatMap(({ imports }) => Object.values(imports)))
     if (typeof name === "string")
-      loaded.set(name, { exports: guardExports(name, await provided[name]!()) });
+      loaded.set(name, { exports: { ...(await provided[name]!()), __esModule: true } });
 
   const exportsOf = (id: number | string): object => {
     const known = loaded.get(id);
@@ -51,19 +51,3 @@ export const evaluate = async (
 
   return exportsOf(0);
 };
-
-/**
- * Wraps a package's exports as a CommonJS module. The browser bundle has only part of
- * `@effect/schema`, so reading a missing export of that package throws a clear error instead of
- * returning `undefined`.
- */
-const guardExports = (name: string, exports: object): object =>
-  new Proxy(
-    { ...exports, __esModule: true },
-    {
-      get: (target, key) => {
-        if (key in target || name !== "@effect/schema") return Reflect.get(target, key);
-        throw new Error(`a page has no ${String(key)} of ${name}`);
-      },
-    },
-  );

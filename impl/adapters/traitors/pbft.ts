@@ -3,9 +3,8 @@
  * the model's abstract signatures into real ones. In the model, a certificate includes its request
  * and a stable checkpoint its state, so the adapter supplies those at once.
  */
-import { Schema as S } from "@effect/schema";
 import { adapt, field } from "../../adapter.ts";
-import { codecOf, NO_VALUES } from "../../codec.ts";
+import { codecOf, NO_VALUES, Schema as S } from "../../codec.ts";
 import { type Core, type Input, output, type Protocol } from "../../core.ts";
 import { Client } from "../../traitors/pbft/client.ts";
 import { type Content, type Message, PbftMessage } from "../../traitors/pbft/messages.ts";

@@ -9,8 +9,7 @@
  *
  * Site 0 is the broker. It may receive and deliver a message more than once.
  */
-import { Schema as S } from "@effect/schema";
-import { variant } from "../../codec.ts";
+import { Schema as S, variant } from "../../codec.ts";
 import type { Addressed } from "../../core.ts";
 import { NOTHING, type Step, send } from "../../step.ts";
 

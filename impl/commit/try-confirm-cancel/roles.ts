@@ -9,8 +9,7 @@
  *
  * Sites are numbered: 1 to n are the branches. Managers have other numbers.
  */
-import { Schema as S } from "@effect/schema";
-import { Natural, variant } from "../../codec.ts";
+import { Natural, Schema as S, variant } from "../../codec.ts";
 import type { Addressed } from "../../core.ts";
 import { NOTHING, type Step, send } from "../../step.ts";
 

@@ -9,7 +9,7 @@
  *
  * Sites are numbered: 0 is the coordinator, 1 to n are the participants.
  */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../codec.ts";
 import type { Addressed } from "../../core.ts";
 import { NOTHING, type Step, send } from "../../step.ts";
 

@@ -2,14 +2,24 @@
  * The log of a Multi-Paxos server: a snapshot, the batches known to be chosen, and the entries that
  * are next to be applied.
  */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../codec.ts";
 import type { Command } from "../../core.ts";
 import { ClientTable } from "../client-table.ts";
 import { lengthOfBatch } from "./lengths.ts";
 import type { Options } from "./options.ts";
 import type { Batch, Entry, Snapshot } from "./values.ts";
 
-const clientsIn = S.decodeUnknownOption(S.parseJson(S.Array(S.Tuple(S.Number, S.Number))));
+const isClientTable = S.is(S.Array(S.Tuple(S.Number, S.Number)));
+
+/** Reads the client table, which is the first chunk of a snapshot; null if the chunk is none. */
+const clientsIn = (chunk: unknown) => {
+  try {
+    const table: unknown = typeof chunk === "string" ? JSON.parse(chunk) : null;
+    return isClientTable(table) ? table : null;
+  } catch {
+    return null;
+  }
+};
 
 export interface Applied extends Entry {
   /** For each command, false if it is a duplicate that must be skipped. */
@@ -101,7 +111,7 @@ export class Log {
   /** Starts again from a newer snapshot. Returns false if it has no client table. */
   install(snapshot: Snapshot): boolean {
     const clients = clientsIn(snapshot.chunks[0]);
-    if (!("value" in clients)) return false;
+    if (clients === null) return false;
     for (const slot of this.#chosen.keys()) if (slot <= snapshot.slot) this.#chosen.delete(slot);
     this.#snapshot = snapshot;
     this.#installed = snapshot;
@@ -109,8 +119,8 @@ export class Log {
     this.#first = snapshot.slot + 1;
     this.#firstUnknown = this.#first;
     this.#last = Math.max(this.#last, snapshot.slot);
-    this.#clients = new ClientTable(clients.value);
-    this.#compactedClients = new ClientTable(clients.value);
+    this.#clients = new ClientTable(clients);
+    this.#compactedClients = new ClientTable(clients);
     this.#advance();
     return true;
   }

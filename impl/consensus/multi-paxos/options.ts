@@ -1,6 +1,5 @@
 /** Extensions and limits of a Multi-Paxos server. They must be equal on all servers of a cluster. */
-import { Schema as S } from "@effect/schema";
-import { optionsOf, Positive } from "../../codec.ts";
+import { optionsOf, Positive, Schema as S } from "../../codec.ts";
 import type { Command } from "../../core.ts";
 import { checkLease, LEASE_DEFAULTS, LeaseOptions } from "../lease.ts";
 import { checkTiming, LOG_DEFAULTS, LogOptions } from "../log-options.ts";

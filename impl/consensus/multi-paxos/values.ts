@@ -1,6 +1,5 @@
 /** The messages and disk records of Multi-Paxos. */
-import { Schema as S } from "@effect/schema";
-import { Natural, TextOrBytes, variant } from "../../codec.ts";
+import { Natural, Schema as S, TextOrBytes, variant } from "../../codec.ts";
 import { Founding } from "../../parts/founding.ts";
 import { ReadIndex, ReadRequest } from "../reads.ts";
 import type { LogTypes } from "../replicated-log.ts";

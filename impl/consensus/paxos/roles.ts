@@ -6,8 +6,7 @@
  * after a crash needs only a node's last record. Unexpected inputs (duplicate, stale, or from an
  * unknown site) do not change the state. The next ballot compensates for lost messages.
  */
-import { Schema as S } from "@effect/schema";
-import { Natural, TextOrBytes, variant } from "../../codec.ts";
+import { Natural, Schema as S, TextOrBytes, variant } from "../../codec.ts";
 import type { Addressed } from "../../core.ts";
 import { NOTHING, type Step, send } from "../../step.ts";
 

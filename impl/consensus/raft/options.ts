@@ -1,5 +1,4 @@
-import { Schema as S } from "@effect/schema";
-import { Natural, optionsOf } from "../../codec.ts";
+import { Natural, optionsOf, Schema as S } from "../../codec.ts";
 import { checkLease, LEASE_DEFAULTS, LeaseOptions } from "../lease.ts";
 import { checkTiming, LOG_DEFAULTS, LogOptions } from "../log-options.ts";
 

@@ -1,6 +1,5 @@
 /** The messages, disk records and effects of Raft, with their schemas. */
-import { Schema as S } from "@effect/schema";
-import { Natural, TextOrBytes, variant } from "../../codec.ts";
+import { Natural, Schema as S, TextOrBytes, variant } from "../../codec.ts";
 import type { Addressed } from "../../core.ts";
 import { Founding } from "../../parts/founding.ts";
 import type { Step } from "../../step.ts";

@@ -1,5 +1,4 @@
-import { Schema as S } from "@effect/schema";
-import { optionsOf } from "../../codec.ts";
+import { optionsOf, Schema as S } from "../../codec.ts";
 import { checkTiming, LOG_DEFAULTS, LogOptions } from "../log-options.ts";
 
 const ZabOptions = S.Struct({

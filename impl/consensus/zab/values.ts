@@ -1,6 +1,5 @@
 /** The messages and disk records of ZAB. */
-import { Schema as S } from "@effect/schema";
-import { Natural, TextOrBytes, variant } from "../../codec.ts";
+import { Natural, Schema as S, TextOrBytes, variant } from "../../codec.ts";
 import type { Addressed, Output } from "../../core.ts";
 import { Notification, Zxid } from "../../elections/fast-leader-election/values.ts";
 import { Founding } from "../../parts/founding.ts";

@@ -2,7 +2,7 @@
  * A node of the bully election. It has three timeouts: on the leader, on a node that was sent
  * `election`, and on a node that has taken over the election.
  */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../codec.ts";
 import type { Addressed } from "../../core.ts";
 import { NOTHING, type Step, send } from "../../step.ts";
 

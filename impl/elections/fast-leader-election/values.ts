@@ -1,6 +1,5 @@
 /** The votes and the message of ZooKeeper's Fast Leader Election. */
-import { Schema as S } from "@effect/schema";
-import { Natural, variant } from "../../codec.ts";
+import { Natural, Schema as S, variant } from "../../codec.ts";
 
 /**
  * A ZooKeeper transaction id: the epoch above 32 bits of a counter. JSON has no such integers, so

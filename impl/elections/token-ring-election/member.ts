@@ -3,8 +3,7 @@
  * successor is reported down, a member resends its last frame to the next position; that frame
  * supersedes all earlier ones.
  */
-import { Schema as S } from "@effect/schema";
-import { Natural, variant } from "../../codec.ts";
+import { Natural, Schema as S, variant } from "../../codec.ts";
 
 export const Frame = S.Union(
   variant("election", { members: S.Array(Natural) }),

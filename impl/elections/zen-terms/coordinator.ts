@@ -3,8 +3,7 @@
  * that elects a master and accepts the cluster states that the master publishes. Unexpected inputs
  * (duplicate, stale, or from an unknown node) are ignored.
  */
-import { Schema as S } from "@effect/schema";
-import { Natural, Text, variant } from "../../codec.ts";
+import { Natural, Schema as S, Text, variant } from "../../codec.ts";
 import type { Addressed } from "../../core.ts";
 import { NOTHING, type Step } from "../../step.ts";
 

@@ -1,6 +1,5 @@
 /** The messages of digest gossip. */
-import { Schema as S } from "@effect/schema";
-import { Natural, variant } from "../../codec.ts";
+import { Natural, Schema as S, variant } from "../../codec.ts";
 
 /** Each site numbers its versions from 1 in each generation, which counts its starts. */
 const Stamp = S.Struct({ generation: Natural, version: Natural });

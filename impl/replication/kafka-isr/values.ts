@@ -1,6 +1,5 @@
 /** Messages, disk records and requests of a Kafka partition's replicas and controller. */
-import { Schema as S } from "@effect/schema";
-import { Natural, Positive, Text, variant } from "../../codec.ts";
+import { Natural, Positive, Schema as S, Text, variant } from "../../codec.ts";
 import type { Addressed } from "../../core.ts";
 import type { Step } from "../../step.ts";
 

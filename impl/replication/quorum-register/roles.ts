@@ -1,6 +1,5 @@
 /** The two roles of a quorum register: a coordinator runs operations, and replicas keep copies. */
-import { Schema as S } from "@effect/schema";
-import { Natural, Text, variant } from "../../codec.ts";
+import { Natural, Schema as S, Text, variant } from "../../codec.ts";
 import type { Addressed } from "../../core.ts";
 import { NOTHING, type Step, send } from "../../step.ts";
 

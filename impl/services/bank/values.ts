@@ -1,6 +1,5 @@
 /** The requests, messages and records of the bank, and what its two roles have in common. */
-import { Schema as S } from "@effect/schema";
-import { codecOf, Natural, Positive, variant } from "../../codec.ts";
+import { codecOf, Natural, Positive, Schema as S, variant } from "../../codec.ts";
 import type { Answer, Protocol, Types } from "../../core.ts";
 
 /** The limits keep a read within one message, and all sums exact. */

@@ -1,6 +1,5 @@
 /** The messages of PBFT's replicas and clients, and the records of a replica's log. */
-import { Schema as S } from "@effect/schema";
-import { Bytes, Natural, variant } from "../../codec.ts";
+import { Bytes, Natural, Schema as S, variant } from "../../codec.ts";
 import type { Addressed } from "../../core.ts";
 import { Founding } from "../../parts/founding.ts";
 

@@ -1,7 +1,6 @@
 /** A miner's tree of blocks, and the chain on which it mines. */
 import { createHash } from "node:crypto";
-import { Schema as S } from "@effect/schema";
-import { Natural } from "../../codec.ts";
+import { Natural, Schema as S } from "../../codec.ts";
 import type { Addressed } from "../../core.ts";
 import { type Step, send } from "../../step.ts";
 

@@ -1,6 +1,5 @@
 /** One site in Bracha's broadcast. Only a site's first message of each kind counts. */
-import { Schema as S } from "@effect/schema";
-import { Text } from "../../codec.ts";
+import { Schema as S, Text } from "../../codec.ts";
 import type { Addressed } from "../../core.ts";
 import { NOTHING, type Step, send } from "../../step.ts";
 

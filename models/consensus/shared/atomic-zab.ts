@@ -2,12 +2,12 @@
  * Joint steps for ZooKeeper models that leave out ZAB's messages. A transaction is logged on a
  * quorum atomically, so all logs are prefixes of one history, and a length identifies a log.
  */
-import { Schema as S } from "@effect/schema";
 import {
   type Context,
   int,
   type JointOutcome,
   NodeId,
+  Schema as S,
   type Together,
 } from "../../language/protocol.ts";
 import { together } from "./atomic.ts";

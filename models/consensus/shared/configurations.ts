@@ -1,5 +1,4 @@
 /** The state, joint steps and invariants of Raft models whose logs hold configurations. */
-import { Schema as S } from "@effect/schema";
 import {
   become,
   cite,
@@ -10,6 +9,7 @@ import {
   lastTerm,
   list,
   NodeId,
+  Schema as S,
   termAt,
   type Together,
   vocabulary,

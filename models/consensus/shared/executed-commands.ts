@@ -2,8 +2,7 @@
  * A history variable that compares the commands which state machines execute. It remembers only
  * the latest indexes, in blocks, so that neither its size nor the cost of a step grows with a log.
  */
-import { Schema as S } from "@effect/schema";
-import { list } from "../../language/protocol.ts";
+import { list, Schema as S } from "../../language/protocol.ts";
 import { Index } from "./run-length-log.ts";
 
 /** A search has one command. In a log, it is any text that identifies one, such as a digest. */

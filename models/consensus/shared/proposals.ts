@@ -1,6 +1,5 @@
 /** Proposals and acceptor votes, shared by the single-decree Paxos models. */
-import { Schema as S } from "@effect/schema";
-import { int, NodeId } from "../../language/protocol.ts";
+import { int, NodeId, Schema as S } from "../../language/protocol.ts";
 
 const fields = { ballot: int(1, 9), value: int(1, 3) };
 export const Proposal = S.Struct(fields);

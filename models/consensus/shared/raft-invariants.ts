@@ -1,6 +1,13 @@
 /** Raft's safety invariants, and the history variables that they read. */
-import { Schema as S } from "@effect/schema";
-import { add, int, type LogEntry, NodeId, logsAgree, termAt } from "../../language/protocol.ts";
+import {
+  add,
+  int,
+  type LogEntry,
+  NodeId,
+  logsAgree,
+  Schema as S,
+  termAt,
+} from "../../language/protocol.ts";
 
 const Term = int(0, 9);
 

@@ -1,6 +1,12 @@
 /** The linearizability check of a replicated register, shared by the models of leader reads. */
-import { Schema as S } from "@effect/schema";
-import { int, linearizable, type NodeId, register, registerOf } from "../../language/protocol.ts";
+import {
+  int,
+  linearizable,
+  type NodeId,
+  register,
+  registerOf,
+  Schema as S,
+} from "../../language/protocol.ts";
 
 export const clients = linearizable(register(0), registerOf(int(0, 9)));
 

@@ -2,8 +2,7 @@
  * A run-length encoded Raft log: it stores where each term begins, and the configuration entries.
  * Its size and the cost of its operations do not depend on the number of commands.
  */
-import { Schema as S } from "@effect/schema";
-import { int, list, NodeId } from "../../language/protocol.ts";
+import { int, list, NodeId, Schema as S } from "../../language/protocol.ts";
 
 export const Term = int(0, 9);
 /** A 1-based log index; 0 is the position before the first entry. */

@@ -1,6 +1,5 @@
 /** The log of Multi-Paxos: a proposal for each slot, and the commands that were chosen. */
-import { Schema as S } from "@effect/schema";
-import { int } from "../../language/protocol.ts";
+import { int, Schema as S } from "../../language/protocol.ts";
 
 export const Ballot = int(0, 9);
 export const Slot = int(1, 9);

@@ -2,7 +2,6 @@
  * The state and rules of a ZAB server: discovery, synchronization of a quorum with the leader's
  * history, and broadcast of new transactions.
  */
-import { Schema as S } from "@effect/schema";
 import {
   become,
   cite,
@@ -13,6 +12,7 @@ import {
   type Outcome,
   Peer,
   put,
+  Schema as S,
   type Send,
   vocabulary,
 } from "../../language/protocol.ts";

@@ -1,6 +1,5 @@
 /** Votes in ZooKeeper's Fast Leader Election: their ordering, and weighted hierarchical quorums. */
-import { Schema as S } from "@effect/schema";
-import { int, NodeId, type Setting } from "../../language/protocol.ts";
+import { int, NodeId, Schema as S, type Setting } from "../../language/protocol.ts";
 
 /** A vote: the proposed leader, with the epoch and zxid of its last log entry. */
 export const Vote = S.Struct({ leader: NodeId, epoch: int(0, 99), zxid: int(0, 999) });

@@ -1,5 +1,4 @@
 /** The state, rules and properties of the textbook bully election, which its variants extend. */
-import { Schema as S } from "@effect/schema";
 import {
   become,
   cite,
@@ -10,6 +9,7 @@ import {
   type Outcome,
   Peer,
   type Rule,
+  Schema as S,
   vocabulary,
 } from "../../language/protocol.ts";
 

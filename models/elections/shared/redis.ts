@@ -1,6 +1,5 @@
 /** What the failovers of Redis Sentinel and Redis Cluster share: epochs, and one client's write. */
-import { Schema as S } from "@effect/schema";
-import { empty, int, NodeId } from "../../language/protocol.ts";
+import { empty, int, NodeId, Schema as S } from "../../language/protocol.ts";
 
 export const Epoch = int(0, 9);
 

@@ -1,6 +1,5 @@
 /** History variables for Fast Leader Election: the votes cast, and each server's leader. */
-import { Schema as S } from "@effect/schema";
-import { add, int, NodeId, put, type Standing } from "../../language/protocol.ts";
+import { add, int, NodeId, put, Schema as S, type Standing } from "../../language/protocol.ts";
 import { type Ensemble, isBest, isUpToDate, type Vote } from "./ballots.ts";
 
 /** An election round number (`logicalclock` in ZooKeeper). */

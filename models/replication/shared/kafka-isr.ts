@@ -1,5 +1,4 @@
 /** The replicas of a Kafka partition, and the controller that elects their leader. */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   become,
@@ -13,6 +12,7 @@ import {
   type Outcome,
   Peer,
   put,
+  Schema as S,
   type Send,
   termAt,
   vocabulary,

@@ -1,6 +1,12 @@
 /** Versions of a multi-writer register, and the linearizability check of its client history. */
-import { Schema as S } from "@effect/schema";
-import { int, linearizable, NodeId, register, registerOf } from "../../language/protocol.ts";
+import {
+  int,
+  linearizable,
+  NodeId,
+  register,
+  registerOf,
+  Schema as S,
+} from "../../language/protocol.ts";
 
 /** A register version. Each node writes its own id, so the version also serves as the value. */
 export const Version = S.Struct({ number: int(0, 9), by: S.NullOr(NodeId) });

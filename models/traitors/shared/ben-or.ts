@@ -1,5 +1,4 @@
 /** One round of Ben-Or's consensus. Its versions for crashes and traitors differ only in thresholds. */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -10,6 +9,7 @@ import {
   empty,
   hasVoted,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../language/protocol.ts";

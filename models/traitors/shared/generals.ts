@@ -1,5 +1,5 @@
 /** The orders of the Byzantine generals problem, and its conditions IC1 and IC2. */
-import { Schema as S } from "@effect/schema";
+import { Schema as S } from "../../language/protocol.ts";
 
 export const Order = S.Literal("attack", "retreat");
 export type Order = typeof Order.Type;

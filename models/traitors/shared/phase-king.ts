@@ -1,6 +1,5 @@
 /** What the phase king algorithms share: the state and the properties of one phase. */
-import { Schema as S } from "@effect/schema";
-import { always, sometimes, vocabulary } from "../../language/protocol.ts";
+import { always, Schema as S, sometimes, vocabulary } from "../../language/protocol.ts";
 import { Bit, BitVotes, isUnanimous, ofAllRoles } from "./thresholds.ts";
 
 export const Phase = S.Struct({

@@ -1,5 +1,4 @@
 /** State, messages and votes of a PBFT replica. */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   become,
@@ -12,6 +11,7 @@ import {
   list,
   mixedCertificate,
   NodeId,
+  Schema as S,
   type Send,
   signed,
   vocabulary,

@@ -1,6 +1,5 @@
 /** The vocabulary of protocols in which nodes send votes to all, and count them against thresholds. */
-import { Schema as S } from "@effect/schema";
-import { atLeast, NodeId } from "../../language/protocol.ts";
+import { atLeast, NodeId, Schema as S } from "../../language/protocol.ts";
 
 export const Bit = S.Literal(0, 1);
 export type Bit = typeof Bit.Type;

@@ -1,5 +1,4 @@
 /** The obligations of a scenario are the same for every method. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check, scenes } from "../../../checks/index.ts";
 import oral from "../../../models/traitors/oral-messages.ts";
@@ -7,6 +6,7 @@ import {
   always,
   become,
   type Model,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

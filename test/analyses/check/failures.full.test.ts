@@ -1,6 +1,5 @@
 /** Tests the run that the report of an invalid model shows, and its replay. */
 import { readFileSync } from "node:fs";
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { assertHolds, check, type CheckOptions, replay, simulate } from "../../../checks/index.ts";
 import type { CheckReport, Counterexample } from "../../../checks/results/report.ts";
@@ -14,6 +13,7 @@ import {
   eventually,
   int,
   type Model,
+  Schema as S,
   timeout,
   vocabulary,
   within,

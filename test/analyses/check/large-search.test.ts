@@ -1,9 +1,8 @@
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
 import type { InternalCheckOptions } from "../../../checks/analyses/check/options.ts";
 import { reductionNotes } from "../../../checks/reports/check/caveats.ts";
-import { always, become, int, vocabulary } from "../../../models/language/protocol.ts";
+import { always, become, int, Schema as S, vocabulary } from "../../../models/language/protocol.ts";
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({ limit: int(1, 99), firstStep: int(1, 2) }),

@@ -1,5 +1,4 @@
 /** Tests that lemmas pass no model that the search rejects, even if random runs miss the reason. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
 import {
@@ -9,6 +8,7 @@ import {
   facts,
   int,
   list,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

@@ -1,8 +1,14 @@
 /** Tests how the method `lemmas` confirms the runs that its prover proposes. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
-import { always, become, int, sometimes, vocabulary } from "../../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 
 const LAST = 8;
 const { model, observe } = vocabulary({

@@ -1,5 +1,4 @@
 /** Tests that lemmas which end a search lose none of its findings. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
 import type { InternalCheckOptions } from "../../../checks/analyses/check/options.ts";
@@ -12,6 +11,7 @@ import {
   become,
   int,
   type Model,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -1,5 +1,4 @@
 /** Tests what lemmas report: the cause of an unknown result, and the gaps of a pass. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
 import {
@@ -9,6 +8,7 @@ import {
   type Model,
   Peer,
   type Scenario,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

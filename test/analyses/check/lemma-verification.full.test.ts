@@ -1,5 +1,4 @@
 /** Tests that lemmas verify purity, symmetry and counted votes as strictly as a search. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
 import type { CheckReport } from "../../../checks/results/report.ts";
@@ -11,6 +10,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   vocabulary,
 } from "../../../models/language/protocol.ts";
 import { earlyLemmas, scaledPortfolio } from "./scaled-portfolio.ts";

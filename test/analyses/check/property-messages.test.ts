@@ -1,5 +1,4 @@
 /** Tests the optional `message` of a property, which says why it is false. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, replay, simulate } from "../../../checks/index.ts";
 import {
@@ -15,6 +14,7 @@ import {
   leadsTo,
   noDeadlock,
   type Property,
+  Schema as S,
   temporal,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -1,9 +1,13 @@
 /** Tests that a search with an unbounded channel names the message and the rule that sends it. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, type UnboundedChannel } from "../../../checks/index.ts";
 import { unboundedChannelText } from "../../../checks/reports/check/advice-text.ts";
-import { become, vocabulary, type Scenario } from "../../../models/language/protocol.ts";
+import {
+  become,
+  Schema as S,
+  vocabulary,
+  type Scenario,
+} from "../../../models/language/protocol.ts";
 
 const { model, rules, to } = vocabulary({
   parameters: S.Struct({}),

@@ -1,5 +1,4 @@
 /** `split-brain` on elections whose two leaders only some cuts show. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   manySidedPartitions,
@@ -20,6 +19,7 @@ import {
   int,
   NodeId,
   Peer,
+  Schema as S,
   vocabulary,
 } from "../../../models/language/protocol.ts";
 

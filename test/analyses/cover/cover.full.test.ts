@@ -1,4 +1,3 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { cover } from "../../../checks/cover.ts";
 import {
@@ -7,6 +6,7 @@ import {
   int,
   type Model,
   oneOf,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -2,8 +2,7 @@
  * Toy synchronous model without the Byzantine generals' vocabulary: one node (`lamp`) broadcasts a
  * colour once to the others (`watcher`).
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, int, vocabulary } from "../../../models/language/protocol.ts";
+import { always, become, int, Schema as S, vocabulary } from "../../../models/language/protocol.ts";
 
 const Colour = S.Literal("red", "amber", "green");
 

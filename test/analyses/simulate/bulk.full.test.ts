@@ -1,5 +1,4 @@
 /** Simulation of a Byzantine model whose forgeries are too many to list, so that it has only bulk runs. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import type { InternalCheckOptions } from "../../../checks/analyses/check/options.ts";
 import { GuidedSearcher } from "../../../checks/analyses/simulate/guided/searcher.ts";
@@ -18,6 +17,7 @@ import {
   int,
   type Model,
   NodeId,
+  Schema as S,
   signed,
   sometimes,
   vocabulary,

@@ -1,10 +1,9 @@
 /** Bulk runs find forks that need several views, and know which values a protocol decides among. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { Candidates } from "../../../checks/analyses/simulate/bulk/candidates.ts";
 import { GuidedSearcher } from "../../../checks/analyses/simulate/guided/searcher.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
-import { always, become, int, vocabulary } from "../../../models/language/protocol.ts";
+import { always, become, int, Schema as S, vocabulary } from "../../../models/language/protocol.ts";
 import { LARGE_DESIGNS } from "../../../tools/bench/large-designs.ts";
 
 const RUNS = 4_000;

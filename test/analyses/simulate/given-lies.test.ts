@@ -1,5 +1,4 @@
 /** Everything that follows a known run works although its lies are far too many to list. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { explainActions } from "../../../checks/analyses/simulate/explain-run.ts";
 import { traceScheduleFailure } from "../../../checks/analyses/simulate/failing-schedule.ts";
@@ -26,6 +25,7 @@ import {
   eventually,
   int,
   type Model,
+  Schema as S,
   signed,
   vocabulary,
 } from "../../../models/language/protocol.ts";

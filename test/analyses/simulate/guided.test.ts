@@ -6,6 +6,7 @@ import {
   alwaysPossible,
   atQuiescence,
   become,
+  Schema as S,
   vocabulary,
   eventually,
   infinitelyOften,
@@ -18,7 +19,6 @@ import {
 } from "../../../models/language/protocol.ts";
 import { isIn, seen, walkOn } from "../../fuzz/liveness/graphs.ts";
 import { counted, counter } from "../../support/toys.ts";
-import { Schema as S } from "@effect/schema";
 
 type Edges = Parameters<typeof walkOn>[0]["edges"];
 

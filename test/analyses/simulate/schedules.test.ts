@@ -2,7 +2,6 @@
  * Tests random schedules: their length, the steps they skip, and the depths at which rare events
  * occur.
  */
-import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { scheduleArbitrary } from "../../../checks/analyses/simulate/arbitrary.ts";
@@ -12,6 +11,7 @@ import {
   atQuiescence,
   become,
   int,
+  Schema as S,
   vocabulary,
   type Property,
 } from "../../../models/language/protocol.ts";

@@ -1,10 +1,10 @@
 /** Synchronous toy models in which an abstraction joins states that differ in what matters. */
-import { Schema as S } from "@effect/schema";
 import {
   become,
   int,
   type Model,
   type Property,
+  Schema as S,
   signed,
   vocabulary,
 } from "../../../models/language/protocol.ts";

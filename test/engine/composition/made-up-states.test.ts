@@ -1,5 +1,4 @@
 /** Tests that composition claims nothing that holds only of the states that it makes up. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
 import { adviceText } from "../../../checks/reports/check/advice-text.ts";
@@ -10,6 +9,7 @@ import {
   empty,
   type Model,
   type Property,
+  Schema as S,
   sometimes,
 } from "../../../models/language/protocol.ts";
 import oral from "../../../models/traitors/oral-messages.ts";

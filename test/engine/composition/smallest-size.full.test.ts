@@ -1,8 +1,7 @@
 /** Before a pass by composition that is a sample, the rules are searched at the smallest size. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check, replay } from "../../../checks/index.ts";
-import { become, int, type Model } from "../../../models/language/protocol.ts";
+import { become, int, type Model, Schema as S } from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 
 type Rule = Model["rules"][string][string];

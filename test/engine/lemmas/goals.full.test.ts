@@ -1,4 +1,3 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { recordBlindly } from "../../../checks/engine/lemmas/goals/blind-recording.ts";
 import { check } from "../../../checks/index.ts";
@@ -16,6 +15,7 @@ import {
   int,
   type Model,
   type Property,
+  Schema as S,
   vocabulary,
 } from "../../../models/language/protocol.ts";
 import pbft from "../../../models/traitors/pbft.ts";

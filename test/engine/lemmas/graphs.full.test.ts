@@ -1,4 +1,3 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { range } from "../../../checks/base/collections.ts";
 import { Interrupted, unlessThrows, UsageError } from "../../../checks/base/errors.ts";
@@ -17,6 +16,7 @@ import {
   int,
   type Model,
   NodeId,
+  Schema as S,
   vocabulary,
 } from "../../../models/language/protocol.ts";
 import { modelOf } from "../../fuzz/interpret.ts";

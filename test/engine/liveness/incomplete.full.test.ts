@@ -1,9 +1,8 @@
 /** Liveness violations in models that are far too large to finish. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, replay, type CheckOptions, type Trace } from "../../../checks/index.ts";
 import * as language from "../../../models/language/protocol.ts";
-import { become, int, type Model } from "../../../models/language/protocol.ts";
+import { become, int, type Model, Schema as S } from "../../../models/language/protocol.ts";
 import { temporaryFolder } from "../../cli/strategos.ts";
 import { eagerLiveness } from "../../support/looks.ts";
 import { expectSameOnThreads } from "../../support/threads.ts";

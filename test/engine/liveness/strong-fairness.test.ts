@@ -1,5 +1,4 @@
 /** Strong fairness and `eventuallyAlways`, on models whose results are evident by inspection. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, replay, simulate } from "../../../checks/index.ts";
 import { boundsOf } from "../../../checks/reports/check/bounds-text.ts";
@@ -7,6 +6,7 @@ import {
   become,
   eventually,
   eventuallyAlways,
+  Schema as S,
   vocabulary,
   within,
   type Model,

@@ -1,6 +1,5 @@
 /** History variables: they are part of the state only if a property reads them. */
 import { inspect } from "node:util";
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   add,
@@ -10,6 +9,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

@@ -1,8 +1,14 @@
 /** Mistakes that a model makes only after the checker has stopped repeating every call. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
-import { always, become, int, sometimes, vocabulary } from "../../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 
 const BITS = 16;
 const LAST = 2 ** BITS - 1;

@@ -1,9 +1,8 @@
 /** Tests requests with many payloads, whose rejections get no memo entries. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { range } from "../../../checks/base/collections.ts";
 import { check } from "../../../checks/index.ts";
-import { always, become, int, vocabulary } from "../../../models/language/protocol.ts";
+import { always, become, int, Schema as S, vocabulary } from "../../../models/language/protocol.ts";
 import { prngOf } from "../../fuzz/prng.ts";
 import { expectSameWhenResumed } from "../checkpoint/resumed.ts";
 

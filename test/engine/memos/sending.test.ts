@@ -2,9 +2,8 @@
  * Tests the memo of how a sent message changes its receiver, on a node with more (state, inbox)
  * pairs than the memo's directly indexed table holds.
  */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { become, int, vocabulary } from "../../../models/language/protocol.ts";
+import { become, int, Schema as S, vocabulary } from "../../../models/language/protocol.ts";
 import { tablesOf, type Tables } from "../../../checks/engine/states/tables.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 

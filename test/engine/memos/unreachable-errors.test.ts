@@ -1,8 +1,13 @@
 /** A rule's errors are reported only for reachable steps, not for those beyond an action limit. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import type { StartNode } from "../../../impl/adapter.ts";
-import { become, int, vocabulary, type Faults } from "../../../models/language/protocol.ts";
+import {
+  become,
+  int,
+  Schema as S,
+  vocabulary,
+  type Faults,
+} from "../../../models/language/protocol.ts";
 import { check, conform } from "../../../checks/index.ts";
 
 const { model, rules } = vocabulary({

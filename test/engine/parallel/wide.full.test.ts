@@ -1,7 +1,6 @@
 /** From 2^18 states on, the store reserves 2^26 rows: with 16 words each, that is an array of 4 GiB. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
-import { always, become, int, vocabulary } from "../../../models/language/protocol.ts";
+import { always, become, int, Schema as S, vocabulary } from "../../../models/language/protocol.ts";
 import { checkOnThreads } from "../../support/threads.ts";
 import { IS_NIGHTLY } from "../../support/tiers.ts";
 

@@ -1,5 +1,4 @@
 /** Abandoning a reduction never turns a violation into a pass without an assumption. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   add,
@@ -13,6 +12,7 @@ import {
   type Model,
   NodeId,
   type Property,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

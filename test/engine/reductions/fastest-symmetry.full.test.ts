@@ -1,8 +1,7 @@
 /** Tests `fastest` where the default verification of symmetry reaches its limit. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
-import { always, become, int, vocabulary } from "../../../models/language/protocol.ts";
+import { always, become, int, Schema as S, vocabulary } from "../../../models/language/protocol.ts";
 import { FASTEST_SEARCH } from "../../analyses/check/scaled-portfolio.ts";
 import voting from "../../reference/voting.ts";
 

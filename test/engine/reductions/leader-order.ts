@@ -2,7 +2,6 @@
  * Raft with ballots of a term and a leader, as in openraft. It ignores stale messages, which makes
  * most of them dead, and it has too few local steps for deferring to pay.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -11,6 +10,7 @@ import {
   int,
   list,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

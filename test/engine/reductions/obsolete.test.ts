@@ -1,4 +1,3 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, simulate } from "../../../checks/index.ts";
 import paxos from "../../../models/consensus/paxos.ts";
@@ -6,6 +5,7 @@ import {
   always,
   become,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
   type Model,

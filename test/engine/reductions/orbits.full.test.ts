@@ -1,5 +1,4 @@
 /** Symmetry reduction stores exactly one state of each orbit, in groups of any size. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { hasSymmetricStart } from "../../../checks/analyses/check/fallback.ts";
 import { host } from "../../../checks/base/host/host.ts";
@@ -19,6 +18,7 @@ import {
   list,
   NodeId,
   Peer,
+  Schema as S,
   vocabulary,
   type Model,
   type Scenario,

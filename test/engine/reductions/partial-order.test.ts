@@ -7,8 +7,14 @@ import oralMessages from "../../../models/traitors/oral-messages.ts";
 import type { MessageSpec } from "../../laws/message-models.ts";
 import { comparedWithReduce } from "../../laws/of-reductions.ts";
 import readIndex from "../../reference/read-index.ts";
-import { Schema as S } from "@effect/schema";
-import { always, become, int, vocabulary, within } from "../../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  Schema as S,
+  vocabulary,
+  within,
+} from "../../../models/language/protocol.ts";
 import { withScenario } from "../checkpoint/resumed.ts";
 import { modelWith, type Rules } from "./two-nodes.ts";
 

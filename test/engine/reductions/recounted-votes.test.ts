@@ -2,7 +2,6 @@
  * `countsVotes` leaves votes in flight, so a node can count the same quorum twice. What happens only
  * after that second count must not keep a check from being vacuous.
  */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import {
@@ -15,6 +14,7 @@ import {
   NodeId,
   type Property,
   refines,
+  Schema as S,
   vocabulary,
   always,
   sometimes,

@@ -1,5 +1,4 @@
 /** Symmetry holds if a permutation swaps rules, unless something tells the rules apart. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import type { CheckReport } from "../../../checks/index.ts";
 import {
@@ -9,6 +8,7 @@ import {
   int,
   type Model,
   NodeId,
+  Schema as S,
   vocabulary,
 } from "../../../models/language/protocol.ts";
 import { prngOf } from "../../fuzz/prng.ts";

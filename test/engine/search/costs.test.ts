@@ -1,5 +1,4 @@
 /** Compares the uniform-cost search's minimal costs with an enumeration of traitor strategies. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import type { StrategyMessage, Strategy } from "../../../checks/semantics/adversary/strategy.ts";
 import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts";
@@ -12,7 +11,14 @@ import { initialOutcomes } from "../../../checks/model/initial.ts";
 import { instanceOf, type Instance } from "../../../checks/model/instance.ts";
 import { LAST_AWAITED_ROUND } from "../../../checks/results/constants.ts";
 import { readsIn, RoundRun } from "../../../checks/semantics/rounds/run.ts";
-import { always, become, int, vocabulary, type Model } from "../../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  Schema as S,
+  vocabulary,
+  type Model,
+} from "../../../models/language/protocol.ts";
 import { calls } from "../../semantics/round-toys.ts";
 
 /**

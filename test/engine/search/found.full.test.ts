@@ -1,12 +1,18 @@
 /** Compares the edges of the state graph with successors computed on unpacked states. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { host } from "../../../checks/base/host/host.ts";
 import { successors } from "../../../checks/engine/states/successors.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
 import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
-import { always, become, int, vocabulary, type Model } from "../../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  Schema as S,
+  vocabulary,
+  type Model,
+} from "../../../models/language/protocol.ts";
 import { catalogue } from "../../../models/index.ts";
 import { runs } from "../../support/tiers.ts";
 import { binary, counter, graph } from "../../support/toys.ts";

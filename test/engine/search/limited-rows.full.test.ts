@@ -1,7 +1,6 @@
 /** If the state limit is reached while expanding a state, the counts exclude that state. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { become, int, vocabulary } from "../../../models/language/protocol.ts";
+import { become, int, Schema as S, vocabulary } from "../../../models/language/protocol.ts";
 import { check } from "../../../checks/index.ts";
 import { binary } from "../../support/toys.ts";
 

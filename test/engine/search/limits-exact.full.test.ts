@@ -2,13 +2,13 @@
  * Tests that a search stopped by a state or depth limit gives the same result regardless of how its
  * work is batched, when it pauses, and how fast the machine is.
  */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   always,
   atQuiescence,
   become,
   int,
+  Schema as S,
   vocabulary,
 } from "../../../models/language/protocol.ts";
 import { range } from "../../../checks/base/collections.ts";

@@ -1,11 +1,11 @@
 /** Tests the search's limits on states, depth, time and memory, and interrupts. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   always,
   atQuiescence,
   become,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -2,7 +2,6 @@
  * Checks that the reported counterexample is minimal among the shortest, by running all action
  * sequences of that length in the interpreter.
  */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { catalogue } from "../../../models/index.ts";
@@ -13,6 +12,7 @@ import {
   become,
   int,
   NodeId,
+  Schema as S,
   vocabulary,
   type Joint,
   type Model,

@@ -1,7 +1,6 @@
 /** Memoised transitions are evicted when their cache is full, and recomputed on demand. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
-import { become, int, vocabulary, within } from "../../../models/language/protocol.ts";
+import { become, int, Schema as S, vocabulary, within } from "../../../models/language/protocol.ts";
 import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
 import { host } from "../../../checks/base/host/host.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";

@@ -1,5 +1,4 @@
 /** Tests models whose states outgrow the initial bit layout. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   always,
@@ -8,6 +7,7 @@ import {
   become,
   int,
   list,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -1,7 +1,6 @@
 /**
  * Liveness test models: nodes walk a given or random graph, moved by timers and client requests.
  */
-import { Schema as S } from "@effect/schema";
 import {
   alwaysPossible,
   become,
@@ -10,6 +9,7 @@ import {
   infinitelyOften,
   int,
   leadsTo,
+  Schema as S,
   vocabulary,
   within,
   type Model,

@@ -1,11 +1,14 @@
 /** Enumerates from a role's schemas every message that a Byzantine node can send to it. */
-import { Schema as S, SchemaAST as AST } from "@effect/schema";
+import * as S from "@effect/schema/Schema";
+import * as AST from "@effect/schema/SchemaAST";
 import {
   BoundsId,
-  PositionId,
   type Model,
+  PositionId,
+  Schema,
   type Setting,
 } from "../../../models/language/protocol.ts";
+import { annotationAt, isNodeId, treeOf } from "../../../models/language/schema-tree.ts";
 import { keyOf, product } from "../values.ts";
 
 export interface Message {
@@ -26,10 +29,10 @@ export const menuOf = (
   setting: Setting<string, object>,
 ): readonly Message[] =>
   Object.entries(receives).flatMap(([tag, fields]) => {
-    const { ast } = S.Struct(fields);
+    const ast = treeOf(Schema.Struct(fields));
     const positions = new Set(
-      (ast as AST.TypeLiteral).propertySignatures
-        .filter(({ type }) => AST.getAnnotation(PositionId)(type)._tag === "Some")
+      (ast as AST.Objects).propertySignatures
+        .filter(({ type }) => annotationAt(type, PositionId) === true)
         .map(({ name }) => name),
     );
     return domain(ast, setting).map((value) => {
@@ -43,29 +46,36 @@ export const menuOf = (
 export const keyOfMessage = (tag: string, payload: object): string => `${tag}${keyOf(payload)}`;
 
 const domain = (ast: AST.AST, setting: Setting<string, object>): readonly unknown[] => {
-  const bounds = AST.getAnnotation<Bounds>(BoundsId)(ast);
-  if (AST.isTupleType(ast) && bounds._tag === "Some")
-    return range(bounds.value, setting.parameters).flatMap((length) =>
-      product(Array.from({ length }, () => domain(ast.rest[0]!.type, setting))),
+  const values = unfilteredDomain(ast, setting);
+  return ast.checks === undefined ? values : values.filter(S.is(S.make<S.Codec<unknown>>(ast)));
+};
+
+const isConstant = (ast: AST.AST): boolean => AST.isLiteral(ast) || AST.isNull(ast);
+
+const unfilteredDomain = (ast: AST.AST, setting: Setting<string, object>): readonly unknown[] => {
+  const bounds = annotationAt(ast, BoundsId) as Bounds | undefined;
+  if (AST.isArrays(ast) && bounds !== undefined)
+    return range(bounds, setting.parameters).flatMap((length) =>
+      product(Array.from({ length }, () => domain(ast.rest[0]!, setting))),
     );
-  if (bounds._tag === "Some") return range(bounds.value, setting.parameters);
-  if (AST.getBrandAnnotation(ast)._tag === "Some") return setting.everyone;
-  if (AST.isRefinement(ast)) return domain(ast.from, setting).filter(S.is(S.make(ast)));
+  if (bounds !== undefined) return range(bounds, setting.parameters);
+  if (isNodeId(ast)) return setting.everyone;
+  if (AST.isNull(ast)) return [null];
   if (AST.isLiteral(ast)) return [ast.literal];
-  if (AST.isBooleanKeyword(ast)) return [false, true];
+  if (AST.isBoolean(ast)) return [false, true];
   // Enumerate a union's literals first, so that null is the first value of a nullable type.
   if (AST.isUnion(ast))
     return [
-      ...ast.types.filter(AST.isLiteral),
-      ...ast.types.filter((it) => !AST.isLiteral(it)),
+      ...ast.types.filter(isConstant),
+      ...ast.types.filter((type) => !isConstant(type)),
     ].flatMap((type) => domain(type, setting));
-  if (AST.isTypeLiteral(ast)) {
+  if (AST.isObjects(ast)) {
     const fields = ast.propertySignatures.map(({ name, type }) =>
       domain(type, setting).map((value) => [name, value] as const),
     );
     return product(fields).map((row) => Object.fromEntries(row) as object);
   }
-  throw new RangeError(`the reference cannot enumerate the values of ${String(ast)}`);
+  throw new RangeError(`the reference cannot enumerate the values of ${ast._tag}`);
 };
 
 type Bounds = { readonly min: number | string; readonly max: number | string };

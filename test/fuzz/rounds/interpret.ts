@@ -1,5 +1,4 @@
 /** Builds a random synchronous model from its plain-data description, using the public API. */
-import { Schema as S } from "@effect/schema";
 import { RELAXABLE_DEFAULTS } from "../../../checks/results/constants.ts";
 import {
   add,
@@ -10,6 +9,7 @@ import {
   list,
   NodeId,
   position,
+  Schema as S,
   sometimes,
   within,
   type Context,

@@ -1,10 +1,10 @@
 /** Tests crashes and restarts in the reference semantics against hand-computed state counts. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   become,
   int,
   list,
+  Schema as S,
   vocabulary,
   type Model,
   type Outcome,

@@ -1,12 +1,12 @@
 /**
  * Tests delivery, loss and duplication in the reference semantics against hand-computed results.
  */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   become,
   int,
   list,
+  Schema as S,
   vocabulary,
   type Model,
   type Scenario,

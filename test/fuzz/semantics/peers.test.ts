@@ -1,10 +1,10 @@
 /** Tests failure detectors, partitions and atomic multi-node steps against hand-computed counts. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   become,
   int,
   NodeId,
+  Schema as S,
   vocabulary,
   type Context,
   type Model,

@@ -1,4 +1,5 @@
 /** Reference semantics of time, which passes one unit at a time, and of clocks that drift. */
+import { treeOf } from "../../../models/language/schema-tree.ts";
 import { keyOf } from "../values.ts";
 import {
   cellOf,
@@ -59,7 +60,7 @@ export const running = (arena: Arena, world: World, at: number): readonly number
     : countdownsIn(schemaOf(arena, at), world.cells[at]!.state).filter((left) => left > 0);
 
 const schemaOf = ({ model, nodes }: Arena, at: number) =>
-  model.vocabulary.roles[nodes[at]!.role]!.state.ast;
+  treeOf(model.vocabulary.roles[nodes[at]!.role]!.state);
 
 const later = (arena: Arena, { cells }: World, at: number): object =>
   mapCountdowns(schemaOf(arena, at), cells[at]!.state, (left) =>

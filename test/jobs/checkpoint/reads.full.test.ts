@@ -31,7 +31,7 @@ globalThis.process.env["computed".toUpperCase()];
 Object.hasOwn(env, "OWN");
 Object.keys(env);
 Object.getOwnPropertyDescriptor(env, "DESCRIBED");
-S.decodeUnknownSync(S.Struct({ DECODED: S.optional(S.String) }))(env);
+S.is(S.Struct({ DECODED: S.optional(S.String) }))(env);
 await readFile("promised", "utf8");
 await promisify(fs.readFile)(Buffer.from("called-back"));
 await (await promises.open(new URL("opened", import.meta.url))).close();

@@ -1,5 +1,4 @@
 /** Generated models whose nodes walk through a small graph, and an oracle for their facts. */
-import { Schema as S } from "@effect/schema";
 import { range } from "../../../checks/base/collections.ts";
 import { Random } from "../../../checks/base/random.ts";
 import {
@@ -8,6 +7,7 @@ import {
   facts,
   int,
   type Model,
+  Schema as S,
   vocabulary,
 } from "../../../models/language/protocol.ts";
 

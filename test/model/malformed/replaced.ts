@@ -1,11 +1,11 @@
 /** Generates malformed variants of a value by replacing one part at a time, at every depth. */
-import { Schema as S } from "@effect/schema";
+import { isSchema } from "../../../models/language/schema-tree.ts";
 
 /** The path of property names from the root of a value to one of its parts. */
 export type Path = readonly string[];
 
 const isParted = (value: unknown): value is object =>
-  typeof value === "object" && value !== null && !S.isSchema(value);
+  typeof value === "object" && value !== null && !isSchema(value);
 
 /** The paths of all parts of a value, outermost first. Schemas are treated as leaves. */
 const pathsIn = (value: unknown): readonly Path[] =>
@@ -74,7 +74,7 @@ export const malformedVariants = (
     });
     const others = Object.entries(REPLACEMENTS).map(([name, part]) => instead(name, part));
     const own = path.reduce<unknown>((value, name) => Reflect.get(value as object, name), whole);
-    if (typeof own !== "function" || S.isSchema(own)) return others;
+    if (typeof own !== "function" || isSchema(own)) return others;
     const results = Array.from({ length: RESULT_PARTS }, (_, at) =>
       Object.entries(VALUES).map(([name, part]) =>
         instead(`${name} in part ${at} of its result`, corrupting(own as Call, at, part)),

@@ -1,5 +1,4 @@
 /** A small model that uses every feature of asynchronous models. */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   alwaysStep,
@@ -8,6 +7,7 @@ import {
   int,
   noDeadlock,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

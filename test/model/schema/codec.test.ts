@@ -1,5 +1,4 @@
 import { inspect, isDeepStrictEqual } from "node:util";
-import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { compareBytes } from "../../../checks/model/schema/bytes.ts";
@@ -7,7 +6,7 @@ import { codecOf } from "../../../checks/model/schema/codec.ts";
 import { schemaErrorOf } from "../../../checks/model/schema/explain.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 import type { Shape } from "../../../checks/model/schema/shape.ts";
-import { int, list, NodeId } from "../../../models/language/protocol.ts";
+import { int, list, NodeId, Schema as S } from "../../../models/language/protocol.ts";
 import { arbitraryOf } from "./arbitrary.ts";
 import { thrownBy, encoded, nodes, reversed, rich } from "./rich.ts";
 

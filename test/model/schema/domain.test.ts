@@ -1,11 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
-import { Schema as S } from "@effect/schema";
 import { describe, expect, test } from "vitest";
 import { compareBytes } from "../../../checks/model/schema/bytes.ts";
 import { codecOf } from "../../../checks/model/schema/codec.ts";
 import { domainOf } from "../../../checks/model/schema/domain.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
-import { int, list, NodeId } from "../../../models/language/protocol.ts";
+import { int, list, NodeId, Schema as S } from "../../../models/language/protocol.ts";
 import { runs } from "../../support/tiers.ts";
 import { thrownBy, nodes } from "./rich.ts";
 
@@ -37,8 +36,8 @@ describe("a domain lists every value once, in the order of canonical bytes", () 
     ["members that overlap", S.Union(int(0, 5), S.Literal(3), int(4, 9), S.Literal("a")), 11],
     ["structs that overlap", S.Union(S.Struct({ a: int(0, 2) }), S.Struct({ a: int(1, 3) })), 4],
     ["a filter", S.ReadonlySet(NodeId).pipe(S.filter((set) => set.size >= 2)), 4],
-    ["a filter within", S.ReadonlySet(int(0, 9).pipe(S.multipleOf(5))), 4],
-    ["enums", S.Enums({ Up: "up", Down: "down", On: "up" }), 2],
+    ["a filter within", S.ReadonlySet(int(0, 9).pipe(S.filter((n) => n % 5 === 0))), 4],
+    ["a literal twice", S.Literal("up", "down", "up"), 2],
   ];
   test.each(cases)("%s", (_, schema, size) => {
     const shape = shapeOf(schema, { none: 0 });
@@ -67,7 +66,7 @@ describe("an infinite or huge domain is rejected with its path", () => {
     ],
     [
       "where a number has one bound",
-      S.Int.pipe(S.positive()),
+      S.Int.pipe(S.nonNegative()),
       "the value has infinitely many values: it is any whole number",
     ],
     [

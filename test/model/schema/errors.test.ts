@@ -1,6 +1,5 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, test } from "vitest";
-import { int, list, NodeId } from "../../../models/language/protocol.ts";
+import { int, list, NodeId, Schema as S } from "../../../models/language/protocol.ts";
 import { codecOf } from "../../../checks/model/schema/codec.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 import { thrownBy, nodes } from "./rich.ts";
@@ -25,7 +24,7 @@ describe("a value outside its schema is reported with its path", () => {
     ["a range", int(0, 3), 4, "expected a whole number from 0 to 3, actual 4"],
     ["a fraction", int(0, 3), 0.5, "expected a whole number from 0 to 3, actual 0.5"],
     ["no number", S.Int, NaN, "expected a whole number, actual NaN"],
-    ["one bound", S.Int.pipe(S.positive()), 0, "expected a whole number of at least 1, actual 0"],
+    ["one bound", int(1, Infinity), 0, "expected a whole number of at least 1, actual 0"],
     ["unsafe", S.Int, 2 ** 53, "expected a whole number, actual 9007199254740992"],
     [
       "an item",
@@ -138,13 +137,15 @@ describe("a value outside its schema is reported with its path", () => {
     ],
     [
       "a tag",
-      S.Union(S.TaggedStruct("a", {}), S.TaggedStruct("b", {})),
+      S.Union(S.Struct({ _tag: S.Literal("a") }), S.Struct({ _tag: S.Literal("b") })),
       { _tag: "c" },
       '_tag: expected "a" | "b", actual "c"',
     ],
     [
       "a filter",
-      S.Struct({ n: S.Int.pipe(S.multipleOf(2)) }),
+      S.Struct({
+        n: S.Int.pipe(S.filter((n) => n % 2 === 0, { description: "a number divisible by 2" })),
+      }),
       { n: 3 },
       "n: expected a number divisible by 2, actual 3",
     ],

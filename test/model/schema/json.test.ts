@@ -1,9 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
-import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { toJson } from "../../../checks/model/schema/to-json.ts";
-import { int, list, NodeId } from "../../../models/language/protocol.ts";
+import { int, list, NodeId, Schema as S } from "../../../models/language/protocol.ts";
 import type { Json } from "../../../checks/results/report.ts";
 import { arbitraryOf } from "./arbitrary.ts";
 import { fromJson } from "../../../checks/model/schema/json.ts";

@@ -1,4 +1,3 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import {
@@ -11,6 +10,7 @@ import {
   lastTerm,
   Peer,
   put,
+  Schema as S,
   termAt,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -1,4 +1,3 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, test } from "vitest";
 import {
   parametersOf,
@@ -6,7 +5,7 @@ import {
   textToParameter,
 } from "../../../checks/model/instance/parameters.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
-import { int, list, type Model } from "../../../models/language/protocol.ts";
+import { int, list, type Model, Schema as S } from "../../../models/language/protocol.ts";
 import { thrownBy } from "./rich.ts";
 
 const modelOf = (parameters: S.Schema.AnyNoContext, defaults?: Model["defaults"]): Model => ({
@@ -120,20 +119,17 @@ describe("parameters", () => {
     );
   });
 
+  test("whose filter throws make the model invalid", () => {
+    const throwing = modelOf(S.Struct({}).pipe(S.filter(() => JSON.parse("{"))));
+    expect(thrownBy(() => parametersOf(throwing, {}, {}))).toMatch(/^InvalidModel: .*JSON/);
+  });
+
   test("that contradict each other are listed if the filter has no message", () => {
     const silent = modelOf(
       S.Struct({ a: int(0, 3), b: int(0, 3) }).pipe(S.filter(({ a, b }) => a < b)),
     );
     expect(thrownBy(() => parametersOf(silent, { a: 2, b: 1 }, {}))).toBe(
       "UsageError: a 2, b 1: these values are incompatible",
-    );
-    const blaming = modelOf(
-      S.Struct({ a: int(0, 3) }).pipe(
-        S.filter(({ a }) => a > 1 || { path: ["a"], message: "too small" }),
-      ),
-    );
-    expect(thrownBy(() => parametersOf(blaming, {}, { a: 1 }))).toBe(
-      "UsageError: parameter a: too small",
     );
   });
 });
@@ -153,7 +149,7 @@ test("parameter ranges are listed in command-line syntax", () => {
       .filter((range) => range.default)
       .map(({ name }) => name),
   ).toEqual(["m"]);
-  expect(rangesOf(modelOf(S.Struct({ a: S.NonNegativeInt, b: S.Int })))).toEqual([
+  expect(rangesOf(modelOf(S.Struct({ a: S.Int.pipe(S.nonNegative()), b: S.Int })))).toEqual([
     { name: "a", range: "0..", default: false },
     { name: "b", range: "..", default: false },
   ]);

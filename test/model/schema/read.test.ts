@@ -1,6 +1,5 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, test } from "vitest";
-import { int, list, NodeId } from "../../../models/language/protocol.ts";
+import { int, list, NodeId, Schema as S } from "../../../models/language/protocol.ts";
 import { shapeOf, shapeOfFields } from "../../../checks/model/schema/read.ts";
 import { thrownBy } from "./rich.ts";
 
@@ -11,24 +10,24 @@ const whole = (min: number, max: number): object => ({ kind: "int", min, max });
 describe("a schema is converted to a shape", () => {
   const cases: readonly [string, S.Schema.AnyNoContext, object][] = [
     ["a node", NodeId, node],
-    [
-      "a node, filtered before it is branded",
-      S.String.pipe(S.minLength(1), S.brand("NodeId")),
-      node,
-    ],
+    ["a node with a further brand", NodeId.pipe(S.brand("Leader")), node],
     ["a range", int(0, 3), whole(0, 3)],
     ["a range of parameters", int("least", "ballots"), whole(1, 5)],
     ["a branded range", int(0, 3).pipe(S.brand("Term")), whole(0, 3)],
-    ["a range that is narrowed", int(0, "ballots").pipe(S.lessThan(3), S.positive()), whole(1, 2)],
-    ["any whole number", S.Int, { kind: "int", ...ANY }],
-    ["no sign", S.NonNegativeInt, whole(0, ANY.max)],
-    ["fractions for bounds", S.Number.pipe(S.between(-0.5, 2.5), S.int()), whole(0, 2)],
     [
-      "a finite number that is whole",
-      S.Finite.pipe(S.int(), S.lessThanOrEqualTo(0)),
-      whole(ANY.min, 0),
+      "a range that is narrowed",
+      int(0, "ballots").pipe(S.lessThan(3), S.between(1, 9)),
+      whole(1, 2),
     ],
-    ["the type side", S.NumberFromString.pipe(S.int(), S.between(1, 2)), whole(1, 2)],
+    ["any whole number", S.Int, { kind: "int", ...ANY }],
+    ["no sign", S.Int.pipe(S.nonNegative()), whole(0, ANY.max)],
+    ["fractions for bounds", S.Int.pipe(S.between(-0.5, 2.5)), whole(0, 2)],
+    ["an infinite bound", int(1, Infinity), whole(1, ANY.max)],
+    [
+      "the decoded side",
+      S.transform(S.String, int(1, 2), { decode: Number, encode: String }),
+      whole(1, 2),
+    ],
     ["a boolean", S.Boolean, { kind: "literal", values: [false, true] }],
     [
       "literals",
@@ -49,14 +48,14 @@ describe("a schema is converted to a shape", () => {
       "a struct",
       S.Struct({
         a: S.optional(NodeId),
-        b: S.optionalWith(int(0, 1), { exact: true }),
-        c: S.optionalWith(int(0, 2), { default: () => 1 }),
+        b: S.optional(S.NullOr(S.Boolean)),
+        c: int(0, 2),
       }),
       {
         kind: "struct",
         fields: [
           { name: "a", shape: node, optional: true },
-          { name: "b", shape: whole(0, 1), optional: true },
+          { name: "b", shape: { kind: "literal", values: [false, true, null] }, optional: true },
           { name: "c", shape: whole(0, 2), optional: false },
         ],
       },
@@ -84,20 +83,15 @@ describe("a schema is converted to a shape", () => {
       { kind: "list", item: node, min: 1, max: 2 },
     ],
     [
-      "a list of one length",
-      S.Array(NodeId).pipe(S.itemsCount(2)),
-      { kind: "list", item: node, min: 2, max: 2 },
-    ],
-    [
       "a list that is not empty",
       S.NonEmptyArray(NodeId),
       { kind: "list", item: node, min: 1, max: ANY.max },
     ],
     ["a tuple", S.Tuple(NodeId, int(0, 1)), { kind: "tuple", items: [node, whole(0, 1)] }],
-    ["a set", S.Set(NodeId), { kind: "set", item: node }],
+    ["a set", S.ReadonlySet(NodeId), { kind: "set", item: node }],
     [
       "a map",
-      S.Map({ key: NodeId, value: int(0, 1) }),
+      S.ReadonlyMap({ key: NodeId, value: int(0, 1) }),
       { kind: "map", key: node, value: whole(0, 1), record: false },
     ],
     [
@@ -129,21 +123,9 @@ describe("a schema is converted to a shape", () => {
     if (shape.kind !== "refined") return;
     expect([2, 3].map((value) => shape.holds(value))).toEqual([true, false]);
   });
-
-  test("bounds that a custom annotation hides are kept as a predicate", () => {
-    const hidden = S.Int.pipe(S.between(0, 3, { jsonSchema: {} }));
-    const shape = shapeOf(hidden, {});
-    expect(shape.kind === "refined" && shape.holds(4)).toBe(false);
-    expect(shape.kind === "refined" && shape.holds(3)).toBe(true);
-  });
 });
 
 describe("a schema is rejected", () => {
-  interface Recursive {
-    readonly next: Recursive | null;
-  }
-  const recursive: S.Schema<Recursive> = S.Struct({ next: S.NullOr(S.suspend(() => recursive)) });
-  class Point extends S.Class<Point>("Point")({ x: S.Int }) {}
   const cases: readonly [S.Schema.AnyNoContext, string][] = [
     [S.Number, "a state cannot contain a non-integer number type; use int(min, max) (field a.b)"],
     [
@@ -151,26 +133,8 @@ describe("a schema is rejected", () => {
       "a state cannot contain a non-integer number type; use int(min, max) (field a.b)",
     ],
     [S.BigIntFromSelf, "a state cannot contain a bigint; use int(min, max) (field a.b)"],
-    [
-      S.Date,
-      "a state cannot contain a value of Date; use int(min, max), or a countdown for a deadline (field a.b)",
-    ],
-    [
-      S.HashSet(NodeId),
-      "a state cannot contain a value of HashSet; use S.ReadonlySet(...) (field a.b)",
-    ],
-    [S.Option(NodeId), "a state cannot contain a value of Option; use S.NullOr(...) (field a.b)"],
-    [Point, "a state cannot contain a value of Point (field a.b)"],
-    [
-      S.UndefinedOr(NodeId),
-      "a state cannot contain undefined; use null or an optional field (field a.b)",
-    ],
-    [
-      S.Unknown,
-      "a state cannot contain an unknown value; use a schema such as S.Literal(...) or int(min, max) (field a.b)",
-    ],
-    [S.Literal(NaN), "a state cannot contain the number NaN (field a.b)"],
-    [recursive, "a state cannot contain a value of a recursive schema (field a.b.next)"],
+    [S.Uint8ArrayFromBase64, "a state cannot contain Uint8Array (field a.b)"],
+    [S.Never, "a state cannot contain a value of type never (field a.b)"],
     [
       S.Array(S.Number),
       "a state cannot contain a non-integer number type; use int(min, max) (field a.b[])",
@@ -184,16 +148,8 @@ describe("a schema is rejected", () => {
       "a state cannot contain a field of this name (field a.b.toString)",
     ],
     [
-      S.Struct({ a: S.Int }, S.Record({ key: S.String, value: S.Int })),
+      S.Record({ key: S.Union(S.Literal("a"), NodeId), value: S.Int }),
       "a state cannot contain a record that also has named fields (field a.b)",
-    ],
-    [
-      S.Tuple(S.Int, S.optionalElement(S.Int)),
-      "a state cannot contain a tuple with an optional item (field a.b[1])",
-    ],
-    [
-      S.Tuple([S.Int], NodeId),
-      "a state cannot contain a variable-length tuple; use a list (field a.b)",
     ],
     [
       S.Union(NodeId, S.String),

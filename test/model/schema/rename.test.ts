@@ -1,12 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
-import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { codecOf } from "../../../checks/model/schema/codec.ts";
 import { renamerOf } from "../../../checks/model/schema/map-leaves.ts";
 import { valueOutlineOf } from "../../../checks/model/schema/outline.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
-import { NodeId } from "../../../models/language/protocol.ts";
+import { NodeId, Schema as S } from "../../../models/language/protocol.ts";
 import { arbitraryOf } from "./arbitrary.ts";
 import { encoded, nodes, rich } from "./rich.ts";
 

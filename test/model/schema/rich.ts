@@ -1,6 +1,5 @@
 /** A test schema that uses every supported construct, and helpers shared by the schema tests. */
-import { Schema as S } from "@effect/schema";
-import { int, list, NodeId } from "../../../models/language/protocol.ts";
+import { int, list, NodeId, Schema as S } from "../../../models/language/protocol.ts";
 import { codecOf } from "../../../checks/model/schema/codec.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 

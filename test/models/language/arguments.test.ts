@@ -1,6 +1,7 @@
 /** Every function of the language checks its arguments, since models need not be type-checked. */
 import { describe, expect, it } from "vitest";
 import * as typed from "../../../models/language/protocol.ts";
+import { isSchema } from "../../../models/language/schema-tree.ts";
 import type { Any } from "../../laws/table-models.ts";
 
 const language: Any = typed;
@@ -29,7 +30,7 @@ const FUNCTIONS = new Map<string, (...given: unknown[]) => unknown>(
     "files.": files,
   }).flatMap(([prefix, holder]) =>
     Object.entries<Any>(holder)
-      .filter(([, value]) => typeof value === "function" && !S.isSchema(value))
+      .filter(([, value]) => typeof value === "function" && !isSchema(value))
       .map(([name, value]) => [prefix + name, value] as const),
   ),
 );

@@ -1,4 +1,3 @@
-import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkHistory } from "../../../checks/index.ts";
@@ -11,12 +10,14 @@ import {
   register,
   type RegisterCall,
   registerOf,
+  Schema as S,
   type SharedObject,
 } from "../../../models/language/protocol.ts";
+import { decoderOf } from "../../../models/language/schema-codec.ts";
 import { runs } from "../../support/tiers.ts";
 import { isLinearizable, type Operation } from "./brute-force.ts";
 
-const clients = ["client1", "client2", "client3"].map((name) => S.decodeSync(NodeId)(name));
+const clients = ["client1", "client2", "client3"].map((name) => decoderOf(NodeId)(name));
 
 /** A client's next event: it invokes a call, or its pending call ends. */
 interface Move<Call, Answer> {

@@ -1,7 +1,7 @@
-import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { NodeId, session } from "../../../models/language/protocol.ts";
+import { NodeId, Schema as S, session } from "../../../models/language/protocol.ts";
+import { decoderOf } from "../../../models/language/schema-codec.ts";
 
 interface Operation {
   readonly client: number;
@@ -17,7 +17,7 @@ const guarantees = [
   ["writes-follow-reads", "read", "write"],
 ] as const;
 
-const clients = ["client1", "client2"].map((name) => S.decodeSync(NodeId)(name));
+const clients = ["client1", "client2"].map((name) => decoderOf(NodeId)(name));
 const operations = fc.array(
   fc.record({
     client: fc.integer({ min: 0, max: 1 }),

@@ -10,6 +10,7 @@ import {
   type Send,
   vocabulary,
 } from "../../../models/language/protocol.ts";
+import { decoderOf } from "../../../models/language/schema-codec.ts";
 
 const server = sandbox("SIGKILL");
 let url = "";
@@ -31,15 +32,16 @@ afterAll(server.stop);
 
 // ── etcd, through its JSON gateway ──────────────────────────────────────────────────────────────
 
+const Int64 = S.transform(S.String, S.Int, { decode: Number, encode: String });
 const Pair = S.Struct({
   key: S.String,
   value: S.optional(S.String),
-  mod_revision: S.NumberFromString,
+  mod_revision: Int64,
 });
 const Range = S.Struct({ kvs: S.optional(S.Array(Pair)) });
 const Answer = S.Struct({
   ...Range.fields,
-  header: S.Struct({ revision: S.NumberFromString }),
+  header: S.Struct({ revision: Int64 }),
   succeeded: S.optional(S.Boolean),
   responses: S.optional(S.Array(S.Struct({ response_range: S.optional(Range) }))),
 });
@@ -50,7 +52,7 @@ const Events = S.Struct({
 const post = (path: string, body: object) =>
   fetch(`${url}/v3/${path}`, { method: "POST", body: JSON.stringify(body) });
 const call = async (path: string, body: object) =>
-  S.decodeUnknownSync(Answer)(await (await post(path, body)).json());
+  decoderOf(Answer)(await (await post(path, body)).json());
 const rangeOf = (prefix: string) => ({ key: btoa(prefix), range_end: btoa(`${prefix}~`) });
 const pairText = ({ key, value, mod_revision }: typeof Pair.Type): string =>
   `${atob(key)}=${value === undefined ? "-" : atob(value)}@${mod_revision}`;
@@ -67,7 +69,7 @@ const eventsAfter = async (revision: number, prefix: string, last: string) => {
   const answers = text
     .trim()
     .split("\n")
-    .map((line) => S.decodeUnknownSync(Events)(JSON.parse(line)));
+    .map((line) => decoderOf(Events)(JSON.parse(line)));
   return answers.flatMap(({ result }) => result.events ?? []).map(({ kv }) => pairText(kv));
 };
 

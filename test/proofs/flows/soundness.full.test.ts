@@ -1,5 +1,4 @@
 /** Tiny models that each try to obtain a wrong proof from flows. The search is the reference. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, prove } from "../../../checks/index.ts";
 import { Family } from "../../../checks/proofs/prove/family.ts";
@@ -21,6 +20,7 @@ import {
   mixedCertificate,
   NodeId,
   passesFor,
+  Schema as S,
   signed,
   vocabulary,
 } from "../../../models/language/protocol.ts";

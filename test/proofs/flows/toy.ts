@@ -1,5 +1,4 @@
 /** A frame for tiny models. Each node has a set `votes`, and the invariant is that none is `done`. */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -7,6 +6,7 @@ import {
   int,
   type Model,
   NodeId,
+  Schema as S,
   signed,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -1,5 +1,4 @@
 /** Tests proofs with t traitors and c crashes together. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, prove, resilience } from "../../../checks/index.ts";
 import { proveQuorums } from "../../../checks/proofs/quorums/quorums.ts";
@@ -13,6 +12,7 @@ import {
   hasVoted,
   int,
   type Model,
+  Schema as S,
   vocabulary,
 } from "../../../models/language/protocol.ts";
 import { Bit, BITS, BitVotes, isUnanimous } from "../../../models/traitors/shared/thresholds.ts";

@@ -1,5 +1,4 @@
 /** A protocol whose parts a test can replace: validators finalise a block that has a quorum. */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -7,6 +6,7 @@ import {
   become,
   empty,
   hasVoted,
+  Schema as S,
 } from "../../../models/language/protocol.ts";
 import { int, type Model, NodeId, vocabulary } from "../../../models/language/protocol.ts";
 

@@ -1,5 +1,4 @@
 /** A small threshold protocol, whose parts a test can replace: replicas relay a vote, then switch. */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
@@ -11,6 +10,7 @@ import {
   int,
   type Model,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -1,8 +1,7 @@
 /** Tests that the samples of a function find its limits, and take no other number for one. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { prove } from "../../../checks/index.ts";
-import { always, type Model } from "../../../models/language/protocol.ts";
+import { always, type Model, Schema as S } from "../../../models/language/protocol.ts";
 import { finalityWith, finals, observe, onVote, to, type VoteContext } from "./quorum-vote.ts";
 
 type Sender = VoteContext["self"];

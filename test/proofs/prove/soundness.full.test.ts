@@ -2,7 +2,6 @@
  * Tests that `prove` proves nothing false: on small models at which an encoding is easily wrong, and
  * on the catalogue with wrong thresholds. `test/laws/of-proofs.ts` has random models.
  */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { Deadline } from "../../../checks/base/deadline.ts";
 import type { Automaton } from "../../../checks/proofs/prove/automaton.ts";
@@ -25,6 +24,7 @@ import {
   int,
   type Model,
   NodeId,
+  Schema as S,
 } from "../../../models/language/protocol.ts";
 import { refute } from "./refute.ts";
 import { SHIFTS } from "./shifts.ts";

@@ -1,5 +1,4 @@
 /** Tests which proofs extend to validators with weighted stake. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { prove } from "../../../checks/index.ts";
 import {
@@ -12,6 +11,7 @@ import {
   leaderOf,
   type Model,
   NodeId,
+  Schema as S,
   vocabulary,
 } from "../../../models/language/protocol.ts";
 import pbft from "../../../models/traitors/pbft.ts";

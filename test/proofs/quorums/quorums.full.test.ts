@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
 import { proveQuorums } from "../../../checks/proofs/quorums/quorums.ts";
@@ -12,7 +11,8 @@ import type { QuorumClaim, QuorumFailure } from "../../../checks/results/quorums
 import fastPaxos from "../../../models/consensus/fast-paxos.ts";
 import paxos from "../../../models/consensus/paxos.ts";
 import { catalogue } from "../../../models/index.ts";
-import type { Model } from "../../../models/language/protocol.ts";
+import { type Model } from "../../../models/language/protocol.ts";
+import { decoderOf } from "../../../models/language/schema-codec.ts";
 import pbft from "../../../models/traitors/pbft.ts";
 import { strategosHere, temporaryFolder } from "../../cli/strategos.ts";
 
@@ -28,7 +28,7 @@ describe("prove --quorums", () => {
       /lemma about quorums holds whenever n > 2t\n +not covered +the protocol itself/,
     );
     const read = (extension: string) => readFileSync(join(folder, `quorums.${extension}`), "utf8");
-    const { verdict } = S.decodeUnknownSync(QuorumsDocument)(JSON.parse(read("json")));
+    const { verdict } = decoderOf(QuorumsDocument)(JSON.parse(read("json")));
     expect(verdict).toBe("lemma-holds");
     expect(read("smt2").match(/(?<=:status )\w+/g)).toEqual(["sat", "unsat", "unsat", "unsat"]);
   });

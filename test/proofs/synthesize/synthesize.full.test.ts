@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
 import { fitsPattern } from "../../../checks/proofs/synthesize/query.ts";
@@ -9,6 +8,7 @@ import { synthesize } from "../../../checks/proofs/synthesize/synthesize.ts";
 import { modelOfTables } from "../../../checks/proofs/synthesize/table-model.ts";
 import { SynthesizeDocument } from "../../../checks/reports/documents/documents.ts";
 import type { BitTable, SynthesisQuestion } from "../../../checks/results/synthesize-report.ts";
+import { decoderOf } from "../../../models/language/schema-codec.ts";
 import { strategos, strategosHere, temporaryFolder } from "../../cli/strategos.ts";
 import { runs } from "../../support/tiers.ts";
 
@@ -33,7 +33,7 @@ describe("the command", () => {
     expect([status, out]).toEqual([0, expect.stringContaining("no algorithm of at most 3 rounds")]);
     const read = (extension: string) =>
       readFileSync(join(folder, `synthesize.${extension}`), "utf8");
-    const { attempts } = S.decodeUnknownSync(SynthesizeDocument)(JSON.parse(read("json")));
+    const { attempts } = decoderOf(SynthesizeDocument)(JSON.parse(read("json")));
     // Each bit of a traitor, times the orders of a loyal commander.
     expect(attempts.map(({ runs }) => runs)).toEqual([4 + 2 * 2, 16 + 2 * 4, 64 + 2 * 16]);
     expect(read("smt2").match(/:status \w+/g)).toEqual(Array(3).fill(":status unsat"));

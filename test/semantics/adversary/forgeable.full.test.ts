@@ -1,5 +1,4 @@
 /** The verification of one lie accepts exactly the messages that the search's menus list. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import { domainOf } from "../../../checks/model/schema/domain.ts";
@@ -19,6 +18,7 @@ import {
   list,
   mixedCertificate,
   passesFor,
+  Schema as S,
   signed,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -1,5 +1,4 @@
 /** Tests loyal nodes that relay the messages of traitors. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import {
@@ -8,6 +7,7 @@ import {
   become,
   empty,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -1,5 +1,4 @@
 /** Tests what a signature passes for if its verification has flaws. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { flawsOf } from "../../../checks/model/byzantine/signature-flaws.ts";
 import { Signatures } from "../../../checks/model/byzantine/signatures.ts";
@@ -9,6 +8,7 @@ import {
   int,
   mixedCertificate,
   passesFor,
+  Schema as S,
   type SignatureFlaw,
   signed,
 } from "../../../models/language/protocol.ts";

@@ -2,7 +2,6 @@
  * Toy models with signatures: voters sign their votes, and prove an outcome with a quorum
  * certificate.
  */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   become,
@@ -11,6 +10,7 @@ import {
   int,
   mixedCertificate,
   type NodeId,
+  Schema as S,
   signed,
   vocabulary,
   type Model,

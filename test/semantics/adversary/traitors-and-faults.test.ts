@@ -1,5 +1,4 @@
 /** Tests traitors in asynchronous models, combined with faults and other scenario options. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import {
@@ -8,6 +7,7 @@ import {
   int,
   noDeadlock,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
   within,

@@ -1,5 +1,4 @@
 /** Tests what traitors can do in asynchronous models, and which of their messages count as lies. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import { recordedOf } from "../../../checks/semantics/traces/recorded.ts";
@@ -10,6 +9,7 @@ import {
   become,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
   type Property,

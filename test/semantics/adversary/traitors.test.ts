@@ -2,7 +2,6 @@
  * Tests traitors in synchronous models: which messages they can send, which are explored, and which
  * count as lies.
  */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import {
@@ -11,6 +10,7 @@ import {
   become,
   empty,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
   type Context,

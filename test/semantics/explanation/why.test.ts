@@ -1,4 +1,3 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import type { CheckOptions } from "../../../checks/index.ts";
@@ -8,6 +7,7 @@ import {
   atQuiescence,
   become,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

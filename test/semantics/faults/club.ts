@@ -1,11 +1,11 @@
 /** Toy model in which nodes greet each other, for testing nodes that start down or partitioned. */
-import { Schema as S } from "@effect/schema";
 import {
   add,
   become,
   empty,
   int,
   NodeId,
+  Schema as S,
   vocabulary,
   type Model,
   type Scenario,

@@ -1,5 +1,4 @@
 /** Tests crashes, fault budgets, and limits on timers and requests. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, UsageError } from "../../../checks/index.ts";
 import {
@@ -7,6 +6,7 @@ import {
   become,
   int,
   list,
+  Schema as S,
   sometimes,
   vocabulary,
   type Faults,

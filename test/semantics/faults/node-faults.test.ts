@@ -1,5 +1,4 @@
 /** Tests node faults, on models small enough to count their states manually. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import {
@@ -7,6 +6,7 @@ import {
   become,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
   type Scenario,

@@ -1,5 +1,4 @@
 /** The bound on the copies of a traitor's message is named wherever it may hide a run. */
-import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import {
@@ -9,6 +8,7 @@ import {
   empty,
   int,
   NodeId,
+  Schema as S,
   vocabulary,
 } from "../../../models/language/protocol.ts";
 

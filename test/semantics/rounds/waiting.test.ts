@@ -1,5 +1,4 @@
 /** A run in rounds goes on after a quiet round if a rule can still fire, with every method. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { Game } from "../../../checks/analyses/play/game.ts";
 import { searchOutlook } from "../../../checks/analyses/play/outlook.ts";
@@ -13,6 +12,7 @@ import {
   become,
   int,
   type Model,
+  Schema as S,
   signed,
   vocabulary,
 } from "../../../models/language/protocol.ts";

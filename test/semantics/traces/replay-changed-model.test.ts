@@ -1,7 +1,13 @@
 /** Tests replaying a trace against a model that has changed since the trace was recorded. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { always, become, int, vocabulary, type Model } from "../../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  Schema as S,
+  vocabulary,
+  type Model,
+} from "../../../models/language/protocol.ts";
 import { check, replay, type CheckReport, type Counterexample } from "../../../checks/index.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import { avoids, counted, counter, graph } from "../../support/toys.ts";

@@ -1,11 +1,16 @@
 /** To confirm that a goal is unreachable, a replay searches the states that follow the trace. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { followLink } from "../../../checks/analyses/play/follow-link.ts";
 import { parsePlayLink } from "../../../checks/analyses/play/link.ts";
 import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { check, replay, type Trace } from "../../../checks/index.ts";
-import { alwaysPossible, become, int, vocabulary } from "../../../models/language/protocol.ts";
+import {
+  alwaysPossible,
+  become,
+  int,
+  Schema as S,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 import { runs } from "../../support/tiers.ts";
 
 const { model, rules, to } = vocabulary({

@@ -2,9 +2,15 @@
  * Tests that replay picks the right initial state among those that differ only in their initial
  * messages.
  */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { always, become, int, vocabulary, type Model } from "../../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  Schema as S,
+  vocabulary,
+  type Model,
+} from "../../../models/language/protocol.ts";
 import { check, replay, type Trace } from "../../../checks/index.ts";
 
 const traceOf = async (model: Model): Promise<Trace> =>

@@ -1,10 +1,10 @@
 /** Tests that a trace is replayed step by step, and that the first impossible step is named. */
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
   always,
   become,
   int,
+  Schema as S,
   vocabulary,
   type Model,
   type NodeId,

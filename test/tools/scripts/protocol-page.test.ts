@@ -1,4 +1,3 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { commandLine, listed } from "../../../checks/base/text.ts";
 import { check } from "../../../checks/index.ts";
@@ -15,6 +14,7 @@ import {
   become,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

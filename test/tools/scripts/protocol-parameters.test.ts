@@ -1,7 +1,6 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { commandLine } from "../../../checks/base/text.ts";
-import { int, type Model } from "../../../models/language/protocol.ts";
+import { int, type Model, Schema as S } from "../../../models/language/protocol.ts";
 import { parametersText } from "../../../tools/scripts/protocol-page/parameters.ts";
 
 const model: Model = {

@@ -1,8 +1,7 @@
-import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { wordsOf } from "../../../tools/scripts/protocol-page/shape-words.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
-import { int, list, NodeId } from "../../../models/language/protocol.ts";
+import { int, list, NodeId, Schema as S } from "../../../models/language/protocol.ts";
 
 describe("the description of a schema", () => {
   /** A sentinel value for the parameter `nodes`, distinct from every literal bound in a schema. */
@@ -20,8 +19,8 @@ describe("the description of a schema", () => {
     [S.String, "a string"],
     [int(1, "nodes"), "an integer from 1 to `nodes`"],
     [S.Int, "an integer"],
-    [S.NonNegative.pipe(S.int()), "an integer of at least 0"],
-    [S.NonPositive.pipe(S.int()), "an integer of at most 0"],
+    [S.Int.pipe(S.nonNegative()), "an integer of at least 0"],
+    [S.Int.pipe(S.lessThan(1)), "an integer of at most 0"],
     [list(NodeId, "nodes"), "a list of at most `nodes` nodes"],
     [S.Array(S.Int), "a list of integers"],
     [S.NonEmptyArray(S.String), "a list of at least 1 strings"],

@@ -2,7 +2,6 @@
  * An allocator grants sets of ten devices to clients, and never gives one device to two of them.
  * An application may ask for any set, but its client passes on only adjacent devices within its quota.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -11,6 +10,7 @@ import {
   NodeId,
   put,
   remove,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -3,7 +3,6 @@
  * Each addition gets a unique dot, and a version vector tells a removed dot from one that has not arrived yet.
  * Replicas that have seen the same operations must show the same cart.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -13,6 +12,7 @@ import {
   NodeId,
   Peer,
   put,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

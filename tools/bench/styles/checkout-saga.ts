@@ -3,7 +3,6 @@
  * A step that times out is retried. If a step is refused or runs out of attempts, the saga compensates
  * in reverse order. Each service keeps one record for each order, which makes its operations idempotent.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
@@ -11,6 +10,7 @@ import {
   NodeId,
   oneOf,
   put,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

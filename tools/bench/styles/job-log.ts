@@ -2,12 +2,12 @@
  * A job queue leases jobs to workers, and keeps everything that it does in an append-only log.
  * A lease may expire, and the queue then refuses the late result, so that no job is completed twice.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -3,12 +3,12 @@
  * and commits a write only when all those servers have acknowledged an invalidation. An invalidation can overtake
  * a fetched row, so it also marks a fetch in progress as spoiled. No cache may ever hold an outdated row.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
   int,
   NodeId,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -3,8 +3,14 @@
  * After every event it sorts the waiting tasks by size, and gives each the emptiest machine that suits it.
  * No machine is overloaded, and two tasks of one service never share a machine.
  */
-import { Schema as S } from "@effect/schema";
-import { always, become, int, sometimes, vocabulary } from "../../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  Schema as S,
+  sometimes,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 
 const MachineId = int(0, "machines - 1");
 const TaskId = int(0, "tasks - 1");

@@ -3,7 +3,6 @@
  * A write goes to the head, which copies it to the tail, and the tail answers both writes and reads.
  * The register is linearizable.
  */
-import { Schema as S } from "@effect/schema";
 import {
   become,
   int,
@@ -11,6 +10,7 @@ import {
   NodeId,
   register,
   registerOf,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -3,12 +3,12 @@
  * A traitor among the mirrors may replay old releases and sign its own.
  * A loyal mirror still serves only what the publisher has released, and never goes back to an older version.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   alwaysStep,
   become,
   int,
+  Schema as S,
   signed,
   sometimes,
   vocabulary,

@@ -3,12 +3,12 @@
  * Sequence numbers wrap around at twice the window size, which is enough because the path keeps packets in order.
  * The receiver must hand the application the file's chunks in order, each exactly once.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
   int,
   list,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

@@ -3,12 +3,12 @@
  * The counters start with any values, so there may be many tokens at first.
  * No step adds a token, and a member with a token always has a report on its way.
  */
-import { Schema as S } from "@effect/schema";
 import {
   always,
   alwaysStep,
   become,
   int,
+  Schema as S,
   sometimes,
   vocabulary,
 } from "../../../models/language/protocol.ts";

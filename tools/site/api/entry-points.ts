@@ -40,9 +40,7 @@ export const ENTRY_POINTS: readonly EntryPoint[] = [
     introduction:
       "[Models](../design/models.md) teaches the language. Start here with [`vocabulary`](#vocabulary), " +
       "which returns [`rules`](#languagerules), [`to`](#languageto), " +
-      "[`observe`](#languageobserve) and [`model`](#languagemodel). " +
-      "The module also exports `Schema`, which is " +
-      "[Effect Schema](https://effect.website/docs/schema/introduction/) and has its own manual.",
+      "[`observe`](#languageobserve) and [`model`](#languagemodel).",
     main: [
       "vocabulary",
       "Language",

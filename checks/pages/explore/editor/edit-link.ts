@@ -5,11 +5,12 @@
  * Version 3 adds `slip`, which names the slip of the margin that is shown.
  */
 import { linkFieldsOf, type PlaySetting } from "../../../analyses/play/link.ts";
+import { firstFound } from "../../../base/collections.ts";
 import { UsageError } from "../../../base/errors.ts";
 import { grouped, listed } from "../../../base/text.ts";
 import { orNull, withoutUndefined } from "../../../base/values.ts";
 import { type Patch, patched, patchOf } from "../../../reports/explore/patch.ts";
-import { migrateImports } from "./renamed-imports.ts";
+import { formerTextsOf, migrateImports } from "./renamed-imports.ts";
 
 const VERSIONS = ["1", "2", "3"];
 /** The largest text of a link. Without a limit, a short link could unpack to gigabytes. */
@@ -76,7 +77,7 @@ export const textOfLink = async (
   const json = await unpackText(patch);
   const changes: unknown = orNull(() => JSON.parse(json));
   if (!isPatch(changes)) throw new UsageError(DAMAGED);
-  const text = patched(source, changes);
+  const text = firstFound([source, ...formerTextsOf(source)], (base) => patched(base, changes));
   if (text !== null) return text;
 
   const quoted = changes.map((change) => `Replace:\n${change.old}with:\n${change.new}`);

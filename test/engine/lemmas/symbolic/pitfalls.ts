@@ -2,7 +2,6 @@
  * Rules that an interpreter on guarded values is likely to get wrong, and that it may decline to follow.
  * A collector stores the votes of two voters, and then computes a number from them.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import {
   add,
@@ -20,6 +19,7 @@ import {
   NodeId,
   Peer,
   put,
+  Schema as S,
   signed,
   vocabulary,
 } from "../../../../models/language/protocol.ts";

@@ -2,7 +2,6 @@
  * Ways of storing and reading votes, each of which an interpreter or an abstraction may get wrong. A
  * collector stores the votes of two voters, and computes a number from them.
  */
-import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import {
   add,
@@ -24,6 +23,7 @@ import {
   oneOf,
   put,
   remove,
+  Schema as S,
   signed,
   vocabulary,
 } from "../../../../models/language/protocol.ts";
