@@ -39,9 +39,10 @@ const OPTIONAL = /^@nats-io\//;
 /**
  * Folders of `checks` that every search needs: one chunk loads faster than thirty files.
  * `base/memory` is a separate chunk, since `linearize` needs it without the rest of the engine.
+ * `native-methods` stays out, since chunks that the engine imports read its table as they load.
  */
 const ENGINE =
-  /checks.(?:model.(?!schema|functions.syntax)|semantics|engine.(?!composition|lemmas|shortest|liveness|reductions))/;
+  /checks.(?:model.(?!schema|functions.(?:syntax|native-methods))|semantics|engine.(?!composition|lemmas|shortest|liveness|reductions))/;
 
 const EFFECT_CHUNK = { name: "effect", test: /node_modules.@effect.schema/ };
 
