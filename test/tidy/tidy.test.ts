@@ -2,7 +2,12 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { findCycles, findForbiddenImports, findHostAccess, findNodeInPages } from "./imports.ts";
 import { isProgram, readSources, toCode, type Code } from "./source.ts";
-import { findAmbiguousNames, findBannedWords, findMachinePaths } from "./words.ts";
+import {
+  findAmbiguousNames,
+  findBannedSpellings,
+  findBannedWords,
+  findMachinePaths,
+} from "./words.ts";
 import { findOldActions } from "./workflows.ts";
 
 const sources = readSources(fileURLToPath(new URL("../..", import.meta.url)));
@@ -35,6 +40,10 @@ describe("this repository", () => {
 
   it("has no banned words in models", () => {
     expect(findBannedWords(programs)).toEqual([]);
+  });
+
+  it("has no banned spellings", () => {
+    expect(findBannedSpellings(programs)).toEqual([]);
   });
 
   it("names its files in kebab-case", () => {
@@ -273,6 +282,23 @@ describe("the banned words", () => {
     expect(findBannedWords([source])).toEqual([
       `models/generals.ts:${line} traitor: no rule and no property mentions them`,
     ]);
+  });
+});
+
+describe("a banned spelling", () => {
+  it.each([
+    ["nodes.map((one) => one.id)", "(one) => is banned: write the parameter's noun"],
+    ["getOrCreate(map, key, create)", "getOrCreate is banned: write map.getOrInsertComputed"],
+    ["types.isNativeError(error)", "isNativeError is banned: write Error.isError"],
+  ])("is reported with its replacement: %s", (line, advice) => {
+    expect(findBannedSpellings([file("tools/a.ts", "", line)])).toEqual([
+      expect.stringContaining(`tools/a.ts:2 ${advice}`),
+    ]);
+  });
+
+  it("is allowed in comments and strings, and as part of a longer name", () => {
+    const lines = ["// getOrCreate", `"(one) =>";`, "(someone) => getOrCreateUser(someone);"];
+    expect(findBannedSpellings([file("tools/a.ts", ...lines)])).toEqual([]);
   });
 });
 

@@ -45,6 +45,23 @@ function after(text: string, pattern: RegExp, start: number): number | null {
   return index === -1 ? null : start + index;
 }
 
+/** The spellings that no code may use, each with its replacement. */
+const SPELLINGS: readonly (readonly [RegExp, string])[] = [
+  [/\(one\) =>/g, "the parameter's noun, as in (property) =>"],
+  [/\bgetOrCreate\b/g, "map.getOrInsertComputed(key, create)"],
+  [/\bisNativeError\b/g, "Error.isError"],
+];
+
+export function findBannedSpellings(files: readonly Code[]): string[] {
+  return files.flatMap((file) =>
+    SPELLINGS.flatMap(([spelling, replacement]) =>
+      [...file.code.matchAll(spelling)].map(({ 0: found, index }) =>
+        at(file, index, `${found} is banned: write ${replacement}`),
+      ),
+    ),
+  );
+}
+
 const EXPORTED = /^export (?:async |abstract )?(?:const|function\*?|class|type|interface) (\w+)/gm;
 
 /** Both are public, each in its own entry point. */
