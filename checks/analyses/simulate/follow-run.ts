@@ -18,7 +18,10 @@ import { endsRun } from "./walker.ts";
 export interface FollowedRun {
   /** The safety properties that its last state violates, and the witnesses that it meets. */
   readonly settled: readonly CheckedProperty[];
-  /** Returns the trace, with an explanation if it is for one of `settled`. */
+  /**
+   * Returns the run's trace. Given a property of `settled`, the trace also explains why the last
+   * state violates or meets it.
+   */
   readonly traceFor: (property: CheckedProperty | null) => Counterexample;
   /** Returns null if the run does not violate the property, and undefined if that is undecided. */
   readonly livenessTraceFor: (property: CheckedProperty) => Counterexample | null | undefined;

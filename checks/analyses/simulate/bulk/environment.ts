@@ -61,7 +61,9 @@ export class BulkEnvironment {
     const run = this.#run;
     const takeOne = (list: () => readonly Action[]): void => {
       if (run.isOver || !this.#dice.chance(chance)) return;
-      const action = this.#dice.pick(list().filter((one) => !isFault(one) && this.#changes(one)));
+      const action = this.#dice.pick(
+        list().filter((enabled) => !isFault(enabled) && this.#changes(enabled)),
+      );
       if (action !== undefined) run.act(action, listener);
     };
 

@@ -107,7 +107,7 @@ export class Forger {
     if (shape.kind === "union" && value !== null) {
       // A traitor often hides what it knows.
       const isNullable = shape.members.some(
-        (one) => one.kind === "literal" && one.values.includes(null),
+        (member) => member.kind === "literal" && member.values.includes(null),
       );
       if (isNullable && dice.chance(0.4)) return null;
       const choose = CHOOSERS.getOrInsertComputed(shape, () => chooserOf(shape.members, accepts));

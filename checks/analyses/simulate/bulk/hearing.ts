@@ -27,7 +27,10 @@ export class Hearing {
   readonly #weather: Weather;
   /** For each kind of message, whether each actor hears it. Each is drawn at its first use. */
   readonly #hearers = new Map<string, readonly boolean[]>();
-  /** The rank of each actor, and last that of lies; null if each delivery has a new order. */
+  /**
+   * The order in which senders are heard: one rank for each actor, then one for lies. Null if each
+   * delivery has a new order.
+   */
   readonly #ranks: readonly number[] | null;
   /** For each actor, the twin of each traitor that it hears last; null if all hear the same last. */
   readonly #otherCamps: readonly number[] | null;

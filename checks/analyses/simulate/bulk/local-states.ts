@@ -42,7 +42,7 @@ export class InternedStates {
     this.#codec = codec;
     this.#fields = structFields(codec.shape);
     const codecs = this.#fields.map(({ shape }) => codecOf(shape, codec.nodes));
-    this.#tables = (codecs.length > 0 ? codecs : [codec]).map((one) => new PartTable(one));
+    this.#tables = (codecs.length > 0 ? codecs : [codec]).map((part) => new PartTable(part));
   }
 
   get size(): number {

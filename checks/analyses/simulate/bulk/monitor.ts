@@ -175,7 +175,9 @@ export class BulkMonitor {
     });
     const broken =
       this.#liveness[
-        obligations.findIndex((one) => one instanceof FormulaMonitor && one.isViolated)
+        obligations.findIndex(
+          (obligation) => obligation instanceof FormulaMonitor && obligation.isViolated,
+        )
       ];
     const { property = null } = violated ?? broken ?? {};
     return { sights, violated: property, isOutside, met: [...met], obligations };

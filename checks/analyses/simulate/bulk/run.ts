@@ -198,7 +198,8 @@ export class BulkRun {
       : { kind: "deliver", node: node.index, subject: envelope };
     const effects = this.#effectsOf(actor, messageEvent(envelope));
     const isIdle =
-      !(effects instanceof InvalidModel) && effects.every((one) => !this.#matters(actor, one));
+      !(effects instanceof InvalidModel) &&
+      effects.every((effect) => !this.#matters(actor, effect));
     if (isForged && twin === 0 && !isIdle && !this.canForge(envelope)) return true;
 
     const effect = this.#drawEffect(actor, action, effects);
