@@ -43,7 +43,9 @@ export const sampleWithoutDefaults = async (
   options: SimulateOptions,
   deadline: Deadline,
 ): Promise<readonly Assumption[]> => {
-  const properties = new SimulatedProperties(instance, search).all.filter((one) => !isWitness(one));
+  const properties = new SimulatedProperties(instance, search).all.filter(
+    (property) => !isWitness(property),
+  );
   if (properties.length === 0 || instance.bug !== null) return [];
 
   const share = Math.max(MIN_RUNS, Math.ceil(search.runs * SHARE_OF_RUNS));
@@ -79,7 +81,9 @@ const defaultsOf = async (
   if (instance.inRounds)
     return (await isCatalogueRecursion(instance)) ? [] : ordersOf(instance, properties);
 
-  const checksProgress = properties.some((one) => !["state", "step"].includes(propertyScope(one)));
+  const checksProgress = properties.some(
+    (property) => !["state", "step"].includes(propertyScope(property)),
+  );
   return unstatedConnectionDefaults(instance, checksProgress).map(({ field, ...others }) => ({
     ...others,
     refuted: (property) =>
