@@ -306,7 +306,8 @@ const CONSTRUCTORS = {
 
 /**
  * The constructors with which a model declares the shapes of its states and messages: `S.Struct`,
- * `S.Literal`, `S.Boolean` and so on. Import it as `Schema as S`.
+ * `S.Literal`, `S.Boolean` and so on. Import it as `Schema as S`. The manual's reference of the
+ * language lists them all.
  *
  * @example
  * ```ts

@@ -6,13 +6,13 @@ const BANNED: readonly (readonly [RegExp, string])[] = [
   [/\bthrow\b/g, "throw: a failed guard is null"],
 ];
 
-/** Exempt from the ban on `throw`: it reports misuse of the language, never a failed guard. */
-const ARGUMENTS = "models/language/arguments.ts";
+/** These files validate arguments and build schemas. They throw for misuse, never for a failed guard. */
+const EXEMPT = /^models\/language\/(?:arguments|schema[\w-]*)\.ts$/;
 
 /** Finds keywords that are banned in models. `findHostAccess` covers `Date` and `Math.random`. */
 export function findBannedWords(files: readonly Code[]): string[] {
   return files
-    .filter(({ path }) => path.startsWith("models/") && path !== ARGUMENTS)
+    .filter(({ path }) => path.startsWith("models/") && !EXEMPT.test(path))
     .flatMap((file) => [
       ...BANNED.flatMap(([word, what]) =>
         [...file.code.matchAll(word)].map(({ index }) => at(file, index, what)),

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import * as Effect from "@effect/schema/Schema";
 import { describe, expect, it } from "vitest";
 import { modelDigest } from "../../../checks/analyses/check/identity.ts";
@@ -115,6 +116,12 @@ describe("a wrong call of Schema says what to write:", () => {
   ])("%s", (_, call, message) => {
     expect(call).toThrow(message);
   });
+});
+
+it("the reference of the language names every constructor", () => {
+  const page = readFileSync("docs/reference/language.md", "utf8");
+  const named = new Set(page.match(/(?<=\bS\.)\w+/g));
+  expect(named).toEqual(new Set(Object.keys(S)));
 });
 
 describe("a codec", () => {

@@ -85,7 +85,9 @@ export function readModules(entryPoints: readonly EntryPoint[]): Promise<readonl
     );
     return entryPoints.map((entry) => {
       const { children = [] } = project.children!.find(({ name }) => name === entry.name)!;
-      return { ...entry, items: children.map((child) => itemOf(child, origins, described)) };
+      // A namespace only has the types of the value of the same name, which has its own entry.
+      const listed = children.filter((child) => !child.kindOf(ReflectionKind.Namespace));
+      return { ...entry, items: listed.map((child) => itemOf(child, origins, described)) };
     });
   });
 }
