@@ -15,7 +15,7 @@ const CHEAP_ARGON2 = { memoryCost: 1024, timeCost: 2 };
 
 describe.for([
   ["bcrypt", 4],
-  ["@node-rs/bcrypt", { cost: 4 }],
+  ["@node-rs/bcrypt", 4],
   ["argon2", CHEAP_ARGON2],
   ["@node-rs/argon2", CHEAP_ARGON2],
 ] as const)("%s", ([name, cost]) => {
@@ -55,7 +55,7 @@ describe.for([
 test("@node-rs/bcrypt takes a signal", async () => {
   const hash = await inHost(async (host) => {
     const { signal } = new AbortController();
-    return (await load(host, "@node-rs/bcrypt")).hash("right", { cost: 4, signal });
+    return (await load(host, "@node-rs/bcrypt")).hash("right", 4, undefined, signal);
   });
   expect(requireReal("@node-rs/bcrypt").verifySync("right", hash)).toBe(true);
 });
