@@ -9,7 +9,6 @@ import type { Cancellation } from "../base/pacer.ts";
 import type { Reads } from "../io/modules/reads.ts";
 import type { CheckOptions, Progress } from "../results/check-options.ts";
 import type { UnboundedChannel } from "../results/report.ts";
-import type { SimulateOptions } from "../results/simulate-report.ts";
 import type { MigratorRecordings } from "../sim/app/migrations.ts";
 import type { Job as SearchPart } from "../sim/search/searcher.ts";
 import type { Settings } from "../sim/search/settings.ts";
@@ -36,7 +35,6 @@ export type PortableJob = {
       readonly kind: "check";
       readonly options: Omit<CheckOptions, "signal" | keyof JobListener>;
     }
-  | { readonly kind: "simulate"; readonly options: Omit<SimulateOptions, "signal" | "onRuns"> }
   | {
       readonly kind: "search";
       /**

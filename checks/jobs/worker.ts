@@ -44,7 +44,6 @@ const handlerOf = <Job extends PortableJob, Value>(
 const HANDLERS: { readonly [Kind in PortableJob["kind"]]: Handler<JobOf<Kind>> } = {
   check: handlerOf(async () => (await import("./kinds/checks.ts")).checks),
   search: handlerOf(async () => (await import("./kinds/simulations.ts")).guidedSearches),
-  simulate: handlerOf(async () => (await import("./kinds/simulations.ts")).unguidedSimulations),
   world: handlerOf(async () => (await import("./kinds/worlds.ts")).worlds),
 };
 

@@ -37,7 +37,7 @@ export interface SimulateOptions extends Pick<
 > {
   /**
    * Whether to guide the simulation by novelty: random runs continue from rare states that earlier
-   * runs have reached, which finds deep bugs and livelocks. Default: true.
+   * runs have reached, which finds deep bugs. Default: true.
    */
   readonly guided?: boolean;
   /** The PRNG seed, which determines all schedules. Default: 1. */

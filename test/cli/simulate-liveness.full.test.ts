@@ -55,15 +55,18 @@ describe("simulate with a liveness property", () => {
     ["--scenario loops", 3, "no violation of a checked property"],
     ["--scenario loops", 3, "done, since no schedule became quiescent, except at a limit"],
     ["--scenario loops --property done", 1, "these schedules could check no property"],
-  ])("unguided, %s exits with %i: %s", async (options, status, text) => {
-    expect(await strategos(`simulate job.ts --no-guided --runs 3 ${options}`)).toEqual({
-      status,
-      out: expect.stringContaining(text),
-    });
-  });
+  ])(
+    "with schedules too short for a cycle, %s exits with %i: %s",
+    async (options, status, text) => {
+      expect(await strategos(`simulate job.ts --no-guided --runs 3 --steps 1 ${options}`)).toEqual({
+        status,
+        out: expect.stringContaining(text),
+      });
+    },
+  );
 
-  it("finds a livelock with guided schedules", async () => {
-    expect(await strategos("simulate job.ts --bug loops")).toEqual({
+  it.each(["--guided", "--no-guided"])("finds a livelock with %s", async (option) => {
+    expect(await strategos(`simulate job.ts --bug loops ${option}`)).toEqual({
       status: 0,
       out: expect.stringContaining("steps 1 and 2 repeat forever"),
     });

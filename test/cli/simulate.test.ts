@@ -27,7 +27,7 @@ describe("simulate", () => {
     expect(out).toContain("sample  300 schedules of at most 200 steps, seed 1\n");
     expect(unwrapped(out)).toMatch(/PASS \(a sample\) .*: no violation in 300 random schedules/);
     expect(unwrapped(out)).toContain(
-      "not covered all other schedules; learns-the-decision, except in quiescent states",
+      "not covered all other schedules; learns-the-decision, except at the ends and on the cycles of these schedules",
     );
     expect(out).toMatch(/^ran {5}300 schedules, [\d,]+ steps, [\d,]+ states, /m);
     expect(out).toContain(
@@ -179,7 +179,6 @@ export default model({
       ["simulate", "two-phase-commit", "--seed", "4294967296"],
       "--seed: expected a whole number up",
     ],
-    [["simulate", "two-phase-commit", "--no-guided", "--jobs", "2"], "--jobs: only guided"],
     [["simulate", "two-phase-commit", "--scenario", "x"], 'unknown scenario "x"'],
     [["simulate", "two-phase-commit", "--property", "x"], 'unknown property "x"'],
   ])("exits with 2 and a one-line error: %j", async (args, line) => {

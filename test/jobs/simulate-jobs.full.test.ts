@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { SEARCH_SIZE } from "../../checks/analyses/simulate/plan.ts";
+import { SEARCH_SIZE } from "../../checks/results/constants.ts";
 import { cached } from "../../checks/base/collections.ts";
 import { strategos, temporaryFolder, write } from "../cli/strategos.ts";
 
@@ -68,6 +68,15 @@ describe("simulate --jobs", () => {
     expect(alone.status).toBe(status);
     if (status === 1) expect(alone.report.random.done).toBeGreaterThan(2 * SEARCH_SIZE);
     expect(await run("--jobs", "2")).toEqual(alone);
+    expect(hasWorked()).toBe(true);
+  });
+
+  it("divides unguided schedules too, and reports them as one process does", async () => {
+    const { run, hasWorked } = numbers("return true");
+    const args = ["--no-guided", "--runs", String(SEARCH_SIZE + 100)];
+    const alone = await run(...args, "--jobs", "1");
+    expect(alone.report.random.done).toBe(SEARCH_SIZE + 100);
+    expect(await run(...args, "--jobs", "2")).toEqual(alone);
     expect(hasWorked()).toBe(true);
   });
 

@@ -139,9 +139,9 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "random-counterexample-is-not-shrunk",
     class: "outcome dropped",
-    file: "checks/analyses/simulate/shrink.ts",
-    find: "const shrunk = tryActions(shortest) ?? path;",
-    replace: "const shrunk = path;",
+    file: "checks/analyses/simulate/guided/counterexample.ts",
+    find: "if (played.moves.length >= best.length) return false;",
+    replace: "if (played.moves.length >= 0) return false;",
     tests: SIMULATED,
   },
   {
@@ -155,9 +155,9 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "schedules-take-steps-that-change-nothing",
     class: "distinct cases merged",
-    file: "checks/analyses/simulate/draw.ts",
-    find: "possible.filter((move) => !areEqual(columns, move.columns))",
-    replace: "possible",
+    file: "checks/analyses/simulate/unguided.ts",
+    find: "if (actions.apply(number, this.#successor))",
+    replace: "if (actions.apply(number, this.#successor) || true)",
     tests: ["test/analyses/simulate/schedules.test.ts"],
   },
   {
@@ -171,8 +171,8 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "quiescent-schedules-are-not-counted",
     class: "outcome dropped",
-    file: "checks/analyses/simulate/unguided.ts",
-    find: "if (walker.mayEndIn(path.moments.at(-1)!)) counts.ended++;",
+    file: "checks/analyses/simulate/guided/search.ts",
+    find: "if (run.isQuiescent) this.#counts.ended++;",
     replace: "",
     tests: SIMULATED,
   },

@@ -1,6 +1,7 @@
 /**
- * One independent search of a guided simulation. Its runs alternate between two schedulers, which find
- * different bugs: the search by novelty (`guided/`) and bulk runs (`bulk/`). `plan.ts` sets their shares.
+ * One independent search of a simulation. Guided runs alternate between two schedulers, which find
+ * different bugs: the search by novelty (`guided/`) and bulk runs (`bulk/`). `plan.ts` sets their
+ * shares. Unguided runs (`unguided.ts`) take the place of both.
  */
 import { Random } from "../../base/random.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -17,8 +18,10 @@ import { explainActions } from "./explain-run.ts";
 import { type FailingSchedule, pathOfNumbers } from "./failing-schedule.ts";
 import { explainViolatingPath } from "./guided/counterexample.ts";
 import { Explorer } from "./guided/explorer.ts";
-import { GuidedSearch, type ViolatingPath } from "./guided/search.ts";
+import { NoveltyScheduler } from "./guided/novelty-scheduler.ts";
+import { GuidedSearch, type RunScheduler, type ViolatingPath } from "./guided/search.ts";
 import { planOf, type SimulationPlan } from "./plan.ts";
+import { UnguidedScheduler } from "./unguided.ts";
 
 /** A run that violates a property, as plain data. */
 export type FoundRun = ViolatingPath | ViolatingBulkRun;
@@ -29,13 +32,15 @@ const RUN_COST = 50;
 /** The memos of both schedulers, which the searches of one process share. Each is made on demand. */
 export class Schedulers {
   readonly plan: SimulationPlan;
+  readonly isGuided: boolean;
   readonly instance: Instance;
   readonly properties: readonly CheckedProperty[];
   #explorer: Explorer | null = null;
   #stage: BulkStage | null = null;
 
-  constructor(instance: Instance, properties: readonly CheckedProperty[]) {
-    this.plan = planOf(instance);
+  constructor(instance: Instance, properties: readonly CheckedProperty[], isGuided = true) {
+    this.plan = planOf(instance, isGuided);
+    this.isGuided = isGuided;
     this.instance = instance;
     this.properties = properties;
   }
@@ -132,17 +137,21 @@ export class Alternation {
 
     const search = this.#isBulkTurn
       ? (this.#bulk ??= new BulkSearch(this.#schedulers.stage, new Dice(seed, -1 - index), steps))
-      : (this.#guided ??= new GuidedSearch(
-          this.#schedulers.explorer,
-          new Random(seed, index),
-          steps,
-        ));
+      : (this.#guided ??= new GuidedSearch(this.#schedulers.explorer, this.#newScheduler(), steps));
     return search.play();
   }
 
   /** Whether an observation has read `inboxEmpty` in the latest bulk run, or in an earlier one. */
   get hasSeenInbox(): boolean {
     return this.#bulk?.hasSeenInbox ?? false;
+  }
+
+  #newScheduler(): RunScheduler {
+    const { seed, index } = this.#settings;
+    const { explorer, isGuided, plan } = this.#schedulers;
+    return isGuided
+      ? new NoveltyScheduler(explorer, new Random(seed, index))
+      : new UnguidedScheduler(explorer, seed, index * plan.searchSize);
   }
 
   /** Lists every rule as unfired, and the properties that only the search by novelty can test. */

@@ -1,6 +1,6 @@
 /**
  * Counts what the random runs (schedules) of a simulation have covered, and derives from the counts
- * which properties were really checked. Guided and unguided simulations share this code.
+ * which properties were really checked.
  */
 import { increase } from "../../base/collections.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -46,17 +46,16 @@ export const noCounts = () => ({
   /** A histogram that maps a length in steps to the number of runs of that length. */
   lengths: new Map<number, number>(),
   /**
-   * How often each rule fired, by name. A guided search does not count a role's `BeforeMessage`
-   * rule, which runs before the rule of each message, as part of the same step.
+   * How often each rule fired, by name. A role's `BeforeMessage` rule is not counted, since it runs
+   * before the rule of each message, as part of the same step.
    */
   rules: new Map<string, number>(),
   witnesses: new Map<string, number>(),
   /**
    * The names of the liveness and refinement properties that at least one random run has really
-   * tested. A run tests liveness if it could fairly stutter forever, or if it violates a temporal
-   * formula. A guided run also does if it closes a fair cycle, or reaches the goal of an
-   * `eventually`. A run tests a refinement if some step changes the state of the abstract
-   * specification.
+   * tested. A run tests liveness if it could fairly stutter forever, closes a fair cycle, violates
+   * a temporal formula, or reaches the goal of an `eventually`. A run tests a refinement if some
+   * step changes the state of the abstract specification.
    */
   decided: new Set<string>(),
   /**
@@ -104,7 +103,7 @@ export const addCounts = (sum: ScheduleCounts, more: ScheduleCounts): void => {
 export interface SampledRuns extends Pick<SimulateReport, "stopped"> {
   readonly counts: ScheduleCounts;
   /** The instance on whose reductions the result rests, if the runs have turned some off. */
-  readonly instance?: Instance;
+  readonly instance: Instance;
   /**
    * A function that shrinks the violation and builds its counterexample; null if nothing was
    * violated.

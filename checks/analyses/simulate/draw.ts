@@ -1,7 +1,7 @@
 /**
- * Generates one random run (schedule) of a model, for unguided simulation and for fast-check. Each
- * run draws its own weights for rules, nodes and faults, so that runs differ widely. Users store
- * seeds, so the order of the random draws must not change.
+ * Draws the actions of unguided runs, for `simulate --no-guided`, fast-check and short samples. Each
+ * run draws its own weights for rules, nodes and faults, so that runs differ widely. A seed repeats
+ * its runs only within one release: users keep a run by its trace or its path.
  */
 import { areEqual, increase } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
@@ -33,18 +33,19 @@ const FAULT_WEIGHT = { due: 2, early: 1e-4 } as const;
  */
 const USUAL_HORIZON = 12;
 
-/** Whether an earlier schedule has visited a state. */
-type IsKnown = (columns: readonly number[]) => boolean;
+interface WeightedMove extends Pick<WalkedMove, "action" | "faultsAndLies"> {
+  /** Whether an earlier step has led to the same state. */
+  readonly isVisited?: boolean;
+}
 
 /** Runs a schedule of at most `steps` steps, which ends when no action changes the state. */
 export const drawSchedule = (
   walker: PathWalker,
   { random, steps }: { readonly random: Random; readonly steps: number },
   stopWhen: StopWhen,
-  isKnown: IsKnown = () => false,
 ): WalkedPath => {
   const initial = random.below(walker.starts.length);
-  const picker = new BiasedPicker(walker.instance, random, isKnown);
+  const picker = new BiasedPicker(walker.instance, random);
   // Skip stuttering steps, which would only use up the step limit.
   const pick: PickMove = (possible, columns) =>
     picker.pick(possible.filter((move) => !areEqual(columns, move.columns)));
@@ -64,10 +65,9 @@ function* repeat(pick: PickMove, times: number): Generator<PickMove> {
  * message for long, and faults would come early or never. For the same reason, each kind of fault
  * is scheduled for a random step.
  */
-class BiasedPicker {
+export class BiasedPicker {
   readonly #instance: Instance;
   readonly #random: Random;
-  readonly #isKnown: IsKnown;
   readonly #noveltyWeight: number;
   readonly #lieWeight: number;
   readonly #faultHorizon: number;
@@ -76,10 +76,9 @@ class BiasedPicker {
   readonly #faultSteps = new Map<string, number>();
   #stepsTaken = 0;
 
-  constructor(instance: Instance, random: Random, isKnown: IsKnown) {
+  constructor(instance: Instance, random: Random) {
     this.#instance = instance;
     this.#random = random;
-    this.#isKnown = isKnown;
     this.#noveltyWeight = 2 ** (NOVELTY_BITS * random.next());
     this.#lieWeight = 2 ** (-PENALTY_BITS.lie * random.next());
     this.#faultHorizon =
@@ -87,7 +86,7 @@ class BiasedPicker {
   }
 
   /** Picks one of the enabled actions at random by weight, and advances the step counter. */
-  pick(moves: readonly WalkedMove[]): WalkedMove {
+  pick<Move extends WeightedMove>(moves: readonly Move[]): Move {
     const counts = new Map<string, number>();
     const kinds = moves.map((move) => this.#kindOf(move));
     for (const kind of kinds) increase(counts, kind);
@@ -97,7 +96,7 @@ class BiasedPicker {
       const count = counts.get(kinds[at]!)!;
       const share = move.action.kind === "elapse" ? shareOfElapse(at === longestElapse, count) : 1;
       const weight = share * this.#weightOfMove(move, kinds[at]!, count);
-      return this.#isKnown(move.columns) ? weight : weight * this.#noveltyWeight;
+      return move.isVisited ? weight : weight * this.#noveltyWeight;
     });
 
     const move = moves[this.#random.weighted(weights)]!;
@@ -110,7 +109,7 @@ class BiasedPicker {
    * Returns the class of a transition, for random weighting. In synchronous models all transitions
    * from a state are steps of one node, and are classed by their number of lies.
    */
-  #kindOf({ action, faultsAndLies }: WalkedMove): string {
+  #kindOf({ action, faultsAndLies }: WeightedMove): string {
     return this.#instance.inRounds ? String(faultsAndLies) : actionClassOf(this.#instance, action);
   }
 
@@ -119,7 +118,7 @@ class BiasedPicker {
    * @param count the number of enabled transitions of the same kind. Faults and lies share their
    * kind's weight, since a Byzantine message or a crash has many variants.
    */
-  #weightOfMove({ action, faultsAndLies }: WalkedMove, kind: string, count: number): number {
+  #weightOfMove({ action, faultsAndLies }: WeightedMove, kind: string, count: number): number {
     if (this.#instance.inRounds) return this.#lieWeight ** faultsAndLies / count;
     if (isFault(action)) {
       const isDue = this.#stepsTaken >= this.#scheduleFault(kind);

@@ -1,7 +1,7 @@
 /**
- * Checks liveness properties on unguided random runs and replayed paths. A random run violates a
- * property if it reaches a state in which a fair run can stutter forever while the goal is pending.
- * Unlike `check` and guided simulation, unguided runs are not searched for cycles.
+ * Checks liveness properties on the paths of a `PathWalker`: replayed paths, the schedules of
+ * `scheduleArbitrary`, and shrink candidates in rounds. A path violates a property if it reaches a
+ * state in which a fair run can stutter forever while the goal is pending.
  */
 import type { Within } from "../../../models/language/protocol.ts";
 import { areEqual } from "../../base/collections.ts";
@@ -71,34 +71,27 @@ export class LivenessChecker {
   /**
    * For each state of a path, from the initial state on, returns whether a run that stutters there
    * forever satisfies the liveness property.
-   * @param triggered receives the property if the path triggers it.
    */
-  resultsAlong(path: WalkedPath, triggered = new Set<string>()): readonly Result[] {
-    const { name, definition } = this.property;
+  resultsAlong(path: WalkedPath): readonly Result[] {
+    const { definition } = this.property;
     if (definition.kind === "temporal")
-      return this.#formulaResultsAlong(FormulaMonitor.of(definition), path, triggered);
+      return this.#formulaResultsAlong(FormulaMonitor.of(definition), path);
 
     let isPending = false;
     return path.moments.map((moment, length) => {
       isPending =
         !this.#tests[0]!.holds(moment.columns) && (isPending || this.#isTriggered(moment));
-      if (isPending) triggered.add(name);
       if (!this.#mayStutter(moment)) return null;
       if (!isPending) return "holds";
       return this.#confirmViolation(this.#walker.prefixOf(path, length)) ? "violated" : null;
     });
   }
 
-  #formulaResultsAlong(
-    initial: FormulaMonitor,
-    path: WalkedPath,
-    triggered: Set<string>,
-  ): readonly Result[] {
+  #formulaResultsAlong(initial: FormulaMonitor, path: WalkedPath): readonly Result[] {
     let monitor = initial;
     return path.moments.map((moment, length) => {
       const letter = letterOf(this.#tests.map((test) => test.holds(moment.columns)));
       monitor = monitor.after(letter, length);
-      monitor.countTriggers(this.property.name, triggered);
       if (monitor.isViolated) return "violated";
       if (!this.#mayStutter(moment)) return null;
       if (!monitor.isViolatedByStuttering) return "holds";

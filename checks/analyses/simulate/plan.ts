@@ -1,9 +1,10 @@
 /**
- * Decides how a guided simulation divides its work between the search by novelty and bulk runs. The
+ * Decides how a simulation divides its work between the search by novelty and bulk runs. The
  * plan depends on the model's declarations alone, and not on a clock, so that a seed gives the same
  * result on every machine.
  */
 import type { Instance } from "../../model/instance.ts";
+import { SEARCH_SIZE } from "../../results/constants.ts";
 import { estimateForgeries, FEW_NODES, MAX_FORGERIES } from "./forgery-estimate.ts";
 
 export interface SimulationPlan {
@@ -22,7 +23,7 @@ export interface SimulationPlan {
 
 /** The default number of runs, and of steps per run. */
 export const GUIDED_BUDGET = { runs: 100_000, steps: 1_000 };
-export const SEARCH_SIZE = 10_000;
+export const UNGUIDED_BUDGET = { runs: 1_000, steps: 200 };
 
 const SHORT_RUNS = { runs: GUIDED_BUDGET.runs, searchSize: SEARCH_SIZE };
 /** A bulk run takes about ten times the steps of a run of the search by novelty. */
@@ -30,7 +31,9 @@ const LONG_RUNS = { runs: 10_000, searchSize: 500 };
 /** Listing forgeries slows the search by novelty, so `bulkShare` grows by 1 for each this many. */
 const FORGERIES_PER_STEP = 250;
 
-export const planOf = (instance: Instance): SimulationPlan => {
+export const planOf = (instance: Instance, guided = true): SimulationPlan => {
+  if (!guided) return { ...SHORT_RUNS, runs: UNGUIDED_BUDGET.runs, bulkShare: 0, headStart: 0 };
+
   const { inRounds, model, nodes, traitors, time, connections, joint } = instance;
   // Bulk runs take these actions in the interpreter, which is worth its cost only with a traitor.
   const isSlow = time !== null || connections.length + joint.length > 0;

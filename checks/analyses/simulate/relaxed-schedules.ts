@@ -53,7 +53,10 @@ export const sampleWithoutDefaults = async (
   const sample = async ({ assumption, relaxation, refuted }: Default) => {
     const relaxed = withRelaxation(instance, relaxation);
     const turnLimits = instance.inRounds && { turnLimits: { readings: MAX_READINGS } };
-    const searcher = new GuidedSearcher({ ...relaxed, ...turnLimits }, { ...search, runs });
+    const searcher = new GuidedSearcher(
+      { ...relaxed, ...turnLimits },
+      { ...search, runs, guided: true },
+    );
     const limits = picked(options, "signal", "maxMemory");
     const { explain, stopped } = await searcher.sample(limits, inThisProcess, deadline);
     if (explain !== null) return [refuted(explain().property)];

@@ -1,14 +1,14 @@
 /**
- * Shrinks schedules: first to fewer faults and lies, then to fewer steps, then to actions that come
- * earlier in the canonical order. At the deadline, the smallest schedule so far is the result.
+ * Shrinks the schedules of `scheduleArbitrary`, and runs in synchronous rounds: first to fewer faults
+ * and lies, then to fewer steps, then to actions that come earlier in the canonical order. At the
+ * deadline, the smallest schedule so far is the result.
  */
 import { compareLists } from "../../base/collections.ts";
-import { ddmin } from "../../base/ddmin.ts";
 import { isPastDeadline } from "../../base/replay-deadline.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { type Action, isSameAction } from "../../semantics/actions.ts";
 import type { ExplainedViolation } from "./coverage.ts";
-import type { LivenessChecker } from "./liveness.ts";
+import { isLivenessProperty, LivenessChecker } from "./liveness.ts";
 import { nearestInTime, withMergedElapses } from "./timing.ts";
 import {
   endsRun,
@@ -113,75 +113,35 @@ const mostTruthful = (possible: readonly WalkedMove[]): WalkedMove | null =>
   possible.toSorted((a, b) => a.faultsAndLies - b.faultsAndLies)[0] ?? null;
 
 /**
- * Shrinks a path that violates a safety property until it is 1-minimal: removing any one action (in
- * synchronous models, any one lie or the last step) loses the violation.
+ * Shrinks a violating run in synchronous rounds, and builds its counterexample. Removing any one
+ * lie or the last step then loses the violation.
  */
-export const explainPath = (
+export const explainRounds = (
   walker: PathWalker,
   path: WalkedPath,
   property: CheckedProperty,
 ): ExplainedViolation => {
-  const violates: StopWhen = (moment) =>
-    walker.checker.settledProperties(moment).includes(property);
-  const withFewerTurns = (longer: WalkedPath): WalkedPath => {
-    for (const shorter of shrinkCandidates(walker, longer, violates))
-      if (shorter.isStopped) return withFewerTurns(shorter);
-    return longer;
-  };
-  const shortest = walker.instance.inRounds
-    ? withFewerTurns(path)
-    : withFewerActions(walker, path, (picks) => {
-        const taken = walker.walk(path.initial, picks, violates);
-        return taken.isStopped ? taken : null;
-      });
-  return { property: property.name, counterexample: walker.counterexampleOf(shortest, property) };
-};
-
-/**
- * Shrinks a path that violates a liveness property, and builds its counterexample. Candidates that
- * violate a safety property are rejected.
- */
-export const explainLasso = (walker: PathWalker, path: WalkedPath, liveness: LivenessChecker) => {
-  const isUnsafe: StopWhen = (moment) => walker.checker.settledProperties(moment).some(endsRun);
-  const violatingPart = (taken: WalkedPath & { readonly isStopped: boolean }) =>
-    taken.isStopped ? null : liveness.violatingPrefix(taken);
-  const withFewerLies = (longer: WalkedPath): WalkedPath => {
-    for (const candidate of shrinkCandidates(walker, longer, isUnsafe)) {
-      const shorter = violatingPart(candidate);
-      if (shorter !== null) return withFewerLies(shorter);
+  const liveness = isLivenessProperty(property) ? new LivenessChecker(walker, property) : null;
+  const stopWhen: StopWhen = (moment) =>
+    walker.checker
+      .settledProperties(moment)
+      .some((settled) => (liveness === null ? settled === property : endsRun(settled)));
+  const shrink = (longer: WalkedPath): WalkedPath => {
+    for (const candidate of shrinkCandidates(walker, longer, stopWhen)) {
+      // A replay stops at a safety violation, and so would not show a later one of liveness.
+      const shorter = candidate.isStopped
+        ? liveness === null && candidate
+        : liveness?.violatingPrefix(candidate);
+      if (shorter) return shrink(shorter);
     }
     return longer;
   };
-  const found = liveness.violatingPrefix(path)!;
-  const shortest = walker.instance.inRounds
-    ? withFewerLies(found)
-    : withFewerActions(walker, found, (picks) =>
-        violatingPart(walker.walk(path.initial, picks, isUnsafe)),
-      );
-  return { property: liveness.property.name, counterexample: liveness.counterexampleOf(shortest)! };
-};
 
-/**
- * Minimises a violating path by delta debugging (ddmin), and by merging steps in which time passes.
- * @param play executes the chosen actions that are enabled, up to the violation; returns null if
- * there is none.
- */
-const withFewerActions = (
-  walker: PathWalker,
-  path: WalkedPath,
-  play: (picks: readonly PickMove[]) => WalkedPath | null,
-): WalkedPath => {
-  const tryActions = (actions: readonly Action[]) =>
-    play(actions.map((action) => sameAction(walker, action)));
-  const shortest = ddmin(path.actions, (actions) => tryActions(actions)?.actions ?? null);
-  const shrunk = tryActions(shortest) ?? path;
-
-  for (const moves of withMergedElapses(shrunk.moves)) {
-    if (isPastDeadline()) break;
-    const merged = tryActions(moves.map(({ action }) => action));
-    if (merged !== null) return withFewerActions(walker, merged, play);
-  }
-  return shrunk;
+  const counterexample =
+    liveness === null
+      ? walker.counterexampleOf(shrink(path), property)
+      : liveness.counterexampleOf(shrink(liveness.violatingPrefix(path)!))!;
+  return { property: property.name, counterexample };
 };
 
 /**

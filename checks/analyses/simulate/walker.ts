@@ -1,6 +1,6 @@
 /**
  * Steps through a model one action at a time, and computes all successors of each state so that a
- * callback can choose among them. Unguided random runs, shrinking and `replay --path` use it. It
+ * callback can choose among them. `scheduleArbitrary`, `shrink.ts` and `replay --path` use it. It
  * keeps no visited set, so it can go far deeper than an exhaustive search.
  */
 import { type RunState, StateChecker } from "../../engine/evaluation/state-checker.ts";
@@ -27,8 +27,6 @@ import { ListStepper } from "../../engine/states/list-stepper.ts";
 export interface WalkedMove extends NumberedAction, Successor {
   /** The number of Byzantine lies in this transition, plus 1 if the transition is a fault. */
   readonly faultsAndLies: number;
-  /** The indices of the budgets that the transition decrements, if any. */
-  readonly spends?: readonly number[] | undefined;
 }
 
 export interface WalkedPath extends Path {
@@ -63,13 +61,8 @@ export class PathWalker {
   readonly tables: Tables;
   readonly starts: Starts;
   readonly checker: StateChecker;
-  /**
-   * The enabled actions of the walk's current state, for use inside a `stopWhen` callback. It is
-   * only maintained for asynchronous models.
-   */
-  readonly stepper: ListStepper;
+  readonly #stepper: ListStepper;
   readonly #replayer: Replayer<Path>;
-  #latest: Pick<WalkedPath, "initial" | "moves"> | null = null;
 
   constructor(
     instance: Instance,
@@ -84,7 +77,7 @@ export class PathWalker {
     this.tables = identifiesLies ? countingTables(tables) : tables;
     this.starts = distinctStarts(this.tables);
     this.checker = new StateChecker(this.tables, properties);
-    this.stepper = new ListStepper(this.tables);
+    this.#stepper = new ListStepper(this.tables);
     this.#replayer = replayerOf(this.tables, properties);
   }
 
@@ -99,7 +92,6 @@ export class PathWalker {
     stopWhen: StopWhen,
   ): WalkedPath & { readonly isStopped: boolean } {
     const moves: WalkedMove[] = [];
-    this.#latest = { initial, moves };
     let { columns } = this.starts.at(initial)!;
     let possible = this.#movesIn(columns);
     const moments: RunState[] = [{ before: null, columns, moves: possible }];
@@ -121,12 +113,6 @@ export class PathWalker {
     return { ...this.#pathOf(initial, moves, moments), isStopped };
   }
 
-  /** The path of the latest walk, as far as it has come; null before the first walk. */
-  get latestPath(): Path | null {
-    const latest = this.#latest;
-    return latest && pathFrom(this.starts.at(latest.initial)!, latest.initial, latest.moves);
-  }
-
   /** Returns the enabled actions of a state, in canonical order. */
   #movesIn(state: readonly number[]): readonly WalkedMove[] {
     // Synchronous models do not use the memoised transition lists of `stepper`. These lists lack
@@ -134,20 +120,14 @@ export class PathWalker {
     if (this.instance.inRounds)
       return movesIn(this.tables, state).map((move) => withCost(move, move.lies));
 
-    const { stepper } = this;
+    const stepper = this.#stepper;
     const moves: WalkedMove[] = [];
     stepper.list(state);
     for (let number = 0; number < stepper.count; number++) {
       const action = stepper.action(number);
       const columns = state.slice();
       stepper.apply(number, columns);
-      moves.push(
-        withCost(
-          { action, number, columns },
-          Number(action.said === "lie"),
-          stepper.spends(number),
-        ),
-      );
+      moves.push(withCost({ action, number, columns }, Number(action.said === "lie")));
     }
     return moves;
   }
@@ -196,11 +176,9 @@ export class PathWalker {
 const withCost = (
   { action, number, columns }: NumberedAction & Successor,
   lies: number,
-  spends?: readonly number[],
 ): WalkedMove => ({
   action,
   number,
   columns,
-  spends,
   faultsAndLies: lies + Number(isFault(action)),
 });

@@ -7,6 +7,10 @@ import { hashRow } from "./hash.ts";
 
 const MAX_ITEMS = 2 ** 30;
 
+/** The length is mixed in because `hashRow` ignores leading zeros. */
+const hashOfPrefix = (buffer: Int32Array, length: number): number =>
+  hashRow(buffer, 0, length) ^ Math.imul(length, 0x85ebca77);
+
 /**
  * Interns lists of 32-bit integers: assigns consecutive ids in order of first appearance. All lists
  * are stored in one array.
@@ -27,20 +31,21 @@ export class ListInterner {
 
   /** Returns the id of a list, and adds the list if it is new. @throws OutOfMemory */
   intern(list: readonly number[]): number {
-    if (list.length > this.#scratch.length) this.#scratch = growArray(this.#scratch, list.length);
-    for (let index = 0; index < list.length; index++) this.#scratch[index] = list[index]!;
-    return this.internPrefix(this.#scratch, list.length);
+    return this.internPrefix(this.#buffered(list), list.length);
+  }
+
+  has(list: readonly number[]): boolean {
+    const buffer = this.#buffered(list);
+    const hash = hashOfPrefix(buffer, list.length);
+    return this.#slots[this.#slotOf(buffer, list.length, hash)] !== 0;
   }
 
   /** Interns the first `length` items of a buffer. @throws OutOfMemory */
   internPrefix(buffer: Int32Array, length: number): number {
-    // The length is mixed in because `hashRow` ignores leading zeros.
-    const hash = hashRow(buffer, 0, length) ^ Math.imul(length, 0x85ebca77);
+    const hash = hashOfPrefix(buffer, length);
     const slots = this.#slots;
-    let slot = 2 * (hash >>> (32 - this.#bits));
-    for (; slots[slot] !== 0; slot = (slot + 2) & (slots.length - 1))
-      if (slots[slot + 1] === hash && this.#equals(slots[slot]! - 1, buffer, length))
-        return slots[slot]! - 1;
+    const slot = this.#slotOf(buffer, length, hash);
+    if (slots[slot] !== 0) return slots[slot]! - 1;
 
     this.#append(buffer, length);
     slots[slot] = this.#size;
@@ -68,6 +73,21 @@ export class ListInterner {
   /** Returns the items `from..to - 1` of a list, as a view that must not be written to. */
   view(id: number, from: number, to: number): Int32Array {
     return this.#items.subarray(this.#starts[id]! + from, this.#starts[id]! + to);
+  }
+
+  #buffered(list: readonly number[]): Int32Array {
+    if (list.length > this.#scratch.length) this.#scratch = growArray(this.#scratch, list.length);
+    for (let index = 0; index < list.length; index++) this.#scratch[index] = list[index]!;
+    return this.#scratch;
+  }
+
+  /** Returns the slot that holds a list, or else the empty slot where it belongs. */
+  #slotOf(buffer: Int32Array, length: number, hash: number): number {
+    const slots = this.#slots;
+    let slot = 2 * (hash >>> (32 - this.#bits));
+    for (; slots[slot] !== 0; slot = (slot + 2) & (slots.length - 1))
+      if (slots[slot + 1] === hash && this.#equals(slots[slot]! - 1, buffer, length)) break;
+    return slot;
   }
 
   #equals(id: number, buffer: Int32Array, length: number): boolean {

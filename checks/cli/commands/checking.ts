@@ -186,12 +186,8 @@ Limits apply to each check.
 
 export const MODEL_SIMULATION_OPTIONS = underHeading("Options for models:", {
   ...shared.configuration,
-  guided: toggle(
-    "--guided",
-    "guide the schedules (default)",
-    "start each schedule afresh, and check no cycle",
-  ),
-  maxMemory: withHelpNote(shared.maxMemory, "; unguided schedules have no default"),
+  guided: toggle("--guided", "guide the schedules (default)", "start each schedule afresh"),
+  maxMemory: shared.maxMemory,
 });
 
 export const WORLD_SIMULATION_OPTIONS = underHeading("Options for worlds:", {
@@ -240,7 +236,7 @@ const simulate = {
         "infinite loop (default: 1,000,000)",
     ),
     timeout: shared.searchTimeout,
-    jobs: withHelpNote(shared.jobs, "; for guided schedules and worlds"),
+    jobs: shared.jobs,
     queue: shared.queueForSubmitting,
     ...shared.outFolderOptions(
       "trace.html, .json, .mmd and .test.ts; for a model also .itf.json and .shiviz.log",

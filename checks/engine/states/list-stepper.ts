@@ -220,8 +220,14 @@ export class ListStepper {
   /**
    * Adds to the coverage counts the rules that can fire in the current state but have no action of
    * their own: rules without effect, and rules that run as part of a node's synchronous round.
+   * A rule whose action changes nothing, such as a joint step, is counted only if it has never fired.
    */
   countStuttering(timesByRule: number[]): void {
+    for (let number = 0; number < this.count; number++) {
+      const rule = this.rule(number);
+      if (rule >= 0 && !timesByRule[rule] && !this.changes(number)) timesByRule[rule] = 1;
+    }
+
     const { words } = this.#tables.lists.pool;
     for (const start of this.#lists)
       for (let at = words[start + 1]! + 1; at < words[start + 3]!; at += 2)

@@ -1,7 +1,6 @@
 /**
- * Runs the random simulation of a model as jobs. In a *guided* simulation, random runs continue
- * from rare states that earlier runs have reached. It consists of independent searches, each of
- * which is a job. An unguided simulation cannot be split.
+ * Runs the random simulation of a model as jobs. It consists of independent searches, each of which
+ * is a job.
  */
 import { selectionOf } from "../../analyses/check/identity.ts";
 import { noCounts } from "../../analyses/simulate/coverage.ts";
@@ -11,7 +10,7 @@ import {
   GuidedSearcher,
   type SearchRunner,
 } from "../../analyses/simulate/guided/searcher.ts";
-import { UNGUIDED_BUDGET, simulate, simulateModel } from "../../analyses/simulate/simulate.ts";
+import { simulateModel } from "../../analyses/simulate/simulate.ts";
 import { splitReference } from "../../base/export-reference.ts";
 import { host } from "../../base/host/host.ts";
 import { cancellationBy } from "../../base/pacer.ts";
@@ -31,9 +30,7 @@ export const simulateOn = (
   loaded: Loaded,
   options: Options,
 ): Promise<SimulateReport> =>
-  executorOptions.queue !== undefined && options.guided === false
-    ? simulateAsOneJob(executorOptions, loaded, options)
-    : simulateModel(searchRunnerFor(executorOptions, loaded, options), loaded.model, options);
+  simulateModel(searchRunnerFor(executorOptions, loaded, options), loaded.model, options);
 
 const onAssumption = (text: string): void => printWarning(`assuming that ${text}`);
 
@@ -99,59 +96,4 @@ const searchRunnerFor = (
       onAssumption,
     });
   };
-};
-
-/**
- * An unguided simulation, as a single job. It cannot be split, because each
- * random run avoids the states that earlier runs have visited.
- */
-export const unguidedSimulations: JobKind<JobOf<"simulate">, SimulateReport> = {
-  isRepeatable: false,
-  load: modelJobLoader((model) => (job) => simulate(model, job.options)),
-  statusOf: () => "final",
-  isLasting: ({ stopped }) => stopped === null,
-};
-
-/**
- * The extra time to wait for a queued job's result, on top of the job's own timeout. A worker needs
- * this time to pick up the job and to send the result.
- */
-const GRACE_SECONDS = 10;
-
-const simulateAsOneJob = async (
-  executorOptions: ExecutorOptions,
-  loaded: Loaded,
-  given: Options,
-): Promise<SimulateReport> => {
-  const { signal, onRuns: _, ...options } = given;
-  const { model } = loaded;
-  const reference = referenceTo(loaded);
-
-  // Simulating no runs validates the options and the model before anything is queued.
-  const emptyReport = await simulate(model, { ...options, runs: 0 });
-  const random = { ...emptyReport.random, runs: options.runs ?? UNGUIDED_BUDGET.runs };
-  if (emptyReport.problem !== null) return { ...emptyReport, random };
-
-  printWarning(
-    "unguided schedules depend on each other, so one worker runs them all; remove --no-guided to use many",
-  );
-  const reports = executorFor(executorOptions)<SimulateReport>({
-    kind: unguidedSimulations,
-    subject: splitReference(reference.model).file,
-    count: 1,
-    jobAt: () => ({ kind: "simulate", ...reference, options }),
-    runHere: () => simulate(model, { ...options, signal }),
-    unfinished: async (__, stopped) => ({
-      ...emptyReport,
-      random,
-      verdict: "budget-exceeded",
-      stopped,
-    }),
-    nameOf: () => model.name,
-    signal,
-    stopped: cancellationBy({ signal, timeout: (options.timeout ?? Infinity) + GRACE_SECONDS }),
-    onAssumption,
-  });
-  for await (const report of reports) return report;
-  throw new Error("a batch of one job has yielded nothing");
 };

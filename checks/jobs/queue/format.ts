@@ -42,7 +42,6 @@ const CHECK_OPTIONS: readonly string[] = [
 export const hasOnlyAllowedOptions = (job: PortableJob): boolean =>
   job.kind === "world" ||
   job.kind === "search" ||
-  job.kind === "simulate" ||
   Object.keys({ ...job.options }).every((name) => CHECK_OPTIONS.includes(name));
 
 export type StoredResult =

@@ -39,15 +39,13 @@ const WHY_NOT_CHECKED: Readonly<Record<NotChecked["reason"], string>> = {
 
 /** Names the properties that were checked only in part or not at all. */
 export const unsampledPhrases = (report: Sampled): readonly string[] => {
-  const { partlyChecked, notChecked, property, random } = report;
+  const { partlyChecked, notChecked, property } = report;
   const phrase = (properties: readonly { readonly name: string }[], why: string) =>
     properties.length > 0 && `${listed(properties.map(({ name }) => name))}, ${why}`;
   return nonEmptyTexts([
     phrase(
       partlyChecked.filter(({ name }) => name !== property),
-      random.guided
-        ? "except at the ends and on the cycles of these schedules"
-        : "except in quiescent states",
+      "except at the ends and on the cycles of these schedules",
     ),
     ...NOT_CHECKED_REASONS.map((reason) =>
       phrase(

@@ -1,6 +1,6 @@
 /** Renders the report of `simulate` for a model: the result of many random runs (schedules). */
 import { counted, nonEmptyTexts, grouped, sanitize } from "../../base/text.ts";
-import { MAX_COUNTED_STATES } from "../../results/constants.ts";
+import { MAX_COUNTED_STATES, SEARCH_SIZE } from "../../results/constants.ts";
 import type { SimulateReport } from "../../results/simulate-report.ts";
 import { commandLinesOf } from "../check/next-command.ts";
 import { passRemedyLines } from "../check/pass-remedies.ts";
@@ -55,7 +55,8 @@ const coverageRows = (report: SimulateReport, options: SimulateTextOptions): rea
   const [shortest, median] = [coverage.shortest, coverage.median].map(grouped);
   const longest = counted(coverage.longest, "step");
   const unfired = rules.filter(({ times }) => times === 0).map(({ rule }) => rule);
-  const isLowerBound = states >= MAX_COUNTED_STATES || random.guided;
+  // Independent searches do not know which states they share.
+  const isLowerBound = states >= MAX_COUNTED_STATES || random.guided || random.done > SEARCH_SIZE;
   const counts = nonEmptyTexts([
     counted(random.done, "schedule"),
     counted(steps, "step"),

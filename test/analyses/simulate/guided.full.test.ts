@@ -1,6 +1,7 @@
 /** Guided simulation on the catalogue: the bugs that it finds, and that it is deterministic. */
 import { describe, expect, it } from "vitest";
 import { bugsOf } from "../../../tools/bench/simulate.ts";
+import { NoveltyScheduler } from "../../../checks/analyses/simulate/guided/novelty-scheduler.ts";
 import { GuidedSearch } from "../../../checks/analyses/simulate/guided/search.ts";
 import { GuidedSearcher } from "../../../checks/analyses/simulate/guided/searcher.ts";
 import { Random } from "../../../checks/base/random.ts";
@@ -58,7 +59,9 @@ describe("a guided search", () => {
       new GuidedSearcher(instance, options),
       new GuidedSearcher(instance, options),
     ];
-    const other = new GuidedSearch(warm.schedulers.explorer, new Random(2), options.steps);
+    const { explorer } = warm.schedulers;
+    const scheduler = new NoveltyScheduler(explorer, new Random(2));
+    const other = new GuidedSearch(explorer, scheduler, options.steps);
     while (other.schedules < options.runs) other.play();
     expect(await warm.search(0, limits)).toEqual(await cold.search(0, limits));
   });

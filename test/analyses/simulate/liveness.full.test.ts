@@ -65,12 +65,22 @@ const NOT_QUIESCENT = {
   notChecked: [{ name: "live", reason: "not-quiescent" }],
 };
 
-describe.each(Object.entries(KINDS))("simulate on %s", (_, goal) => {
+describe.each(Object.entries(KINDS))("simulate on %s", (kind, goal) => {
+  // A search for the goal decides `alwaysPossible`, wherever the schedule ends.
+  const isSearched = kind === "alwaysPossible";
+
   it("finds a violation if a schedule becomes quiescent without reaching the goal", async () => {
     expect(await simulated(walker(goal(3), LINE))).toMatchObject({
       verdict: "violated",
       property: "live",
-      counterexample: { length: 2 },
+      counterexample: { length: isSearched ? 0 : 2 },
+    });
+  });
+
+  it("finds a violation if a schedule repeats a fair cycle without the goal", async () => {
+    expect(await simulated(walker(goal(3), CYCLE))).toMatchObject({
+      verdict: "violated",
+      property: "live",
     });
   });
 
@@ -84,11 +94,13 @@ describe.each(Object.entries(KINDS))("simulate on %s", (_, goal) => {
   });
 
   it.each<readonly [string, Edges, Partial<Scenario>]>([
-    ["never end", CYCLE, {}],
     ["end at a limit of a timer", LINE, { limits: { Walk: 1 } }],
     ["end outside the bounds", LINE, { within: within(seen, isIn(0, 1)) }],
   ])("reports the property as not checked if schedules %s", async (__, edges, scenario) => {
-    expect(await simulated(walker(goal(3), edges, scenario))).toMatchObject(NOT_QUIESCENT);
+    expect(await simulated(walker(goal(3), edges, scenario))).toMatchObject({
+      ...NOT_QUIESCENT,
+      notChecked: [{ name: "live", reason: isSearched ? "open-search" : "not-quiescent" }],
+    });
   });
 });
 

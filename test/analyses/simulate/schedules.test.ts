@@ -119,6 +119,13 @@ describe("a random schedule", () => {
     expect(report).toMatchObject({ verdict: "violated", coverage: { ended: 1 } });
   });
 
+  it("counts a stuttering joint step as fired if it is guided too", async () => {
+    const { coverage } = await simulate(clock({ until: 2, clocks: 2, compares: true }), {
+      runs: 100,
+    });
+    expect(coverage.rules).toContainEqual({ rule: "joint.Compare", times: 1 });
+  });
+
   it("counts a rule as fired even if it changes nothing", async () => {
     const { coverage } = await simulate(graph({ a: ["a"] }), { guided: false, runs: 10 });
     expect(coverage).toMatchObject({ longest: 0, ended: 10 });

@@ -1,4 +1,4 @@
-/** Turns the violation that a guided search found into a shrunk and replayed counterexample. */
+/** Turns the violation that a guided or unguided run found into a shrunk and replayed counterexample. */
 import { ddmin } from "../../../base/ddmin.ts";
 import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { isPastDeadline, withDeadline } from "../../../base/replay-deadline.ts";
@@ -14,8 +14,8 @@ import type { PlainPath } from "../../../semantics/traces/counterexample.ts";
 import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
 import type { ExplainedViolation } from "../coverage.ts";
 import { explainActions } from "../explain-run.ts";
-import { isLivenessProperty, LivenessChecker } from "../liveness.ts";
-import { explainLasso, explainPath } from "../shrink.ts";
+import { isLivenessProperty } from "../liveness.ts";
+import { explainRounds } from "../shrink.ts";
 import { nearestInTime, withMergedElapses } from "../timing.ts";
 import { PathWalker, type WalkedMove } from "../walker.ts";
 import type { Explorer } from "./explorer.ts";
@@ -24,7 +24,7 @@ import type { ViolationAt } from "./run.ts";
 import type { ViolatingPath } from "./search.ts";
 
 /**
- * Shrinks the violating path that a guided search found, and replays it to build a counterexample.
+ * Shrinks the violating path that a search found, and replays it to build a counterexample.
  * @param confirm may reject the shrunk path of an asynchronous model by throwing.
  * @throws Error if the replayed run does not violate the property, which is an engine bug.
  */
@@ -71,9 +71,7 @@ const explainSynchronous = (
   const [initial = 0, ...numbers] = found.numbers;
   const picks = numbers.map((number) => (possible: readonly WalkedMove[]) => possible[number]!);
   const path = walker.walk(initial, picks, () => false);
-  return isLivenessProperty(property)
-    ? explainLasso(walker, path, new LivenessChecker(walker, property))
-    : explainPath(walker, path, property);
+  return explainRounds(walker, path, property);
 };
 
 /**

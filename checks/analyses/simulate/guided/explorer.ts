@@ -6,9 +6,10 @@ import { distinctStarts, type Starts } from "../../../engine/states/start-table.
 import { countingTables, tablesOf, type Tables } from "../../../engine/states/tables.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { readsHistory, type CheckedProperty } from "../../../model/properties/checked-property.ts";
+import type { StoredPath } from "./archive.ts";
 import { GoalSearch } from "./goal-search.ts";
 import { Novelty } from "./novelty.ts";
-import { type RunPosition, GuidedRun } from "./run.ts";
+import { GuidedRun } from "./run.ts";
 
 /** The memo tables and checkers that all guided searches of one process share. */
 export class Explorer {
@@ -36,9 +37,10 @@ export class Explorer {
       .map((property) => new GoalSearch(this.tables, this.run, property));
   }
 
-  /** Returns a snapshot of a run with no steps yet, in the initial state with the given index. */
-  startAt(initial: number): RunPosition {
-    return { state: this.starts.at(initial)!.columns, length: 0, pending: null, monitors: null };
+  /** Returns the path without steps that begins in the initial state with the given index. */
+  startAt(initial: number): StoredPath {
+    const state = this.starts.at(initial)!.columns;
+    return { state, length: 0, pending: null, monitors: null, before: null, number: initial };
   }
 
   /** Forgets the visited states before a new search. The memos of pure functions are kept. */

@@ -1,5 +1,5 @@
 /**
- * The mutable run on which a guided simulation takes its steps. The caller starts it at a stored
+ * The mutable run on which a guided or unguided simulation takes its steps. The caller starts it at a stored
  * position with `resume`, computes a successor with `tryAction`, and moves there with `advance`.
  *
  * Each new state is checked against every property except `alwaysPossible`. A liveness property is
@@ -205,6 +205,10 @@ export class GuidedRun implements RunPosition {
    * by comparing its id with the count `states`, which is updated only when a state is entered.
    */
   readonly markSuccessorVisited = (): boolean => this.#visited.intern(this.#next) === this.states;
+
+  hasVisited(state: readonly number[]): boolean {
+    return this.#visited.has(state);
+  }
 
   /** Moves to the successor that `tryAction` last computed, and checks the properties there. */
   advance(): void {

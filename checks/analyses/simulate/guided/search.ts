@@ -1,28 +1,18 @@
 /**
- * A random search that is guided by novelty. Plain random runs keep revisiting the same shallow
- * states. This search instead sorts states into classes (`novelty.ts`), keeps one path to each
- * class (`archive.ts`), and repeats these steps, which make up one schedule:
+ * Plays the runs that a scheduler draws: guided by novelty (`novelty-scheduler.ts`), or unguided
+ * (`../unguided.ts`). It checks each new state (`run.ts`), counts what the runs cover, and returns
+ * the first path that violates a property.
  *
- * 1. Draw the stored path to a class that has rarely been visited.
- * 2. Extend the path by a few random steps (`phase.ts`), and check each new state (`run.ts`).
- * 3. Offer the paths to the new states to the archives.
- *
- * For example, once any schedule has elected a second leader, that rare state becomes the start of
- * many more schedules.
- *
- * The search depends only on its PRNG stream, never on what the engine has memoised, so a seed
- * gives the same result in every process. `docs/decisions/16-guided-simulation.md` has the reasons
- * for this design.
+ * The search depends only on its scheduler's PRNG stream, never on what the engine has memoised, so
+ * a seed gives the same result in every process.
  */
 import { increase } from "../../../base/collections.ts";
-import type { Random } from "../../../base/random.ts";
 import { charge } from "../../../engine/memos/work-meter.ts";
 import { isRetransmitting } from "../../../engine/states/quiescence.ts";
 import { noCounts, type ScheduleCounts } from "../coverage.ts";
 import { raiseSpending, recordSpending } from "../spending.ts";
-import { actionIndicesOf, PathArchive, type StoredPath } from "./archive.ts";
+import { actionIndicesOf, type StoredPath } from "./archive.ts";
 import type { Explorer } from "./explorer.ts";
-import { Phase } from "./phase.ts";
 
 /** A path that violates a property. */
 export interface ViolatingPath {
@@ -31,70 +21,42 @@ export interface ViolatingPath {
   readonly numbers: readonly number[];
 }
 
-/**
- * A run picks its actions with random weights, and draws new weights after this many steps (a
- * phase). Most runs extend a path from an earlier run by one phase.
- */
-const PHASE_STEPS = 20;
-/**
- * The fraction of random runs that begin in an initial state instead of extending a stored path.
- */
-const FRESH_SHARE = 1 / 32;
-/**
- * The fraction of random runs that branch off at a random point of their stored path instead of its
- * end. An earlier choice on the path may have ruled out the bug, in a way that no property
- * observes.
- */
-const BRANCHING_SHARE = 1 / 2;
-/**
- * The fraction of random runs that probe for liveness violations. A probe is long enough to reach a
- * final state or complete a cycle, and avoids the goal of one liveness property.
- */
-const PROBE_SHARE = 1 / 64;
-const PROBE_PHASES = 10;
-/**
- * The fraction of random runs that never step into an already visited state. The long runs that
- * look for liveness violations (`PROBE_SHARE`) are not counted.
- */
-const SELF_AVOIDING_SHARE = 7 / 8;
+/** Chooses where the runs of a search start, and which actions they take. */
+export interface RunScheduler {
+  /** Begins a run, and returns the path that it extends. */
+  begin(): StoredPath;
+  /** Draws the next action and passes it to `tryAction`. Returns its index, or -1 to end the run. */
+  pick(): number;
+  /**
+   * Is shown each path from which the run can go on.
+   * @param isNew false for a path that an earlier run has taken, and `begin` has returned.
+   */
+  visit?(path: StoredPath, isNew: boolean): void;
+}
+
 /** The units charged to the work meter for entering a state. Each enabled action adds one more. */
 const STATE_COST = 32;
 
-const acceptAny = (): boolean => true;
-
 export class GuidedSearch {
   readonly #explorer: Explorer;
-  readonly #random: Random;
+  readonly #scheduler: RunScheduler;
   readonly #maxLength: number;
-  /**
-   * The stored paths from which later runs start. There is an archive for each way of grouping
-   * states into classes (`Novelty.classes`), and it keeps one path to each class.
-   */
-  readonly #archives: readonly PathArchive[];
-  readonly #phase: Phase;
   readonly #counts = noCounts();
   readonly #timesByRule: number[] = [];
   /**
    * For each reachability goal, the index of the last run that met it, so that a run counts once.
    */
   readonly #metBy: number[];
-  /**
-   * The hashes that classify the run's previous state, from coarse to fine (`Novelty.classes`). A
-   * step that changes a hash has reached another kind of state, from which later runs may start.
-   */
-  readonly #previousClasses: number[] = [];
   /** The current run as far as it is recorded, and the action that it is taking; -1 for none. */
   #current: StoredPath | null = null;
   #takenAction = -1;
 
   /** @param maxLength the maximum number of steps from an initial state. */
-  constructor(explorer: Explorer, random: Random, maxLength: number) {
+  constructor(explorer: Explorer, scheduler: RunScheduler, maxLength: number) {
     explorer.forgetStates();
     this.#explorer = explorer;
-    this.#random = random;
+    this.#scheduler = scheduler;
     this.#maxLength = maxLength;
-    this.#archives = explorer.novelty.classes.map(() => new PathArchive(random));
-    this.#phase = new Phase(explorer.run, random, explorer.tables.instance.time !== null);
     this.#metBy = explorer.run.witnesses.map(() => -1);
   }
 
@@ -124,27 +86,16 @@ export class GuidedSearch {
     ];
   }
 
-  /** Extends a stored path by random steps, and returns the violation that this finds, or null. */
+  /** Plays one run, and returns its violation, or null. */
   play(): ViolatingPath | null {
     const { run } = this.#explorer;
-    const random = this.#random;
-    const start = this.#drawStart();
-    const isProbe = random.next() < PROBE_SHARE;
-    let accept = acceptAny;
-    if (isProbe) accept = this.#drawGoalFilter();
-    else if (random.next() < SELF_AVOIDING_SHARE) accept = run.markSuccessorVisited;
-    const end = Math.min(
-      this.#maxLength,
-      start.length + PHASE_STEPS * (isProbe ? PROBE_PHASES : 1),
-    );
-
+    const start = this.#scheduler.begin();
     this.#current = start;
     this.#takenAction = -1;
     run.resume(start);
     let path = this.#record(start.before, start.number, start.length === 0);
-    while (run.violation === null && run.length < end) {
-      if ((run.length - start.length) % PHASE_STEPS === 0) this.#phase.begin();
-      const number = this.#phase.pick(accept);
+    while (run.violation === null && run.length < this.#maxLength) {
+      const number = this.#scheduler.pick();
       if (number < 0) break;
       this.#countAction(number);
       this.#takenAction = number;
@@ -166,34 +117,6 @@ export class GuidedSearch {
     return { property: run.violation.property.name, numbers: actionIndicesOf(path) };
   }
 
-  /**
-   * Draws the path that the next run extends: a stored path, a prefix of it, or an initial state.
-   */
-  #drawStart(): StoredPath {
-    const random = this.#random;
-    const archives = this.#archives;
-    let path = random.next() < FRESH_SHARE ? null : archives[random.below(archives.length)]!.draw();
-    if (path === null) {
-      const initial = random.below(this.#explorer.starts.length);
-      return { ...this.#explorer.startAt(initial), before: null, number: initial };
-    }
-
-    const length = path.length - (random.next() < BRANCHING_SHARE ? random.below(path.length) : 0);
-    while (path.length > length) path = path.before!;
-    return path;
-  }
-
-  /**
-   * Returns a filter for actions that steers a run towards violating a randomly chosen liveness
-   * property. For P ~> Q, while the run waits for Q, the filter rejects every action that would
-   * make Q true.
-   */
-  #drawGoalFilter(): () => boolean {
-    const { run } = this.#explorer;
-    const at = this.#random.below(run.obligations.length);
-    return () => run.pending[at] !== true || !run.wouldHold(run.obligations[at]!.holds);
-  }
-
   /** Adds an action that is about to be taken to the counts of steps, rules and faults. */
   #countAction(number: number): void {
     const { actions } = this.#explorer.run;
@@ -207,28 +130,17 @@ export class GuidedSearch {
   }
 
   /**
-   * Extends the path `before` by the action just taken (`number`), and returns the new path. If the
-   * action has led into another class of similar states, the path may be stored, so that later
-   * random runs can start from its end.
-   * @param isOffered whether the path may be stored; false if it was just drawn from the stored
-   * paths.
+   * Extends the path `before` by the action just taken (`number`), and returns the new path.
+   * @param isNew false if the run has only been resumed at the end of this path.
    */
-  #record(before: StoredPath | null, number: number, isOffered: boolean): StoredPath {
-    const { run, novelty } = this.#explorer;
+  #record(before: StoredPath | null, number: number, isNew: boolean): StoredPath {
+    const { run } = this.#explorer;
     const { length, pending, monitors } = run;
     const path = { state: run.state.slice(), length, pending, monitors, before, number };
     if (run.violation === null) charge(STATE_COST + run.actions.count);
     if (run.isOutside) return path;
     this.#countState();
-    if (length === this.#maxLength || run.actions.count === 0) return path;
-
-    novelty.classify(run);
-    for (let at = 0; at < novelty.classes.length; at++) {
-      const hash = novelty.classes[at]!;
-      if (isOffered && (length === 0 || hash !== this.#previousClasses[at]))
-        this.#archives[at]!.enter(hash, path);
-      this.#previousClasses[at] = hash;
-    }
+    if (length < this.#maxLength && run.actions.count > 0) this.#scheduler.visit?.(path, isNew);
     return path;
   }
 
