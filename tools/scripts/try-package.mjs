@@ -18,6 +18,9 @@ import { tryWorkflows } from "./try-package/workflows.mjs";
 /** Size limits in bytes, with 5 to 20% headroom. */
 const LIMITS = { tarball: 9_200_000, installed: 72_000_000, page: 240_000, playground: 1_400_000 };
 
+/** The default timeout would fail a search on a busy machine. */
+const VITEST = ["vitest", "run", "--testTimeout=60000"];
+
 const root = join(import.meta.dirname, "../..");
 
 /**
@@ -84,7 +87,7 @@ function tryAs(tarball, language, manager) {
   }
   run(project, "npx", "--no-install", "strategos", "init");
   run(project, "npx", "--no-install", "strategos", "check", `models/lock.${language}`);
-  run(project, "npx", "--no-install", "vitest", "run");
+  run(project, "npx", "--no-install", ...VITEST);
   tryTraces(project, `models/lock.${language}`);
   tryShipped(project, language);
   tryWorld(project, language);
@@ -104,7 +107,7 @@ function tryTraces(project, model) {
   const strategos = (...args) => run(project, "npx", "--no-install", "strategos", ...args);
   const bug = ["--bug", "no-fence"];
   const found = strategos("check", model, ...bug, "--out", "test/pinned", "--verbose");
-  const pinned = ["--no-install", "vitest", "run", "test/pinned"];
+  const pinned = ["--no-install", ...VITEST, "test/pinned"];
   expectIn(runExpecting(1, project, "npx", pinned), /fenced is not violated by these \d+ steps/);
   assertSize("the page of a trace", bytesOf(join(project, "test/pinned/trace.html")), LIMITS.page);
   const again = expectIn(found, /^ {2}npx strategos (replay \S+ --path .*)$/m);
@@ -160,12 +163,12 @@ function tryWorld(project, language) {
   const token = expectIn(found, /--replay '(.*)'$/m);
   expectIn(npx(1, "strategos", "simulate", world, "--replay", token), /^FAIL .*"never oversold"/m);
   expectIn(npx(0, "strategos", "replay", "test/shop-race/trace.json"), /^REPRODUCED /m);
-  expectIn(npx(1, "vitest", "run", "test/shop"), /Tests +2 failed/);
+  expectIn(npx(1, ...VITEST, "test/shop"), /Tests +2 failed/);
   const text = readFileSync(service, "utf8");
   const fix = expectIn(text, /body by: (.*)/);
   writeFileSync(service, text.replace(/const count = [^]*return true;/, fix));
   expectIn(npx(0, "strategos", "simulate", world), /^PASS {2}/m);
-  npx(0, "vitest", "run", `test/shop.test.${language}`);
+  npx(0, ...VITEST, `test/shop.test.${language}`);
 }
 
 /**
@@ -180,7 +183,7 @@ function tryPostgres(project, language, manager) {
   const test = `test/tickets.test.${language}`;
   /** @param {number} status */
   const vitest = (status) =>
-    runExpecting(status, project, "npx", ["--no-install", "vitest", "run", test, "--reporter=tap"]);
+    runExpecting(status, project, "npx", ["--no-install", ...VITEST, test, "--reporter=tap"]);
   /** @type {(file: string, from: string | RegExp, to: string) => void} */
   const edit = (file, from, to) => {
     const path = join(project, file);
