@@ -15,8 +15,8 @@ import {
 import { tryCommonJs, tryFolders } from "./try-package/toolchains.mjs";
 import { tryWorkflows } from "./try-package/workflows.mjs";
 
-/** Size limits in bytes, with 5 to 20% headroom. */
-const LIMITS = { tarball: 9_200_000, installed: 72_000_000, page: 240_000, playground: 1_400_000 };
+/** Size limits in bytes, with 2 to 12% headroom. */
+const LIMITS = { tarball: 9_200_000, installed: 39_500_000, page: 240_000, playground: 1_400_000 };
 
 /** The default timeout would fail a search on a busy machine. */
 const VITEST = ["vitest", "run", "--testTimeout=60000"];
@@ -213,7 +213,7 @@ for (const [name, claim] of Object.entries(claims(library, simulator))) test(nam
 test("a model", async () => {
   await library.assertHolds(model, { scenario: "nobody-crashes" });
   const [bug] = Object.keys(model.bugs);
-  await assert.rejects(library.assertHolds(model, { bug }), /two-phase-commit.ts:[^]*strategos replay/);
+  await assert.rejects(library.assertHolds(model, { bug }), / line \\d+[^]*strategos replay/);
 });
 test("an infinite loop", async () => {
   const looping = simulator.world((w) => w.host("a", () => { for (;;); }));
