@@ -44,8 +44,6 @@ const NOT_FOUND: ReadonlySet<string> = new Set([
   "raft-leases counts-from-the-ack",
   "raft-leases counts-any-round",
   "raft-leases forgets-its-promise",
-  "pbft takes-the-first-certificate",
-  "hotstuff votes-without-lock",
   "tendermint unlocks-for-old-votes",
   "zab hides-its-log",
   "zab enters-before-it-writes",
