@@ -12,10 +12,13 @@ const SPELLINGS: Readonly<Record<string, readonly string[]>> = {
   "S.Array(item)": ["array", "list"],
   "S.Tuple(A, B)": ["tuple"],
   "S.Union(A, B)": ["union", "discriminatedunion"],
-  "S.NullOr(schema)": ["nullor", "nullable", "option", "undefinedor"],
+  "S.NullOr(schema)": ["nullor", "nullable", "option", "optionfromself", "undefinedor"],
   "S.ReadonlySet(member)": ["readonlyset", "set", "hashset", "readonlysetfromself"],
   "S.ReadonlyMap({ key, value })": ["readonlymap", "map", "hashmap", "readonlymapfromself"],
   "S.Record({ key, value })": ["record"],
+  "S.Struct({ ...A.fields, ...B.fields })": ["extend", "pick", "omit"],
+  "S.optional(schema)": ["optionalwith", "optionalkey"],
+  "S.between(min, max)": ["positive", "greaterthan", "greaterthanorequalto", "lessthanorequalto"],
 };
 
 /** Loaders, serialisers and test runners read these names of any object, and expect no error. */

@@ -107,6 +107,20 @@ describe("a wrong call of Schema says what to write:", () => {
     ["a bare record", () => Untyped.Struct({ a: { b: NodeId } }), "for a nested record"],
     ["a schema for fields", () => Untyped.Struct(S.Struct({})), "expected fields"],
     ["further fields", () => Untyped.Struct({}, { a: NodeId }), "expected fields"],
+    ["a range for a length", () => Untyped.length({ min: 1, max: 3 }), "write S.length(64)"],
+    ["a parameter in a filter", () => Untyped.maxItems("nodes"), "a number as each bound"],
+    ["one bound", () => Untyped.between(1), "write S.between(1, 5)"],
+    ["a text as a pattern", () => Untyped.pattern("a.b"), "expected a regular expression"],
+    [
+      "a filter of arrays on a set",
+      () => S.ReadonlySet(NodeId).pipe(Untyped.maxItems(2)),
+      "S.maxItems(3) needs a schema of arrays; use S.filter(",
+    ],
+    [
+      "a filter of numbers on what may be null",
+      () => S.NullOr(S.Int).pipe(Untyped.between(1, 2)),
+      "needs a schema of numbers",
+    ],
     ["an optional item", () => Untyped.Array(S.optional(NodeId)), "only a field of S.Struct"],
     [
       "a filter that returns a number",
