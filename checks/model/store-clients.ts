@@ -21,6 +21,7 @@ import {
   type Send,
   type Tags,
 } from "../../models/language/protocol.ts";
+import { plainFieldsOf } from "../../models/language/schema-tree.ts";
 import { storesOf } from "../../models/language/store-names.ts";
 import { standingFor, type StoreSend } from "../../models/language/store-replies.ts";
 import { lateTagsOf, optionalField, replyFields } from "../../models/language/store-schemas.ts";
@@ -195,7 +196,7 @@ const withRestartsInMessages = (role: Role, isMarked: (tag: string) => boolean):
  * survives crashes.
  */
 const withRestartsInState = (name: string, role: Role): Role => {
-  const { fields } = role.state as { readonly fields?: S.Struct.Fields };
+  const fields = plainFieldsOf(role.state);
   if (fields === undefined)
     throw new UsageError(
       `role ${name} uses the store and can restart, so its state must be an S.Struct`,

@@ -169,10 +169,15 @@ export const BoundsId: unique symbol = Symbol.for("strategos/bounds");
  * ```
  * @category Schemas
  */
-export const int = (min: Bound, max: Bound): S.Schema<number> => {
+export const int: (min: Bound, max: Bound) => S.Schema<number> = (
+  min,
+  max,
+  ...extra: readonly unknown[]
+) => {
   const call = 'int(0, 3), or int(0, "ballots") to use a parameter';
   expectBound(min, "the lower bound", call);
   expectBound(max, "the upper bound", call);
+  expectNoMore(extra, call);
   const plain = typeof min === "number" && typeof max === "number";
   const schema = plain ? S.Int.pipe(S.between(min, max)) : S.Int;
   return schema.annotations({ [BoundsId]: { min, max } });

@@ -1,7 +1,7 @@
 /** Validates, decodes and encodes values by their schemas, and words what is wrong in one line. */
 import * as E from "#strategos/effect";
 import type { Schema as S } from "./schema.ts";
-import { librarySchemaOf, unwrappingErrors } from "./schema-tree.ts";
+import { librarySchemaOf, schemaArgument, unwrappingErrors } from "./schema-tree.ts";
 
 /** A value that does not fit its schema. `path` leads to the offending part. */
 export class SchemaMismatch extends TypeError {
@@ -18,13 +18,15 @@ interface ParseOptions {
   readonly onExcessProperty?: "error";
 }
 
+const CALL = "codecOf(S.Struct({ ... }))";
+
 /** Returns a function that decodes JSON data. That function throws a `SchemaMismatch`. */
 export const decoderOf = <Value>(schema: S.Schema<Value, unknown>, options?: ParseOptions) =>
-  throwing<Value>(E.decodeUnknownResult(librarySchemaOf(schema), withInput(options)));
+  throwing<Value>(E.decodeUnknownResult(schemaArgument(schema, CALL), withInput(options)));
 
 /** Returns a function that encodes a value as JSON data. That function throws a `SchemaMismatch`. */
 export const encoderOf = <Json>(schema: S.Schema<unknown, Json>) =>
-  throwing<Json>(E.encodeUnknownResult(librarySchemaOf(schema), withInput()));
+  throwing<Json>(E.encodeUnknownResult(schemaArgument(schema, CALL), withInput()));
 
 /** Validates a value that needs no decoding, such as a real `Set`. @throws SchemaMismatch */
 export const assertFits = (schema: S.Schema.AnyNoContext, value: unknown): void => {

@@ -34,7 +34,14 @@ export const markedSchema = <Own extends Marked>({ ast }: E.Codec<unknown>, part
   const schema = E.make<E.Codec<unknown>>(ast);
   const annotations = (added: Annotations) => markedSchema(schema.annotate(added), parts);
   const mark = ast.context?.isOptional ? "optional" : "schema";
+  if (ast._tag === "Objects" && ast.checks !== undefined)
+    Object.defineProperty(schema, "fields", { get: refuseFields });
   return Object.assign(schema, parts, { annotations, "~strategos": mark }) as unknown as Own;
+};
+
+/** Without this error, spreading the `fields` of a filtered struct would silently add nothing. */
+const refuseFields = (): never => {
+  throw new Error("a schema with a filter has no fields; use the struct before its filter");
 };
 
 const markOf = (value: unknown): unknown => Object(value)["~strategos"];
@@ -75,6 +82,10 @@ export const unwrappingErrors =
 
 /** The syntax tree of a schema's values, without the transformations from and to JSON. */
 export const treeOf = (schema: Marked): E.AST => E.toType(librarySchemaOf(schema)).ast;
+
+/** The fields of a struct that has no filter; undefined for any other value. */
+export const plainFieldsOf = (schema: unknown): object | undefined =>
+  Object.getOwnPropertyDescriptor(Object(schema), "fields")?.value;
 
 /** The annotations of a node and of its filters, innermost first. */
 const layersOf = (ast: E.AST): readonly Annotations[] =>

@@ -4,6 +4,7 @@
  * copy of that library and its next version changes no model.
  */
 import * as E from "#strategos/effect";
+import { expectFunctions, expectNoMore } from "./arguments.ts";
 import * as filters from "./schema-filters.ts";
 import { refusingOtherNames } from "./schema-names.ts";
 import {
@@ -141,6 +142,12 @@ const converted = <From, To>(
 ): E.Codec<unknown> =>
   from.pipe(E.decodeTo(to, E.transform(conversion as Conversion<unknown, unknown>)));
 
+/** Validates the arguments of a constructor that takes one schema, and returns the library's view of it. */
+const onlyArgument = ([schema, ...extra]: readonly unknown[], call: string): E.Codec<unknown> => {
+  expectNoMore(extra, call);
+  return schemaArgument(schema, call);
+};
+
 const STRING: Schema.Schema<string> = markedSchema(E.String);
 
 const CONSTRUCTORS = {
@@ -166,8 +173,10 @@ const CONSTRUCTORS = {
     return markedSchema(unionOf(alternatives), { members });
   },
 
-  NullOr: <X extends Any>(schema: X): Schema.Schema<X["Type"] | null, X["Encoded"] | null> =>
-    markedSchema(E.Union([schemaArgument(schema, "S.NullOr(Value)"), E.Null])),
+  NullOr: <X extends Any>(
+    ...given: [schema: X]
+  ): Schema.Schema<X["Type"] | null, X["Encoded"] | null> =>
+    markedSchema(E.Union([onlyArgument(given, "S.NullOr(Value)"), E.Null])),
 
   /** An object, as in `S.Struct({ term: int(0, 3) })`. */
   Struct: <F extends Schema.Struct.Fields>(fields: F, ...extra: []): Schema.Struct<F> => {
@@ -188,9 +197,9 @@ const CONSTRUCTORS = {
 
   /** A field of a struct that may be absent or undefined. */
   optional: <X extends Any>(
-    schema: X,
+    ...given: [schema: X]
   ): Schema.Optional<X["Type"] | undefined, X["Encoded"] | undefined> =>
-    markedSchema(E.optional(schemaArgument(schema, "S.optional(Value)"))),
+    markedSchema(E.optional(onlyArgument(given, "S.optional(Value)"))),
 
   /** An object whose keys are strings, node ids or constants. */
   Record: <Key extends Any, Value extends Any>(
@@ -206,15 +215,17 @@ const CONSTRUCTORS = {
   },
 
   /** A list of any length. A model should use `list(item, max)` where it can. */
-  Array: <X extends Any>(item: X): Schema.Schema<readonly X["Type"][], readonly X["Encoded"][]> =>
-    markedSchema(E.Array(schemaArgument(item, "S.Array(Item)"))),
+  Array: <X extends Any>(
+    ...given: [item: X]
+  ): Schema.Schema<readonly X["Type"][], readonly X["Encoded"][]> =>
+    markedSchema(E.Array(onlyArgument(given, "S.Array(Item)"))),
 
   NonEmptyArray: <X extends Any>(
-    item: X,
+    ...given: [item: X]
   ): Schema.Schema<
     readonly [X["Type"], ...X["Type"][]],
     readonly [X["Encoded"], ...X["Encoded"][]]
-  > => markedSchema(E.NonEmptyArray(schemaArgument(item, "S.NonEmptyArray(Item)"))),
+  > => markedSchema(E.NonEmptyArray(onlyArgument(given, "S.NonEmptyArray(Item)"))),
 
   /** A list with one item for each schema, as in `S.Tuple(NodeId, int(0, 3))`. */
   Tuple: <const Items extends readonly Any[]>(
@@ -222,8 +233,8 @@ const CONSTRUCTORS = {
   ): Schema.Schema<ItemsOf<Items, "Type">, ItemsOf<Items, "Encoded">> =>
     markedSchema(E.Tuple(items.map((item) => schemaArgument(item, "S.Tuple(A, B)")))),
 
-  ReadonlySet: <X extends Any>(item: X): Schema.SetOf<X> => {
-    const member = schemaArgument(item, "S.ReadonlySet(Item)");
+  ReadonlySet: <X extends Any>(...given: [item: X]): Schema.SetOf<X> => {
+    const member = onlyArgument(given, "S.ReadonlySet(Item)");
     return markedSchema(
       converted(E.Array(member), E.ReadonlySet(E.toType(member)), {
         decode: (members: readonly unknown[]) => new Set(members),
@@ -266,12 +277,10 @@ const CONSTRUCTORS = {
   /** Gives the values a nominal type, as in `int(0, 3).pipe(S.brand("Term"))`. */
   brand:
     <Name extends string>(name: Name) =>
-    <X extends Any>(schema: X): Schema.Schema<X["Type"] & Schema.Brand<Name>, X["Encoded"]> =>
-      markedSchema(
-        schemaArgument(schema, "Value.pipe(S.brand(name))").annotate(
-          name === "NodeId" ? { [NodeBrandId]: true } : {},
-        ),
-      ),
+    <X extends Any>(schema: X): Schema.Schema<X["Type"] & Schema.Brand<Name>, X["Encoded"]> => {
+      schemaArgument(schema, 'Value.pipe(S.brand("Term"))');
+      return schema.annotations(name === "NodeId" ? { [NodeBrandId]: true } : {});
+    },
 
   /** Returns a test of whether a value fits a schema. */
   is: <A>(schema: Schema.Schema<A, unknown>): ((value: unknown) => value is A) =>
@@ -292,6 +301,7 @@ const CONSTRUCTORS = {
     conversion: Conversion<From["Type"], To["Encoded"]>,
   ): Schema.Schema<To["Type"], From["Encoded"]> => {
     const call = "S.transform(From, To, { decode, encode })";
+    expectFunctions([conversion?.decode, conversion?.encode], call);
     return markedSchema(
       converted(schemaArgument(from, call), schemaArgument(to, call), conversion),
     );

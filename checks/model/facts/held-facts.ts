@@ -1,5 +1,6 @@
 /** Reads the facts that a node holds in one state. */
 import type { Context, Observed, Role, Schema as S } from "../../../models/language/protocol.ts";
+import { plainFieldsOf } from "../../../models/language/schema-tree.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { callModel } from "../apply.ts";
 import { guardedContext } from "../misspelt-reads.ts";
@@ -30,7 +31,7 @@ export const factReaderOf = (name: string, role: Role, observe: ObserveFunction)
   const refusing = (keys: readonly string[]): PropertyDescriptorMap =>
     Object.fromEntries(keys.map((key) => [key, { get: () => refuse(key) }]));
 
-  const { fields } = role.state as Partial<S.Struct<S.Struct.Fields>>;
+  const fields = plainFieldsOf(role.state) as S.Struct.Fields | undefined;
   if (fields === undefined && declaresCountdown(role.state)) refuse("a state with a countdown");
   const unstable = [
     ...Object.keys(role.unsynced ?? {}),

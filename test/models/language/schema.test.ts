@@ -77,6 +77,7 @@ describe("a literal of several values", () => {
     ],
     ["filter", () => S.filter(() => true)(foreign)],
     ["brand", () => S.brand("Value")(foreign)],
+    ["codecOf", () => codecOf(foreign)],
     ["list", () => list(foreign, 2)],
     ["position", () => position(foreign)],
     ["signed", () => signed({ value: foreign })],
@@ -120,6 +121,15 @@ describe("a wrong call of Schema says what to write:", () => {
       "a filter of numbers on what may be null",
       () => S.NullOr(S.Int).pipe(Untyped.between(1, 2)),
       "needs a schema of numbers",
+    ],
+    ["two schemas for one", () => Untyped.NullOr(NodeId, S.Boolean), "expected fewer arguments"],
+    ["options", () => Untyped.optional(NodeId, { nullable: true }), "expected fewer arguments"],
+    ["three bounds", () => Reflect.apply(int, null, [0, 1, 2]), "expected fewer arguments"],
+    ["bare conversions", () => Untyped.transform(NodeId, NodeId, String), "{ decode, encode }"],
+    [
+      "the fields behind a filter",
+      () => certificate(signed({ view: int(0, 1) }).pipe(S.filter(() => true)) as never),
+      "a schema with a filter has no fields",
     ],
     ["an optional item", () => Untyped.Array(S.optional(NodeId)), "only a field of S.Struct"],
     [
