@@ -76,7 +76,7 @@ interface PlpgsqlNode {
 /**
  * Lists the SQL statements in the PL/pgSQL body of a `DO`, `CREATE FUNCTION` or `CREATE PROCEDURE`.
  * Returns null if the parser rejects the body. That also happens to valid code that cannot be
- * compiled without a catalog, such as an assignment to a field of a `%ROWTYPE` variable.
+ * compiled without a catalog, such as opening a cursor that is declared with `%TYPE`.
  */
 export const statementsInPlpgsql = (definition: string): string[] | null => {
   const tree = orNull(() => library.parsePlPgSQLSync(definition));

@@ -1,14 +1,14 @@
 /** Bugs planted in the bank, which has no model: its random runs must detect them. */
-import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { bank } from "../../../impl/services/bank.ts";
-import { root, temporaryFolder } from "../../cli/strategos.ts";
+import { temporaryFolder } from "../../cli/strategos.ts";
 import { prngOf } from "../../fuzz/prng.ts";
 import { runs } from "../../support/tiers.ts";
 import { runBank } from "../bank/random-run.ts";
 import { InvariantViolation } from "../invariant-violation.ts";
-import { mutate, type Mutation } from "./defect.ts";
+import { copyImplementations, mutate, type Mutation } from "./defect.ts";
 import { runOrder } from "./planted-bugs.ts";
 
 const BUGS: readonly (Mutation & { readonly part: string; readonly knownRun?: number })[] = [
@@ -102,13 +102,12 @@ it("the bank passes random runs, in which requests end in every way", () => {
 });
 
 const folder = temporaryFolder();
-symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
 
 it.each(BUGS.map((bug) => [bug.name, bug] as const))(
   "the bank's simulation detects the planted bug: %s",
   async (name, bug) => {
     const services = join(folder, name, "services");
-    cpSync(join(root, "impl"), join(folder, name), { recursive: true });
+    copyImplementations(join(folder, name));
     const file = join(services, "bank", bug.part);
     writeFileSync(file, mutate(readFileSync(file, "utf8"), bug));
     const faulty: { bank: typeof bank } = await import(join(services, "bank.ts"));

@@ -1,6 +1,6 @@
 /** Mutation testing of the implementations: a defect is one planted bug that tests must detect. */
 import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileNamed } from "../../../checks/base/host/paths.ts";
 import { root } from "../../cli/strategos.ts";
 
@@ -70,9 +70,17 @@ export const mutate = (text: string, { name, find, replace }: Mutation): string 
 /** By the folder of a copy. Restoring one file is much faster than copying all of them again. */
 const undoMutation = new Map<string, () => void>();
 
+/** Copies `impl`, with links to what it imports: packages, and `Schema` in a sibling folder `models`. */
+export const copyImplementations = (copy: string): void => {
+  cpSync(join(root, "impl"), copy, { recursive: true });
+  symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
+  const models = join(dirname(copy), "models");
+  if (!existsSync(models)) symlinkSync(join(root, "models"), models, "junction");
+};
+
 /**
  * Copies the implementations, plants a bug in the one for `model`, and returns the path of its
- * adapter. The copy is self-contained, since it imports only types and packages.
+ * adapter.
  * @param name of the copy's folder. An earlier copy there is reused, without its bug.
  */
 export const copyOf = (
@@ -83,10 +91,7 @@ export const copyOf = (
 ): string => {
   const copy = join(folder, name);
   if (existsSync(copy)) undoMutation.get(copy)?.();
-  else {
-    cpSync(join(root, "impl"), copy, { recursive: true });
-    symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
-  }
+  else copyImplementations(copy);
 
   const adapter = fileNamed(`${model}.ts`, join(copy, "adapters"));
   if (mutation === undefined) return adapter;

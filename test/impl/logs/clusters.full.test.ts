@@ -1,12 +1,12 @@
 /** Tests that models explain the traces of the clusters other than Raft, but not their defects. */
-import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { mappingOf, MAPPINGS } from "../../../impl/logs/index.ts";
 import type { TraceLine } from "../../../impl/trace.ts";
 import { root, temporaryFolder } from "../../cli/strategos.ts";
 import { runs } from "../../support/tiers.ts";
-import { mutate, type Mutation } from "../defects/defect.ts";
+import { copyImplementations, mutate, type Mutation } from "../defects/defect.ts";
 import { runOf, SUBJECTS } from "./clusters.ts";
 
 type Name = keyof typeof SUBJECTS;
@@ -118,12 +118,11 @@ const DEFECTS: readonly Defect[] = [
 ];
 
 const folder = temporaryFolder();
-symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
 
 /** Returns the path of a copy of `impl` with the defect. */
 const planted = (defect: Defect): string => {
   const copy = join(folder, defect.name);
-  cpSync(join(root, "impl"), copy, { recursive: true });
+  copyImplementations(copy);
   writeFileSync(
     join(copy, defect.part),
     mutate(readFileSync(join(copy, defect.part), "utf8"), defect),

@@ -1,11 +1,11 @@
 /** Searches the store, on its unchanged runtime, with random faults: each run has its own seed. */
-import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { simulate } from "../../../checks/sim.ts";
 import { root, temporaryFolder } from "../../cli/strategos.ts";
 import { runs } from "../../support/tiers.ts";
-import { mutate } from "../defects/defect.ts";
+import { copyImplementations, mutate } from "../defects/defect.ts";
 import { SEEDED_DEFECTS } from "../defects/seeded.ts";
 import { storeWorld } from "./store-world.ts";
 import { RAFT, storeOn, STORES } from "./stores.ts";
@@ -60,8 +60,7 @@ it("has a known schedule for each seeded defect", () => {
 
 it.runIf(part === 1).each(SEEDED_DEFECTS)("the simulator finds $name", async (defect) => {
   const impl = join(temporaryFolder(), "impl");
-  cpSync(join(root, "impl"), impl, { recursive: true });
-  symlinkSync(join(root, "node_modules"), join(impl, "node_modules"), "junction");
+  copyImplementations(impl);
   const file = join(impl, defect.part);
   writeFileSync(file, mutate(readFileSync(file, "utf8"), defect));
   const { replicated } = await import(join(impl, "services/replicated.ts"));

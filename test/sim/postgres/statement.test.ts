@@ -125,8 +125,8 @@ it("a long script is split at the same places, wherever its chunks end", () => {
 
 const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 /** Valid PL/pgSQL that cannot be parsed without the catalog. */
-const withRowType = (sql: string): string =>
-  `DO $b$ DECLARE r t%ROWTYPE; BEGIN r.n := 1; IF true THEN ${sql}; END IF; END $b$`;
+const withCursor = (sql: string): string =>
+  `DO $b$ DECLARE c t.cursor%TYPE; BEGIN OPEN c FOR SELECT 1; IF true THEN ${sql}; END IF; END $b$`;
 
 describe.for<[string, (sql: string) => string]>([
   ["on its own", (sql) => sql],
@@ -142,7 +142,7 @@ describe.for<[string, (sql: string) => string]>([
       `DO $a$ BEGIN CREATE PROCEDURE p() LANGUAGE plpgsql AS $b$ BEGIN ${sql}; END $b$; END $a$`,
   ],
   ["in dynamic SQL", (sql) => `DO $b$ BEGIN EXECUTE ${quoted(sql)} || rest; END $b$`],
-  ["in a body that the parser rejects", withRowType],
+  ["in a body that the parser rejects", withCursor],
   ["with syntax that the parser lacks", (sql) => `${sql} FROM FUTURE FROM`],
 ])("a statement %s", ([, wrap]) => {
   it.for([
@@ -224,9 +224,9 @@ it.for([
 });
 
 it("a COMMIT gets its guard in a body that the parser rejects", () => {
-  const text = withRowType("COMMIT");
+  const text = withCursor("COMMIT");
   expect(statementsInPlpgsql(text)).toBeNull();
-  expect(statementOf(text).sql).toBe(withRowType("CALL strategos.guard_commit(); COMMIT"));
+  expect(statementOf(text).sql).toBe(withCursor("CALL strategos.guard_commit(); COMMIT"));
 });
 
 describe("dynamic SQL", () => {
