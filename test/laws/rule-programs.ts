@@ -35,6 +35,8 @@ const picksOf = (type: string) => [
   `(<${type}s>.find((x) => <b x:${type}>) ?? <${type}>)`,
   `(<${type}s>.findLast((x) => <b x:${type}>) ?? <${type}>)`,
   `<${type}s>.reduce((x, y) => (<b x:${type} y:${type}> ? y : x), <${type}>)`,
+  `<${type}s>.reduceRight((x, y) => (<b x:${type} y:${type}> ? y : x), <${type}>)`,
+  `(<${type}set>.values().next().value ?? <${type}>)`,
   `(([, x = <${type}>]) => x)(<${type}s>)`,
 ];
 
@@ -47,6 +49,8 @@ const listsOf = (type: string) => [
   `<${type}s>.concat(<${type}s>)`,
   `<${type}s>.slice(<n>, <n>)`,
   `<${type}s>.toReversed()`,
+  `<${type}s>.toSpliced(<n>, <n>, <${type}>)`,
+  `<${type}s>.with(<n>, <${type}>)`,
 ];
 
 const setsOf = (type: string) => [
@@ -54,7 +58,9 @@ const setsOf = (type: string) => [
   `new Set(<${type}set>).add(<${type}>)`,
   `add(<${type}set>, <${type}>)`,
   `remove(<${type}set>, <${type}>)`,
-  ...["union", "intersection", "difference"].map((name) => `<${type}set>.${name}(<${type}set>)`),
+  ...["union", "intersection", "difference", "symmetricDifference"].map(
+    (name) => `<${type}set>.${name}(<${type}set>)`,
+  ),
 ];
 
 const FORMS: Grammar = {
@@ -70,7 +76,9 @@ const FORMS: Grammar = {
     "(<map>.get(<i>) ?? <n>)",
     "(<record>[<t>] ?? <n>)",
     "<is>.indexOf(<i>)",
+    "<ns>.lastIndexOf(<n>)",
     "<vs>.findIndex((x) => <b x:v>)",
+    "<vs>.findLastIndex((x) => <b x:v>)",
     "<niter>.reduce((x, y) => <n x:n y:n> % 4, 0)",
     "(highest(<vset>, (x) => x.view, (x) => x) ?? -1)",
     "match(<v>).with({ view: 0 }, () => <n>).with({ value: 'a' }, () => <n>).otherwise(() => 2)",
@@ -88,7 +96,7 @@ const FORMS: Grammar = {
     "<ns>.includes(<n>)",
     "<vs>.some((x) => <b x:v>)",
     "<niter>.every((x) => <b x:n>)",
-    "<nset>.isSubsetOf(<nset>)",
+    ...["isSubsetOf", "isSupersetOf", "isDisjointFrom"].map((name) => `<nset>.${name}(<nset>)`),
     "atLeast(<n>, <vset>, <t>)",
     "atLeast(2, event.proof, { view: <n> })",
     "atLeastVoters(2, <vset>, (x) => x.view >= <n>)",
@@ -110,7 +118,14 @@ const FORMS: Grammar = {
   nset: [...setsOf("n"), "new Set(<niter>)"],
   vset: [...setsOf("v"), "dropVotes(<vset>, { view: <n> })"],
   iset: setsOf("i"),
-  niter: ["<ns>.values()", "<niter>.filter((x) => <b x:n>)", "<niter>.map((x) => <n x:n>)"],
+  niter: [
+    "<ns>.values()",
+    "<niter>.filter((x) => <b x:n>)",
+    "<niter>.map((x) => <n x:n>)",
+    "<niter>.flatMap((x) => <nset x:n>)",
+    "<niter>.take(<n>)",
+    "<niter>.drop(<n>)",
+  ],
   map: [
     "put(<map>, <i>, <n>)",
     "remove(<map>, <i>)",
@@ -129,6 +144,14 @@ const FORMS: Grammar = {
     "alias.push(...<ns>);",
     "alias = <b> ? list : [<n>];",
     "list.reverse();",
+    "alias.unshift(...<ns>);",
+    "sum += alias.pop() ?? 3;",
+    "sum += list.shift() ?? 3;",
+    "list.push(...alias.splice(<n>, <n>, <n>));",
+    "alias.fill(<n>, <n>);",
+    "alias.copyWithin(<n>, <n>);",
+    "set.clear();",
+    "sum += table.getOrInsert(<i>, <n>);",
     "table.set(<i>, (table.get(<i>) ?? 0) + 1);",
     "(groups[<t>] ??= []).push(<n>);",
     "if (set.delete(<n>)) <do>",

@@ -1,9 +1,10 @@
 /** Reads the fields of guarded records, and the entries of guarded collections. */
 import { compareLists } from "../../../base/collections.ts";
 import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
-import { NEVER } from "./bdd.ts";
+import { ALWAYS, NEVER } from "./bdd.ts";
 import type { GuardedRun } from "./run.ts";
 import {
+  type GuardedCase,
   guardedCases,
   COPY_NUMBER,
   type Guarded,
@@ -45,15 +46,24 @@ export const guardedEntries = (run: GuardedRun, list: GuardedList): readonly Gua
   return list.entries;
 };
 
+/** The real positions that an entry of a list may have. */
+export const ranksAt = (list: GuardedList, at: number): readonly GuardedCase<Rank>[] =>
+  list.isOrdered
+    ? [[ALWAYS, [0, at]]]
+    : (list.entries[at]![1].rank?.() ??
+      giveUp("it depends on the order of a list, which is not known"));
+
 /** Returns the entries of a collection in their real order. An item may come at several positions. */
 export const entriesInOrder = (run: GuardedRun, list: GuardedList): readonly GuardedEntry[] => {
   const entries = guardedEntries(run, list);
   if (list.isOrdered || entries.length < 2) return entries;
 
-  const ranked = entries.flatMap(([guard, item]) => {
-    const ranks = item.rank?.() ?? giveUp("it depends on the order of a list, which is not known");
-    return ranks.map(([is, rank]) => ({ rank, entry: [run.bdd.and(guard, is), item] as const }));
-  });
+  const ranked = entries.flatMap(([guard, item], at) =>
+    ranksAt(list, at).map(([is, rank]) => ({
+      rank,
+      entry: [run.bdd.and(guard, is), item] as const,
+    })),
+  );
   return ranked
     .filter(({ entry: [guard] }) => guard !== NEVER)
     .toSorted((a, b) => compareRanks(a.rank, b.rank))

@@ -25,6 +25,10 @@ const guardsOf = (entries: readonly GuardedEntry[]): readonly Bdd[] =>
 export const countOf = (run: GuardedRun, entries: readonly GuardedEntry[]): Guarded =>
   run.merge(run.bdd.tally(guardsOf(entries)).map((guard, count) => [guard, count]));
 
+/** The inputs for which a collection is not empty. */
+export const whereAny = ({ bdd }: GuardedRun, { entries }: GuardedList): Bdd =>
+  bdd.any(guardsOf(entries));
+
 /** Returns the array `[...list]`, which the code must not change. */
 export const spreadOf = (run: GuardedRun, list: GuardedList): GuardedList => {
   const entries = guardedEntries(run, list);
@@ -238,6 +242,11 @@ export const itemAt = (run: GuardedRun, array: GuardedList, index: number): Guar
   if (array.isOrdered) {
     if (entries.slice(0, index + 1).every(([guard]) => guard === ALWAYS))
       return entries[index]![1].value;
+    // The first item needs no count of the items before it.
+    if (index === 0) {
+      const values = entries.map(([guard, { value }]): GuardedCase<Guarded> => [guard, value]);
+      return run.merge(firstOf(run, [...values, [ALWAYS, undefined]]));
+    }
     const item = positionsOf(run, entries)[index];
     return run.select(
       run.where(item, (definite) => definite === NOT_THERE),

@@ -2,6 +2,14 @@
 import { nativeMethodOf } from "../../../model/functions/native-methods.ts";
 import { giveUp } from "../../../model/functions/syntax/unsupported.ts";
 import { derivedList, entriesInOrder, guardedEntries } from "./access.ts";
+import {
+  arrayWith,
+  copiedWithin,
+  filledArray,
+  slicedArray,
+  splicedArray,
+  withoutEnd,
+} from "./array-edits.ts";
 import { ALWAYS, type Bdd, NEVER } from "./bdd.ts";
 import { whereEqual, whereSame } from "./equality.ts";
 import {
@@ -12,12 +20,22 @@ import {
   itemAt,
   reversedArray,
   spreadOf,
+  whereAny,
   whereHeld,
   withItem,
   withoutKey,
 } from "./lists.ts";
-import { binaryOperation, callOnReals } from "./operators.ts";
+import { callOnReals } from "./operators.ts";
 import type { GuardedRun } from "./run.ts";
+import {
+  asOtherSet,
+  differenceOf,
+  intersectionOf,
+  symmetricDifferenceOf,
+  unionOf,
+  whereDisjoint,
+  whereSubset,
+} from "./set-algebra.ts";
 import { sortedArray } from "./sorting.ts";
 import {
   arrayOf,
@@ -28,6 +46,7 @@ import {
   type GuardedEntry,
   GuardedFunction,
   GuardedList,
+  GuardedRecord,
   type Rank,
 } from "./values.ts";
 
@@ -149,39 +168,40 @@ const flatItems = (run: GuardedRun, { entries, isOrdered }: GuardedList): Guarde
   return new GuardedList("array", parts, isOrdered);
 };
 
-const whereAny = ({ bdd }: GuardedRun, { entries }: GuardedList): Bdd =>
-  bdd.any(entries.map(([guard]) => guard));
+/** The side of an array from which a method starts. */
+type End = "first" | "last";
 
-/** The index of the first entry that passes a test; -1 if none does. */
-const firstIndex = (
+const startingAt = <T>(end: End, items: readonly T[]): readonly T[] =>
+  end === "first" ? items : items.toReversed();
+
+/** The index of the first or the last item that passes a test; -1 if none does. */
+const indexWhere = (
   run: GuardedRun,
   array: GuardedList,
+  end: End,
   test: (item: Guarded, index: Guarded) => Guarded,
 ): Guarded =>
-  indexed(run, array).reduceRight<Guarded>((rest, [[guard, { value }], index]) => {
+  startingAt(end, indexed(run, array)).reduceRight<Guarded>((rest, [[guard, { value }], index]) => {
     const passes = run.under(guard, () => run.withoutEffects(() => test(value, index)));
     return run.select(run.bdd.and(guard, run.where(passes)), index, rest);
   }, -1);
 
-const slice: Method = ({ run }, array, from = 0, to = Infinity) => {
-  if (from === 0 && to === Infinity) return spreadOf(run, array);
-  const length = countOf(run, array.entries);
-  const [start, end] = [from, to].map((bound) =>
-    run.each(bound, (definite) => {
-      if (definite !== Infinity && !Number.isInteger(definite))
-        giveUp("it slices at no whole number");
-      return (definite as number) < 0 ? binaryOperation(run, "+", definite, length) : definite;
-    }),
-  );
-  const entries = indexed(run, array).map(([[guard, item], index]): GuardedEntry => {
-    const isInside = [
-      binaryOperation(run, ">=", index, start),
-      binaryOperation(run, "<", index, end),
-    ];
-    return [run.bdd.all([guard, ...isInside.map((test) => run.where(test))]), item];
-  });
-  return new GuardedList("array", entries);
-};
+const findIndexFrom =
+  (end: End): Method =>
+  (calls, array, test) =>
+    indexWhere(calls.run, array, end, (...given) => calls.call(test, [...given, array]));
+
+const indexOfFrom =
+  (end: End): Method =>
+  ({ run }, array, sought) =>
+    indexWhere(run, array, end, (item) => run.boolean(whereSame(run, item, sought)));
+
+/** A copy of a whole array does not depend on its order. */
+const slice: Method = ({ run }, array, from = 0, to = Infinity) =>
+  from === 0 && to === Infinity ? spreadOf(run, array) : slicedArray(run, array, from, to);
+
+const join: Method = ({ run }, array, separator) =>
+  callOnReals(run, (items: unknown[], between?: string) => items.join(between), [array, separator]);
 
 const toSorted: Method = (calls, array, compare) => {
   const asTexts = (one: unknown, other: unknown): number =>
@@ -195,38 +215,42 @@ const toSorted: Method = (calls, array, compare) => {
 const visitItems = (
   { run }: GuardedCalls,
   array: GuardedList,
+  end: End,
   seesIndex: boolean,
   visit: (guard: Bdd, given: readonly Guarded[]) => void,
 ): void =>
   whileIterating(run, array, () => {
     if (!seesIndex)
-      for (const [guard, { value }] of entriesInOrder(run, array)) visit(guard, [value]);
+      for (const [guard, { value }] of startingAt(end, entriesInOrder(run, array)))
+        visit(guard, [value]);
     else
-      for (const [[guard, { value }], index] of indexed(run, array))
+      for (const [[guard, { value }], index] of startingAt(end, indexed(run, array)))
         visit(guard, [value, index, array]);
   });
 
-const reduce: Method = (calls, array, combine, ...start) => {
-  const { run } = calls;
-  const { bdd } = run;
-  let sum = start[0];
-  let hasSum = start.length > 0 ? ALWAYS : NEVER;
-  visitItems(calls, array, calls.arityOf(combine) > 2, (guard, given) => {
-    const goesOn = bdd.and(guard, hasSum);
-    const next = run.under(goesOn, () => calls.call(combine, [sum, ...given]));
-    sum = run.merge([
-      [goesOn, next],
-      [bdd.unless(guard, hasSum), given[0]],
-      [bdd.not(guard), sum],
-    ]);
-    hasSum = bdd.or(hasSum, guard);
-  });
-  run.fail("reduce an empty list", bdd.not(hasSum));
-  return sum;
-};
+const reduceFrom =
+  (end: End): Method =>
+  (calls, array, combine, ...start) => {
+    const { run } = calls;
+    const { bdd } = run;
+    let sum = start[0];
+    let hasSum = start.length > 0 ? ALWAYS : NEVER;
+    visitItems(calls, array, end, calls.arityOf(combine) > 2, (guard, given) => {
+      const goesOn = bdd.and(guard, hasSum);
+      const next = run.under(goesOn, () => calls.call(combine, [sum, ...given]));
+      sum = run.merge([
+        [goesOn, next],
+        [bdd.unless(guard, hasSum), given[0]],
+        [bdd.not(guard), sum],
+      ]);
+      hasSum = bdd.or(hasSum, guard);
+    });
+    run.fail("reduce an empty list", bdd.not(hasSum));
+    return sum;
+  };
 
 const forEach: Method = (calls, array, visit) =>
-  void visitItems(calls, array, calls.arityOf(visit) > 1, (guard, given) =>
+  void visitItems(calls, array, "first", calls.arityOf(visit) > 1, (guard, given) =>
     calls.run.under(guard, () => calls.call(visit, given)),
   );
 
@@ -258,6 +282,32 @@ const mergedLists = (
   return concatenate(run, "array", [guarded(when, then), guarded(run.bdd.not(when), otherwise)]);
 };
 
+const splice: Method = (calls, array, ...given) => {
+  const { left, removed } = splicedArray(calls.run, array, given);
+  inPlace(() => left)(calls, array);
+  return created(calls.run, removed);
+};
+
+const takeFrom =
+  (end: End): Method =>
+  ({ run }, array) => {
+    const { left, removed } = withoutEnd(run, array, end, run.mutate(array.creation));
+    replaceEntries(array, left);
+    return removed;
+  };
+
+/** Returns the method `unshift` or `push` of an array, whose arguments may vary in number. */
+const inserterAt = (run: GuardedRun, array: GuardedList, end: End): GuardedFunction =>
+  new GuardedFunction(
+    ([items]) => {
+      const added = mergedLists(run, run.mutate(array.creation), items as GuardedList, arrayOf([]));
+      const longer = concatenate(run, "array", startingAt(end, [added, array]));
+      return countOf(run, replaceEntries(array, longer).entries);
+    },
+    Infinity,
+    true,
+  );
+
 /** Methods that iterators share with arrays. */
 const SEARCHES: Readonly<Record<string, Method>> = {
   some: (calls, array, test) =>
@@ -267,7 +317,7 @@ const SEARCHES: Readonly<Record<string, Method>> = {
       calls.run.bdd.not(whereAny(calls.run, filterItems(calls, array, test, false))),
     ),
   find: (calls, array, test) => itemAt(calls.run, filterItems(calls, array, test), 0),
-  reduce,
+  reduce: reduceFrom("first"),
   forEach,
 };
 
@@ -283,16 +333,19 @@ const COPIES: Readonly<Record<string, Method>> = {
   toReversed: ({ run }, array) => reversedArray(run, array),
   slice,
   toSorted,
+  toSpliced: ({ run }, array, ...given) => splicedArray(run, array, given).left,
+  with: ({ run }, array, position, value) => arrayWith(run, array, position, value),
 };
 
 const OF_ARRAYS: Readonly<Record<string, Method>> = {
   ...SEARCHES,
   findLast: (calls, array, test) =>
     itemAt(calls.run, reversedArray(calls.run, filterItems(calls, array, test)), 0),
-  findIndex: (calls, array, test) =>
-    firstIndex(calls.run, array, (...given) => calls.call(test, [...given, array])),
-  indexOf: ({ run }, array, sought) =>
-    firstIndex(run, array, (item) => run.boolean(whereSame(run, item, sought))),
+  findIndex: findIndexFrom("first"),
+  findLastIndex: findIndexFrom("last"),
+  indexOf: indexOfFrom("first"),
+  lastIndexOf: indexOfFrom("last"),
+  reduceRight: reduceFrom("last"),
   includes: ({ run }, { entries }, sought) =>
     run.boolean(
       run.bdd.any(
@@ -305,36 +358,15 @@ const OF_ARRAYS: Readonly<Record<string, Method>> = {
         return giveUp("it reads at no whole number");
       return at >= 0 ? itemAt(run, array, at) : itemAt(run, reversedArray(run, array), -at - 1);
     }),
-  join: ({ run }, array, separator) =>
-    callOnReals(run, (items: unknown[], between?: string) => items.join(between), [
-      array,
-      separator,
-    ]),
+  join,
+  toString: (calls: GuardedCalls, array: GuardedList) => join(calls, array),
   sort: inPlace(toSorted),
   reverse: inPlace(({ run }, array) => reversedArray(run, array)),
-};
-
-const otherSetOf = (run: GuardedRun, other: Guarded): GuardedList => {
-  const members = asOneList(run, other);
-  return members.kind === "set" ? members : giveUp("it combines a set with another kind of value");
-};
-
-/** Returns the members of a set that another set has, or else those that it lacks. */
-const subsetOf = (
-  run: GuardedRun,
-  set: GuardedList,
-  other: Guarded,
-  isShared: boolean,
-): GuardedList => {
-  const members = otherSetOf(run, other);
-  const entries = guardedEntries(run, set).map(([guard, item]): GuardedEntry => {
-    const held = whereHeld(run, members, item.value);
-    return [
-      isShared ? run.bdd.and(guard, held) : run.bdd.unless(guard, held),
-      { ...item, rank: undefined },
-    ];
-  });
-  return created(run, new GuardedList("set", entries, false));
+  fill: inPlace(({ run }, array, ...given) => filledArray(run, array, ...given)),
+  copyWithin: inPlace(({ run }, array, ...given) => copiedWithin(run, array, ...given)),
+  splice,
+  shift: takeFrom("first"),
+  pop: takeFrom("last"),
 };
 
 const OF_KEYED: Readonly<Record<string, Method>> = {
@@ -344,50 +376,111 @@ const OF_KEYED: Readonly<Record<string, Method>> = {
     replaceEntries(list, withoutKey(run, list, key, run.mutate(list.creation)));
     return run.boolean(held);
   },
+  clear: ({ run }, list) => {
+    const when = run.mutate(list.creation);
+    const left = list.entries.map(([guard, item]): GuardedEntry => [
+      run.bdd.unless(guard, when),
+      item,
+    ]);
+    return void replaceEntries(list, derivedList(list, list.kind, left));
+  },
+  forEach: (calls, list, visit) =>
+    whileIterating(calls.run, list, () => {
+      for (const [guard, { key, value }] of entriesInOrder(calls.run, list))
+        calls.run.under(guard, () =>
+          calls.call(visit, [value, list.kind === "map" ? key : value, list]),
+        );
+      return undefined;
+    }),
 };
+
+const combining =
+  (combine: typeof unionOf): Method =>
+  ({ run }, set, other) =>
+    created(run, combine(run, set, asOtherSet(run, other)));
+
+const comparing =
+  (compare: typeof whereSubset): Method =>
+  ({ run }, set, other) =>
+    run.boolean(compare(run, set, asOtherSet(run, other)));
 
 const OF_SETS: Readonly<Record<string, Method>> = {
   ...OF_KEYED,
   add: ({ run }, set, value) =>
     replaceEntries(set, withItem(run, set, { value }, run.mutate(set.creation))),
-  intersection: ({ run }, set, other) => subsetOf(run, set, other, true),
-  difference: ({ run }, set, other) => subsetOf(run, set, other, false),
-  isSubsetOf: ({ run }, set, other) =>
-    run.boolean(run.bdd.not(whereAny(run, subsetOf(run, set, other, false)))),
-  union: ({ run }, set, other) =>
-    created(
-      run,
-      concatenate(run, "set", [
-        spreadOf(run, set),
-        subsetOf(run, otherSetOf(run, other), set, false),
-      ]),
-    ),
-  forEach: (calls, set, visit) =>
-    calls.arityOf(visit) > 1
-      ? giveUp("it passes a set's member twice")
-      : forEach(calls, set, visit),
+  union: combining(unionOf),
+  intersection: combining(intersectionOf),
+  difference: combining(differenceOf),
+  symmetricDifference: combining(symmetricDifferenceOf),
+  isSubsetOf: comparing(whereSubset),
+  isSupersetOf: comparing((run, set, other) => whereSubset(run, other, set)),
+  isDisjointFrom: comparing(whereDisjoint),
+};
+
+const get: Method = ({ run }, map, sought) => {
+  const hits = map.entries.map(([guard, { key, value }]): GuardedCase<Guarded> => [
+    run.bdd.and(guard, whereEqual(run, key, sought)),
+    value,
+  ]);
+  return run.merge([...hits, [run.bdd.not(run.bdd.any(hits.map(([guard]) => guard))), undefined]]);
+};
+
+const getOrInsert = (
+  calls: GuardedCalls,
+  map: GuardedList,
+  key: Guarded,
+  compute: () => Guarded,
+): Guarded => {
+  const { run } = calls;
+  run.under(run.bdd.not(whereHeld(run, map, key)), () => {
+    const value = compute();
+    return replaceEntries(map, withItem(run, map, { key, value }, run.mutate(map.creation)));
+  });
+  return get(calls, map, key);
 };
 
 const OF_MAPS: Readonly<Record<string, Method>> = {
   ...OF_KEYED,
-  get: ({ run }, map, sought) => {
-    const hits = map.entries.map(([guard, { key, value }]): GuardedCase<Guarded> => [
-      run.bdd.and(guard, whereEqual(run, key, sought)),
-      value,
-    ]);
-    return run.merge([
-      ...hits,
-      [run.bdd.not(run.bdd.any(hits.map(([guard]) => guard))), undefined],
-    ]);
-  },
+  get,
   set: ({ run }, map, key, value) =>
     replaceEntries(map, withItem(run, map, { key, value }, run.mutate(map.creation))),
-  forEach: (calls, map, visit) =>
-    whileIterating(calls.run, map, () => {
-      for (const [guard, { key, value }] of entriesInOrder(calls.run, map))
-        calls.run.under(guard, () => calls.call(visit, [value, key, map]));
-      return undefined;
-    }),
+  getOrInsert: (calls, map, key, value) => getOrInsert(calls, map, key, () => value),
+  getOrInsertComputed: (calls, map, key, compute) =>
+    getOrInsert(calls, map, key, () => calls.call(compute, [key])),
+};
+
+/** Unlike a position in an array, an iterator's limit must not be negative. */
+const limitOf = (run: GuardedRun, limit: Guarded): Guarded => {
+  run.fail(
+    "pass an iterator no count",
+    run.where(limit, (count) => typeof count !== "number" || count < 0),
+  );
+  return limit;
+};
+
+/** Methods of iterators that return another. Each gets the items of its receiver as an array. */
+const ITERATOR_HELPERS: Readonly<Record<string, Method>> = {
+  map: mapItems,
+  filter: COPIES["filter"]!,
+  flatMap: (calls, array, convert) => {
+    const { run } = calls;
+    // An iterator flattens any collection, and an array only other arrays.
+    const spreading = new GuardedFunction(
+      (given) =>
+        run.each(calls.call(convert, given), (items) => spreadOf(run, asOneList(run, items))),
+      calls.arityOf(convert),
+    );
+    return flatItems(run, mapItems(calls, array, spreading));
+  },
+  take: ({ run }, array, limit) => slicedArray(run, array, 0, limitOf(run, limit)),
+  drop: ({ run }, array, limit) => slicedArray(run, array, limitOf(run, limit)),
+};
+
+/** This uses the iterator up, so the interpreter gives up if the code asks it for a second item. */
+const next: Method = ({ run }, iterator) => {
+  const items = spreadOf(run, iterator);
+  const done = run.boolean(run.bdd.not(whereAny(run, items)));
+  return new GuardedRecord({ value: itemAt(run, items, 0), done });
 };
 
 const iteratorOf = (
@@ -415,7 +508,13 @@ const viewOf = (run: GuardedRun, list: GuardedList, name: string): GuardedList =
   }
   if (kind === "map" || name === "values" || (kind === "set" && name === "keys"))
     return spreadOf(run, list);
-  if (kind === "set") return giveUp("it lists the entries of a set");
+  if (kind === "set") {
+    const pairs = guardedEntries(run, list).map(([guard, { value, rank }]): GuardedEntry => [
+      guard,
+      { value: arrayOf([value, value]), rank },
+    ]);
+    return new GuardedList("array", pairs, list.isOrdered);
+  }
   const visits = indexed(run, list).map(([[guard, { value }], index]): GuardedEntry => [
     guard,
     { value: name === "keys" ? index : arrayOf([index, value]) },
@@ -426,9 +525,17 @@ const viewOf = (run: GuardedRun, list: GuardedList, name: string): GuardedList =
 /** The most arguments that each method is followed with; 1 unless it is listed. */
 const MAX_ARGUMENTS: Readonly<Record<string, number>> = {
   concat: Infinity,
+  copyWithin: 3,
+  fill: 3,
+  getOrInsert: 2,
+  getOrInsertComputed: 2,
   reduce: 2,
+  reduceRight: 2,
   set: 2,
   slice: 2,
+  splice: Infinity,
+  toSpliced: Infinity,
+  with: 2,
 };
 
 /** A method that calls back throws unless it gets a function, even if it would never call it. */
@@ -436,7 +543,7 @@ const requireCallback = (
   run: GuardedRun,
   list: GuardedList,
   name: string,
-  callback: Guarded,
+  given: readonly Guarded[],
 ): void => {
   const use = nativeMethodOf(list.kind, name)?.callback;
   if (use === undefined) return;
@@ -447,7 +554,7 @@ const requireCallback = (
       : value instanceof GuardedFunction || typeof value === "function";
   run.fail(
     `pass ${name} no function`,
-    run.where(callback, (definite) => !isValid(definite)),
+    run.where(given[use === "compute" ? 1 : 0], (definite) => !isValid(definite)),
   );
 };
 
@@ -457,8 +564,9 @@ const methodOf = (calls: GuardedCalls, list: GuardedList, name: string): Method 
     Object.hasOwn(table, name) ? table[name] : undefined;
   if (list.kind === "iterator") {
     if (name === "toArray") return () => created(run, spreadOf(run, list));
+    if (name === "next") return next;
     const search = own(SEARCHES);
-    const helper = name === "map" || name === "filter" ? COPIES[name] : undefined;
+    const helper = own(ITERATOR_HELPERS);
     if (search === undefined && helper === undefined) return undefined;
     return (_, __, callback, ...rest) => {
       // An iterator passes a callback no third argument, where an array passes itself.
@@ -487,24 +595,14 @@ export const memberOfList = (calls: GuardedCalls, list: GuardedList, key: string
     return countOf(run, guardedEntries(run, list));
   if (isArray && `${Number(key)}` === key) return itemAt(run, list, Number(key));
 
-  if (isArray && key === "push")
-    return new GuardedFunction(
-      ([items]) => {
-        const when = run.mutate(list.creation);
-        const pushed = mergedLists(run, when, items as GuardedList, arrayOf([]));
-        return countOf(
-          run,
-          replaceEntries(list, concatenate(run, "array", [list, pushed])).entries,
-        );
-      },
-      Infinity,
-      true,
-    );
+  if (isArray && (key === "unshift" || key === "push"))
+    return inserterAt(run, list, key === "push" ? "last" : "first");
 
   const method = methodOf(calls, list, key) ?? giveUp(`it uses ${key} of a collection`);
   return new GuardedFunction((given) => {
-    if (given.length > (MAX_ARGUMENTS[key] ?? 1)) giveUp(`it passes ${key} a further argument`);
-    requireCallback(run, list, key, given[0]);
+    const most = Object.hasOwn(MAX_ARGUMENTS, key) ? MAX_ARGUMENTS[key]! : 1;
+    if (given.length > most) giveUp(`it passes ${key} a further argument`);
+    requireCallback(run, list, key, given);
     return method(calls, list, ...given);
   });
 };

@@ -199,6 +199,21 @@ describe("the order of a set", () => {
     expect(await notesOf({ read: lastOfLoop })).toEqual(["collector.Read"]);
   });
 
+  it.each(["union", "intersection", "difference", "symmetricDifference"])(
+    "leaves a proof open if a fold over a %s depends on it, but not for a sum",
+    async (name) => {
+      const other = new Set(name === "intersection" ? [0, 1, 2] : []);
+      const folding = (fold: (sum: number, value: number) => number): Pitfall => ({
+        read: ({ votes }) => {
+          const values = new Set<number>([...votes].map(({ value }) => value));
+          return [...values[name as "union"](other)].reduce(fold, 0);
+        },
+      });
+      expect(await notesOf(folding((_, value) => value))).toEqual(["collector.Read"]);
+      expect(await notesOf(folding((sum, value) => sum + value))).toEqual([]);
+    },
+  );
+
   it("leaves a proof open if a rule throws in another order", async () => {
     const read: Pitfall["read"] = ({ votes }) => {
       let last = 0;
