@@ -154,9 +154,13 @@ export function remove(collection: unknown, unwanted: unknown): unknown {
  */
 export function each<K, T>(keys: Iterable<K>, value: T): ReadonlyMap<K, T> {
   if (!isCollection(keys) || arguments.length < 2)
-    refuse("a list of keys and a value", "each(peers, 0)");
+    return refuse("a list of keys and a value", "each(peers, 0)");
+  const listed = [...keys];
   const map = new Map<K, T>();
-  for (const key of keys) map.set(ownKey(map, key), value);
+  // Equal records must merge outside a rule too. Lemmas can follow `put`, but not `ownKey`.
+  if (listed.some((key) => typeof key === "object"))
+    return listed.reduce<ReadonlyMap<K, T>>((entries, key) => put(entries, key, value), map);
+  for (const key of listed) map.set(key, value);
   return map;
 }
 

@@ -41,7 +41,7 @@ export function termAt(log: Log<LogEntry>, index: number): number {
   // An absent index, as from a map without that key, has no entry.
   if (arguments.length < 2 || typeof (index ?? 0) !== "number")
     refuse("an index", "termAt(log, index)");
-  const entry = log[index - 1];
+  const entry = log[(index ?? 0) - 1];
   return entry === undefined ? 0 : termOf(entry);
 }
 

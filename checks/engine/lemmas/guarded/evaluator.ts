@@ -15,6 +15,7 @@ import {
   type Member,
   type PatternNode,
   type Spread,
+  type SyntaxNode,
 } from "../../../model/functions/syntax/tree.ts";
 import { giveUp, giveUpAt } from "../../../model/functions/syntax/unsupported.ts";
 import { guardedField, requireVisible } from "./access.ts";
@@ -45,7 +46,7 @@ type Of<Type> = Extract<Expression, { type: Type }>;
 
 /** Stands for a short-circuited optional chain, and becomes undefined at the end of the chain. */
 const SKIPPED = Symbol("skipped");
-const PLAIN_FUNCTIONS = new WeakSet<FunctionNode>();
+const COUNTS_ARGUMENTS = new WeakMap<FunctionNode, boolean>();
 
 /** For each logical operator, whether a left operand makes it evaluate the right one. */
 const GOES_ON: Readonly<Record<string, (left: Definite) => boolean>> = {
@@ -115,15 +116,24 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
 
   closureOf(node: FunctionNode, outer: GuardedScope): GuardedFunction {
     if (node.async || node.generator) giveUp("it calls a generator; build a list instead");
-    requirePlainScopes(node);
+    const isCounting = countsArguments(node) && node.type !== "ArrowFunctionExpression";
     const scope = outer.child();
+    const scopeFor = ({ length }: readonly Guarded[]): GuardedScope => {
+      if (!isCounting) return scope;
+      const inner = scope.child();
+      inner.declare("arguments", new GuardedRecord({ length }), null);
+      return inner;
+    };
+
     const hasRest = node.params.at(-1)?.type === "RestElement";
     const closure = new GuardedFunction(
       (given) =>
-        this.run.enter(scope.owner, () => this.#statements.runFunction(node, given, scope)),
-      hasRest ? Infinity : node.params.length,
+        this.run.enter(scope.owner, () =>
+          this.#statements.runFunction(node, given, scopeFor(given)),
+        ),
+      hasRest || isCounting ? Infinity : node.params.length,
     );
-    if (hasRest)
+    if (hasRest && !isCounting)
       closure.rest = {
         at: node.params.length - 1,
         call: (leading, rest) =>
@@ -374,14 +384,23 @@ export class GuardedEvaluator implements GuardedExpressions, LanguageCalls {
   }
 }
 
-/** A `var` shadows outer variables even in a branch that never runs, and `arguments` is no array. */
-const requirePlainScopes = (node: FunctionNode): void => {
-  if (PLAIN_FUNCTIONS.has(node)) return;
-  for (const inner of descendantsOf(node)) {
-    if (inner.type === "Identifier" && inner.name === "arguments")
-      giveUp("it reads arguments; use a rest parameter");
-    if (inner.type === "VariableDeclaration" && inner.kind === "var")
-      giveUp("it declares a variable with var; use let");
-  }
-  PLAIN_FUNCTIONS.add(node);
-};
+/**
+ * Whether a function, or one within it, reads `arguments.length`. Gives up on any other use of
+ * `arguments`, which is no array, and on a `var`, which shadows outer variables even in a branch that
+ * never runs.
+ */
+const countsArguments = (node: FunctionNode): boolean =>
+  COUNTS_ARGUMENTS.getOrInsertComputed(node, () => {
+    const isNamed = (part: SyntaxNode, name: string): boolean =>
+      part.type === "Identifier" && part.name === name;
+    let uses = 0;
+    let counts = 0;
+    for (const inner of descendantsOf(node)) {
+      if (inner.type === "VariableDeclaration" && inner.kind === "var")
+        giveUp("it declares a variable with var; use let");
+      if (isNamed(inner, "arguments")) uses++;
+      if (inner.type !== "MemberExpression" || inner.computed) continue;
+      if (isNamed(inner.object, "arguments") && isNamed(inner.property, "length")) counts++;
+    }
+    return uses > counts ? giveUp("it reads arguments; use a rest parameter") : counts > 0;
+  });

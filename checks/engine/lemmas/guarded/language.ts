@@ -348,8 +348,11 @@ const FUNCTIONS: Readonly<
   put: [
     3,
     3,
-    ({ run }, map, key, value) =>
-      withItem(run, collectionOf(run, map, "put", "map"), { key, value }),
+    ({ run }, map, key, value) => {
+      // An absent map, as in an optional field, counts as empty.
+      const present = run.select(run.where(map, isNullish), new GuardedList("map", []), map);
+      return withItem(run, collectionOf(run, present, "put", "map"), { key, value });
+    },
   ],
   remove: [
     2,
@@ -444,7 +447,21 @@ export const languageFunctionOf = (calls: LanguageCalls, name: BuiltIn): Guarded
       true,
     );
   const [least, most, implementation] = FUNCTIONS[name];
-  return new GuardedFunction((given) =>
-    given.length < least || given.length > most ? unusual(name) : implementation(calls, ...given),
-  );
+  return new GuardedFunction((passed) => {
+    const given = name === "add" || name === "remove" ? withoutPosition(passed) : passed;
+    return given.length < least || given.length > most
+      ? unusual(name)
+      : implementation(calls, ...given);
+  });
+};
+
+/** Drops the index and the array that `list.reduce(add, empty)` passes too, as `expectNoMore` allows. */
+const withoutPosition = (given: readonly Guarded[]): readonly Guarded[] => {
+  const [, , index, array] = given;
+  const isFromReduce =
+    given.length === 4 &&
+    guardedCases(index).every(([, value]) => typeof value === "number") &&
+    array instanceof GuardedList &&
+    array.kind === "array";
+  return isFromReduce ? given.slice(0, 2) : given;
 };
