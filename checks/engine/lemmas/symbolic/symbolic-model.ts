@@ -112,6 +112,16 @@ const mayShareLayout = (one: Node, other: Node): boolean =>
     other.inputs.map(({ tag }) => tag),
   );
 
+/**
+ * A refuted guess wastes all calls before it. The handlers of votes are cheap and refute the most, so
+ * they go before the timers that count votes. The rules that get certificates cost the most, and go last.
+ */
+const turnOf = (trigger: RuleTrigger): number => {
+  if (trigger.kind === "start") return 0;
+  if (trigger.kind !== "message") return 2;
+  return holdsMixedCertificate(trigger.message.type.shape) ? 3 : 1;
+};
+
 function* interpretWith(
   shared: Pick<CallSetting, "instance" | "bdd" | "sources">,
   guesses: Guesses,
@@ -129,15 +139,12 @@ function* interpretWith(
     return { ...shared, node, layout: layoutOf(first), starts: starts[node.index]! };
   });
 
-  // The rules that get certificates cost the most, and seldom refute a guess, so they go last.
-  const isCostly = (trigger: RuleTrigger): number =>
-    Number(trigger.kind === "message" && holdsMixedCertificate(trigger.message.type.shape));
   const work = settings.flatMap((setting) =>
     triggersOf(setting).map((trigger) => ({ setting, trigger })),
   );
   const calls = settings.map((): VerifiedCall[] => []);
   for (const { setting, trigger } of work.toSorted(
-    (a, b) => isCostly(a.trigger) - isCostly(b.trigger),
+    (a, b) => turnOf(a.trigger) - turnOf(b.trigger),
   )) {
     calls[setting.node.index]!.push(
       verifyCall(setting, guesses, callSymbolically(setting, trigger)),
