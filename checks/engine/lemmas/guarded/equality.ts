@@ -46,6 +46,7 @@ export const whereEqual = (run: GuardedRun, a: Guarded, b: Guarded): Bdd => {
   if (a === b) return ALWAYS;
   if (!(a instanceof GuardedRecord && b instanceof GuardedRecord)) return NEVER;
   if (a.memberOf !== null && a.memberOf === b.memberOf) return NEVER;
+  if (differInConstant(a, b)) return NEVER;
 
   let same = ALWAYS;
   for (const name of new Set([...fieldNamesIn(a), ...fieldNamesIn(b)])) {
@@ -57,6 +58,19 @@ export const whereEqual = (run: GuardedRun, a: Guarded, b: Guarded): Bdd => {
   }
   return same;
 };
+
+const isConstant = (field: unknown): boolean =>
+  typeof field === "string" || typeof field === "number";
+
+/** Most votes differ in their voter or view, which shows without a diagram for their other fields. */
+const differInConstant = ({ fields: these }: GuardedRecord, { fields: those }: GuardedRecord) =>
+  Object.keys(these).some(
+    (name) =>
+      isConstant(these[name]) &&
+      Object.hasOwn(those, name) &&
+      isConstant(those[name]) &&
+      these[name] !== those[name],
+  );
 
 /** The inputs for which two arrays pass a test at every index. Beyond its end, an array has `NOT_THERE`. */
 export const whereAllPositions = (
@@ -103,6 +117,9 @@ export const positionsOf = (
   run: GuardedRun,
   entries: readonly GuardedEntry[],
 ): readonly Guarded[] => {
+  // A list of a fixed length, such as a chain in a stored vote, needs no counting.
+  if (entries.every(([guard]) => guard === ALWAYS)) return entries.map(([, { value }]) => value);
+
   const { bdd } = run;
   const positions: GuardedCase<Guarded>[][] = [];
   let counts: readonly Bdd[] = [ALWAYS];
