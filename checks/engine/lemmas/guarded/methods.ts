@@ -29,7 +29,7 @@ import { callOnReals } from "./operators.ts";
 import type { GuardedRun } from "./run.ts";
 import {
   asOtherSet,
-  differenceOf,
+  setDifferenceOf,
   intersectionOf,
   symmetricDifferenceOf,
   unionOf,
@@ -410,7 +410,7 @@ const OF_SETS: Readonly<Record<string, Method>> = {
     replaceEntries(set, withItem(run, set, { value }, run.mutate(set.creation))),
   union: combining(unionOf),
   intersection: combining(intersectionOf),
-  difference: combining(differenceOf),
+  difference: combining(setDifferenceOf),
   symmetricDifference: combining(symmetricDifferenceOf),
   isSubsetOf: comparing(whereSubset),
   isSupersetOf: comparing((run, set, other) => whereSubset(run, other, set)),

@@ -31,7 +31,7 @@ export const asOtherSet = (run: GuardedRun, other: Guarded): GuardedList => {
   return new GuardedList("set", keys, list.isOrdered);
 };
 
-export const differenceOf: OfTwoSets<GuardedList> = (run, set, other) => {
+export const setDifferenceOf: OfTwoSets<GuardedList> = (run, set, other) => {
   const entries = guardedEntries(run, set).map(([guard, item]): GuardedEntry => [
     run.bdd.unless(guard, whereHeld(run, other, item.value)),
     item,
@@ -40,10 +40,10 @@ export const differenceOf: OfTwoSets<GuardedList> = (run, set, other) => {
 };
 
 export const unionOf: OfTwoSets<GuardedList> = (run, set, other) =>
-  concatenate(run, "set", [spreadOf(run, set), differenceOf(run, other, set)]);
+  concatenate(run, "set", [spreadOf(run, set), setDifferenceOf(run, other, set)]);
 
 export const symmetricDifferenceOf: OfTwoSets<GuardedList> = (run, set, other) =>
-  concatenate(run, "set", [differenceOf(run, set, other), differenceOf(run, other, set)]);
+  concatenate(run, "set", [setDifferenceOf(run, set, other), setDifferenceOf(run, other, set)]);
 
 /** The members come in the order of the smaller set, or of `set` if both have the same size. */
 export const intersectionOf: OfTwoSets<GuardedList> = (run, set, other) => {
@@ -80,7 +80,7 @@ export const intersectionOf: OfTwoSets<GuardedList> = (run, set, other) => {
 };
 
 export const whereSubset: OfTwoSets<Bdd> = (run, set, other) =>
-  run.bdd.not(whereAny(run, differenceOf(run, set, other)));
+  run.bdd.not(whereAny(run, setDifferenceOf(run, set, other)));
 
 export const whereDisjoint: OfTwoSets<Bdd> = (run, set, other) =>
   run.bdd.not(whereAny(run, intersectionOf(run, set, other)));
