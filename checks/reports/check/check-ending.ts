@@ -246,9 +246,10 @@ const stopTexts = (report: CheckReport, { limits }: CheckTextOptions): readonly 
     return [`local lemmas give no verdict: ${skipped ?? "they leave a property unknown"}`];
   if (method === "composition" && report.stopped === null)
     return ["composition gives no verdict: it leaves a property unknown"];
-  if (skipped !== undefined) return [`nothing is known at this size: ${skipped}`];
 
   const stopped = `stopped by ${stopText(report, limits)}`;
+  if (method === "lemmas" && skipped !== undefined) return [`${stopped}; before that, ${skipped}`];
+  if (skipped !== undefined) return [`nothing is known at this size: ${skipped}`];
   if (problem !== null)
     return [`${stopped} in a function that did not return`, problemLine(problem)];
   if (schedules !== undefined)

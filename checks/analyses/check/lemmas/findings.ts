@@ -40,6 +40,8 @@ export class LemmaFindings {
   violation: { readonly property: string; readonly counterexample: Counterexample } | null = null;
   /** Why the check cannot pass, even if every property is proved. */
   obstacle: string | null = null;
+  /** Why symbolic graphs were given up, if these are the findings of listed ones. */
+  earlierObstacle: string | null = null;
   /** How a real call of a rule has contradicted the symbolic graphs; null if none has. */
   disagreement: string | null = null;
   stopped: CheckReport["stopped"] = null;
@@ -70,7 +72,10 @@ export class LemmaFindings {
     });
 
     if (isCompleteWithoutViolation(result)) return { ...result, ...this.notes };
-    return obstacle === null || violation !== null ? result : { ...result, skipped: obstacle };
+    const skipped = [this.earlierObstacle, obstacle].filter((reason) => reason !== null);
+    return skipped.length === 0 || violation !== null
+      ? result
+      : { ...result, skipped: skipped.join("; with its votes listed, ") };
   }
 
   #ledgerOf(task: CheckTask): Ledger {

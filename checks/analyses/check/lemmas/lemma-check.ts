@@ -16,6 +16,7 @@
  * Invariant: a property holds only if the checker has accepted a proof for every coalition, which
  * also shows that no rule fails. It is violated or met only by a run of the real scenario.
  */
+import { LARGEST_GRAPHS, type SizeLimits } from "../../../engine/lemmas/symbolic/symbolic-model.ts";
 import { hasTooManyForgeries } from "../../simulate/forgery-estimate.ts";
 import type { LemmaRequest } from "../method-request.ts";
 import type { InstanceResult } from "../result.ts";
@@ -26,8 +27,15 @@ import { ListedLemmaCheck } from "./listed-check.ts";
 import { LemmaSession } from "./session.ts";
 import { SymbolicLemmaCheck } from "./symbolic/check.ts";
 
-/** Listed graphs give a pass more notes, so they get this much work first, which suffices for a small model. */
-const HEAD_START = 300;
+/**
+ * Either kind of graphs may be hopeless where the other is quick, so they alternate, with growing limits.
+ * Listed graphs go first, since they give a pass more notes. The next round starts only if the symbolic
+ * graphs have outgrown their limits.
+ */
+const ROUNDS: readonly { readonly listedWork: number; readonly limits: SizeLimits }[] = [
+  { listedWork: 300, limits: { nodes: 2 ** 20, edges: 500_000 } },
+  { listedWork: 1_500, limits: LARGEST_GRAPHS },
+];
 
 /**
  * Checks a scenario by lemmas alone. What they do not decide is reported as unknown.
@@ -47,29 +55,54 @@ export const decideByLemmas = async (
   };
   if (!suitsSymbolicGraphs(task)) return (await byListing())!.resultOf(task);
 
-  // Unless forgeries are too many to list, another method is waiting, and a rule's call cannot pause for it.
-  const isBrief = !hasTooManyForgeries(task.instance);
-  const mayList = isBrief && request?.isOnlySymbolic !== true;
-  const early = mayList ? await byListing(HEAD_START) : null;
-  const attempts = early === null ? [] : [early];
-  const isDone = (): boolean => attempts.some((findings) => isFinal(task, findings));
-  for (const keepsOwnVotes of [false, true]) {
-    if (isDone() || (keepsOwnVotes && !attempts.at(-1)!.mayGainFromPrecision)) break;
-    const session = new LemmaSession(task, request);
-    const check = () => new SymbolicLemmaCheck(session, { keepsOwnVotes, isBrief }).run();
-    attempts.push(await session.attempt(check));
+  const isOnlyMethod = hasTooManyForgeries(task.instance);
+  const mayList = !isOnlyMethod && request?.isOnlySymbolic !== true;
+  let listed: LemmaFindings | null = null;
+  let symbolic: readonly LemmaFindings[] = [];
+  for (const { listedWork, limits } of isOnlyMethod ? ROUNDS.slice(-1) : ROUNDS) {
+    if (mayList) listed ??= await byListing(listedWork);
+    if (listed !== null && isFinal(task, listed)) return listed.resultOf(task);
+
+    let hasOutgrown = false;
+    const watched = { ...limits, onReached: () => (hasOutgrown = true) };
+    symbolic = await attemptSymbolically(task, request, { limits: watched, isOnlyMethod });
+    if (!hasOutgrown || isFinal(task, symbolic.at(-1)!)) break;
   }
-  if (mayList && early === null && !isDone()) attempts.push((await byListing())!);
+
+  const attempts = listed === null ? [...symbolic] : [listed, ...symbolic];
+  if (mayList && listed === null && !isFinal(task, symbolic.at(-1)!))
+    attempts.push((await byListing())!);
 
   // A later attempt that has got no further must not hide what an earlier one has found, or why it failed.
   const last = attempts.at(-1)!;
-  const preferred = early === null && last.stopped === null ? attempts.toReversed() : attempts;
+  const preferred = listed === null && last.stopped === null ? attempts.toReversed() : attempts;
   const best = preferred.find((attempt) =>
     attempts.every((other) => decidedBy(attempt) >= decidedBy(other)),
   )!;
-  return Object.assign(isFinal(task, last) && last.stopped === null ? last : best, {
-    stopped: last.stopped,
-  }).resultOf(task);
+  if (isFinal(task, last) && last.stopped === null) return last.resultOf(task);
+
+  const { obstacle: symbolicObstacle } = symbolic.at(-1)!;
+  if (!symbolic.includes(best) && symbolicObstacle !== null)
+    best.earlierObstacle = symbolicObstacle;
+  return Object.assign(best, { stopped: last.stopped }).resultOf(task);
+};
+
+/** Tries symbolic graphs that forget all votes, and then ones that keep each node's own, if that may help. */
+const attemptSymbolically = async (
+  task: CheckTask,
+  request: LemmaRequest | undefined,
+  options: { readonly limits: SizeLimits; readonly isOnlyMethod: boolean },
+): Promise<readonly LemmaFindings[]> => {
+  const attempt = (keepsOwnVotes: boolean) => {
+    const session = new LemmaSession(task, request);
+    return session.attempt(() =>
+      new SymbolicLemmaCheck(session, { ...options, keepsOwnVotes }).run(),
+    );
+  };
+  const first = await attempt(false);
+  return isFinal(task, first) || !first.mayGainFromPrecision
+    ? [first]
+    : [first, await attempt(true)];
 };
 
 const decidedBy = ({ proved, settled, violation }: LemmaFindings): number =>

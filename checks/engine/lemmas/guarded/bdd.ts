@@ -34,11 +34,16 @@ export class Diagrams {
   #size = 2;
   #misses = 0;
   readonly #maxNodes: number;
+  readonly #onFull: () => void;
   readonly poll: () => void;
 
-  /** @param poll is called at fixed intervals of work, and may throw to cancel. */
-  constructor(poll: () => void, maxNodes: number) {
+  /**
+   * @param poll is called at fixed intervals of work, and may throw to cancel.
+   * @param onFull is called before an operation gives up because it needs more than `maxNodes`.
+   */
+  constructor(poll: () => void, maxNodes: number, onFull = (): void => {}) {
     this.#maxNodes = maxNodes;
+    this.#onFull = onFull;
     this.poll = poll;
     this.#nodes[4 * NEVER] = LEAF_LEVEL;
     this.#nodes[4 * ALWAYS] = LEAF_LEVEL;
@@ -216,10 +221,12 @@ export class Diagrams {
   }
 
   #grow(): void {
-    if (this.#size >= this.#maxNodes)
+    if (this.#size >= this.#maxNodes) {
+      this.#onFull();
       giveUp(
-        "it depends on its votes in too many ways; lower a parameter, or send them as a mixedCertificate",
+        "it depends on its votes in too many ways; lower a parameter, or count one set at a time",
       );
+    }
     const nodes = growArray(this.#nodes, 0);
     const buckets = new Int32Array(nodes.length / 4);
     for (let f = 2; f < this.#size; f++) {

@@ -70,10 +70,12 @@ export function* systemOfCoalition(
     for (let next; (next = ready.pop());) take(...next);
 
     count += edges.length;
-    if (count > model.maxEdges)
+    if (count > model.limits.edges) {
+      model.limits.onReached?.();
       throw new OutsideLocalGraphs(
         `even without its votes, ${graph.node.role} has over ${grouped(node.vertexOf.size)} states`,
       );
+    }
     if (at % STATES_PER_PAUSE !== 0) continue;
     bdd.poll();
     yield;

@@ -50,23 +50,28 @@ export interface InterpretedModel {
   readonly nodes: readonly { readonly graph: SymbolicNode; readonly gates: NodeGates }[];
   /** Whether a second attempt with `keepsOwnVotes` would keep any vote that these graphs forget. */
   readonly mayKeepMore: boolean;
-  /** The most edges in the graphs of one coalition. */
-  readonly maxEdges: number;
+  readonly limits: SizeLimits;
 }
 
 export interface SymbolicOptions {
   /** The observations that goals will need. */
   readonly observations: readonly Observation[];
   readonly keepsOwnVotes: boolean;
-  /** Whether to give up early, since another method is waiting. */
-  readonly isBrief?: boolean;
+  readonly limits?: SizeLimits;
   /** Is called often, and may throw to cancel. */
   readonly poll: () => void;
 }
 
 /** A million nodes of decision diagrams take about two seconds, and a million edges about ten. */
-const BRIEF_LIMITS = { nodes: 2 ** 20, edges: 500_000 };
-const FULL_LIMITS = { nodes: 2 ** 24, edges: 20_000_000 };
+export interface SizeLimits {
+  readonly nodes: number;
+  /** The most edges in the graphs of one coalition. */
+  readonly edges: number;
+  /** Is called if the graphs are given up for their size, and not for the model's code. */
+  readonly onReached?: () => void;
+}
+
+export const LARGEST_GRAPHS: SizeLimits = { nodes: 2 ** 24, edges: 20_000_000 };
 
 /**
  * Runs all rules of an instance that delivers votes singly. Yields wherever the caller may pause.
@@ -78,11 +83,11 @@ export function* interpretModel(
 ): Generator<void, InterpretedModel> {
   if (instance.signatures.flaws.length > 0)
     throw new OutsideLocalGraphs("its bug is a flaw of signatures");
-  const limits = options.isBrief ? BRIEF_LIMITS : FULL_LIMITS;
+  const { limits = LARGEST_GRAPHS } = options;
   const guesses = new Guesses(options.keepsOwnVotes);
   const shared = {
     instance,
-    bdd: new Diagrams(options.poll, limits.nodes),
+    bdd: new Diagrams(options.poll, limits.nodes, limits.onReached),
     sources: new Sources(),
   };
   // This ends, since a key only grows, and every other guess is revised at most twice.
@@ -90,7 +95,7 @@ export function* interpretModel(
     try {
       return {
         ...(yield* interpretWith(shared, guesses, options.observations)),
-        maxEdges: limits.edges,
+        limits,
       };
     } catch (error) {
       if (error instanceof GuessRevised) continue;
@@ -126,7 +131,7 @@ function* interpretWith(
   shared: Pick<CallSetting, "instance" | "bdd" | "sources">,
   guesses: Guesses,
   observations: readonly Observation[],
-): Generator<void, Omit<InterpretedModel, "maxEdges">> {
+): Generator<void, Omit<InterpretedModel, "limits">> {
   const { instance, bdd } = shared;
   const starts = initialOutcomes(instance);
   const layoutOf = cached((node: Node) =>

@@ -33,9 +33,14 @@ const MAX_CANDIDATES = { ofCoalition: 6, ofAll: 60 };
 /** The last phase of an attempt, as progress reports name it. */
 export const CROSS_CHECK_PHASE = "running the rules on trial inputs";
 
+interface AttemptOptions extends Pick<SymbolicOptions, "keepsOwnVotes" | "limits"> {
+  /** Whether the model has too many forgeries for a search, or for listed graphs. */
+  readonly isOnlyMethod: boolean;
+}
+
 export class SymbolicLemmaCheck {
   readonly #session: LemmaSession;
-  readonly #options: Pick<SymbolicOptions, "keepsOwnVotes" | "isBrief">;
+  readonly #options: AttemptOptions;
   readonly #runs: BulkRuns;
   /** By a property's name, or null for failures of the model: the number of candidates without a run. */
   readonly #misses = new Map<string | null, number>();
@@ -44,7 +49,7 @@ export class SymbolicLemmaCheck {
   /** The states of each node, in the first coalition in which it is loyal. */
   readonly #states = new Map<number, KnownStates>();
 
-  constructor(session: LemmaSession, options: Pick<SymbolicOptions, "keepsOwnVotes" | "isBrief">) {
+  constructor(session: LemmaSession, options: AttemptOptions) {
     this.#session = session;
     this.#options = options;
     this.#runs = new BulkRuns(session);
@@ -59,10 +64,9 @@ export class SymbolicLemmaCheck {
     } catch (error) {
       const isMisread = error instanceof Disagreement;
       if (isMisread) session.noteDisagreement(error.message);
-      // If the rules cannot be interpreted, a brief attempt falls back to the search. Any other
-      // attempt is of a model that is too large to search, and takes random runs.
+      // If the rules cannot be interpreted, only random runs are left for a model that is too large to search.
       const isUnread = error instanceof OutsideLocalGraphs && model === undefined;
-      if (isMisread || (isUnread && this.#options.isBrief !== true)) {
+      if (isMisread || (isUnread && this.#options.isOnlyMethod)) {
         session.enter("taking random runs");
         await session.runSteps(this.#runs.refute());
       }
