@@ -61,6 +61,8 @@ export interface InternalCheckOptions extends CheckOptions, Pick<SearchRunOption
 
 /** Thresholds that only tests lower, so that a tiny model takes the paths of a large search. */
 interface CheckTuning {
+  /** The most nodes of decision diagrams in the first attempt at symbolic graphs. */
+  readonly firstDiagramNodes?: number;
   readonly search?: SearchTuning;
   readonly earlyLiveness?: EarlyLivenessTuning;
   readonly portfolio?: Partial<PortfolioTuning>;

@@ -17,6 +17,31 @@ const EARLY: InternalCheckOptions = {
   tuning: { portfolio: { headStart: 0, statesBeforeProof: 1 } },
 };
 
+describe("symbolic graphs", () => {
+  it("are built again with larger limits if they outgrow the first", async () => {
+    const report = await checkSymbolically(hotstuff, {
+      parameters: { views: 3 },
+      properties: ["agreement"],
+      tuning: { firstDiagramNodes: 1 },
+    });
+    expect(report).toMatchObject({ verdict: "holds-within-bounds", method: "lemmas" });
+  });
+
+  it("say why they were given up, even if a limit then stops the listed graphs", async () => {
+    const model = spelledModel({
+      read: ({ votes }) => String([...votes].length).split(/1/).length,
+    });
+    const report = await check(model, {
+      scenario: "traitor",
+      properties: ["never-5"],
+      method: "lemmas",
+      maxStates: 20,
+    });
+    expect(report.stopped).toBe("states");
+    expect(report.skipped).toMatch(/^lemmas cannot follow collector\.Read /);
+  });
+});
+
 describe("a plain check", () => {
   const oneView = { scenario: "traitor", parameters: { views: 1, blocks: 1 } };
 

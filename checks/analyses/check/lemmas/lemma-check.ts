@@ -32,8 +32,8 @@ import { SymbolicLemmaCheck } from "./symbolic/check.ts";
  * Listed graphs go first, since they give a pass more notes. The next round starts only if the symbolic
  * graphs have outgrown their limits.
  */
-const ROUNDS: readonly { readonly listedWork: number; readonly limits: SizeLimits }[] = [
-  { listedWork: 300, limits: { nodes: 2 ** 20, edges: 500_000 } },
+const roundsOf = ({ options: { tuning } }: CheckTask) => [
+  { listedWork: 300, limits: { nodes: tuning?.firstDiagramNodes ?? 2 ** 20, edges: 500_000 } },
   { listedWork: 1_500, limits: LARGEST_GRAPHS },
 ];
 
@@ -59,7 +59,7 @@ export const decideByLemmas = async (
   const mayList = !isOnlyMethod && request?.isOnlySymbolic !== true;
   let listed: LemmaFindings | null = null;
   let symbolic: readonly LemmaFindings[] = [];
-  for (const { listedWork, limits } of isOnlyMethod ? ROUNDS.slice(-1) : ROUNDS) {
+  for (const { listedWork, limits } of roundsOf(task).slice(isOnlyMethod ? -1 : 0)) {
     if (mayList) listed ??= await byListing(listedWork);
     if (listed !== null && isFinal(task, listed)) return listed.resultOf(task);
 
