@@ -202,9 +202,9 @@ const withRestartsInState = (name: string, role: Role): Role => {
       `role ${name} uses the store and can restart, so its state must be an S.Struct`,
     );
 
-  const state: S.Schema.AnyNoContext = S.Struct({ ...fields, [RESTARTS]: S.optional(S.Int) });
+  const state = S.Struct({ ...fields, [RESTARTS]: S.optional(S.Int) });
   const durable = [...new Set([...role.durable!, RESTARTS])];
-  return { ...role, state: state as S.Schema.AnyNoContext, durable };
+  return { ...role, state, durable };
 };
 
 /**

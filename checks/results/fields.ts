@@ -114,6 +114,6 @@ export const struct = <A>(
   fields: { readonly [Key in keyof A]: S.Struct.Field },
   identifier?: string,
 ): S.Schema<A, unknown> => {
-  const schema = S.Struct(fields as S.Struct.Fields) as S.Schema.AnyNoContext;
+  const schema: S.Schema.AnyNoContext = S.Struct(fields);
   return identifier === undefined ? schema : schema.annotations({ identifier });
 };

@@ -4,6 +4,7 @@
  * and when the module loader evaluates that, it supplies the bundled copy under this name.
  */
 export { succeed } from "@effect/schema/Effect";
+export type { Result } from "@effect/schema/Result";
 export {
   Array,
   BigInt,

@@ -488,7 +488,7 @@ const withDisk = (role: StructRole, fields: S.Struct.Fields, most: number): Role
   const change = S.Literal(...(Array.from({ length: most }, (_, at) => at) as [number]));
   return {
     ...role,
-    state: S.Struct({ ...own, ...fields }) as S.Schema.AnyNoContext as S.Schema.AnyNoContext,
+    state: S.Struct({ ...own, ...fields }),
     durable: [...(role.durable ?? []), ...added],
     unsynced: { ...role.unsynced, dirty: "clean" },
     timers: { ...role.timers, WriteBack: { change, torn: S.Boolean } },

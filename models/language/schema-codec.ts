@@ -22,11 +22,18 @@ const CALL = "codecOf(S.Struct({ ... }))";
 
 /** Returns a function that decodes JSON data. That function throws a `SchemaMismatch`. */
 export const decoderOf = <Value>(schema: S.Schema<Value, unknown>, options?: ParseOptions) =>
-  throwing<Value>(E.decodeUnknownResult(schemaArgument(schema, CALL), withInput(options)));
+  throwing(
+    E.decodeUnknownResult(
+      schemaArgument(schema, CALL) as E.Codec<Value, unknown>,
+      withInput(options),
+    ),
+  );
 
 /** Returns a function that encodes a value as JSON data. That function throws a `SchemaMismatch`. */
 export const encoderOf = <Json>(schema: S.Schema<unknown, Json>) =>
-  throwing<Json>(E.encodeUnknownResult(schemaArgument(schema, CALL), withInput()));
+  throwing(
+    E.encodeUnknownResult(schemaArgument(schema, CALL) as E.Codec<unknown, Json>, withInput()),
+  );
 
 /** Validates a value that needs no decoding, such as a real `Set`. @throws SchemaMismatch */
 export const assertFits = (schema: S.Schema.AnyNoContext, value: unknown): void => {
@@ -36,11 +43,11 @@ export const assertFits = (schema: S.Schema.AnyNoContext, value: unknown): void 
 
 const withInput = (options?: ParseOptions) => ({ ...options, reportInput: true });
 
-const throwing = <Output>(parse: ReturnType<typeof E.decodeUnknownResult>) => {
+const throwing = <Output>(parse: (input: unknown) => E.Result<Output, E.Issue>) => {
   const run = unwrappingErrors(parse);
   return (input: unknown): Output => {
     const result = run(input);
-    if (result._tag === "Success") return result.success as Output;
+    if (result._tag === "Success") return result.success;
     throw mismatchOf(result.failure);
   };
 };

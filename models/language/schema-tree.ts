@@ -30,6 +30,7 @@ export const MixedCertificateId: unique symbol = Symbol.for("strategos/mixed-cer
  * Makes one of our schemas from one of the library. The caller states its type.
  * @param parts further properties, such as a struct's `fields`.
  */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- It is the one cast to our types.
 export const markedSchema = <Own extends Marked>({ ast }: E.Codec<unknown>, parts = {}): Own => {
   const schema = E.make<E.Codec<unknown>>(ast);
   const annotations = (added: Annotations) => markedSchema(schema.annotate(added), parts);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { mappingOf, MAPPINGS } from "../../../impl/logs/index.ts";
 import type { TraceLine } from "../../../impl/trace.ts";
-import { root, temporaryFolder } from "../../cli/strategos.ts";
+import { temporaryFolder } from "../../cli/strategos.ts";
 import { runs } from "../../support/tiers.ts";
 import { copyImplementations, mutate, type Mutation } from "../defects/defect.ts";
 import { runOf, SUBJECTS } from "./clusters.ts";

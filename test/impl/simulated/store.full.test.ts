@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { simulate } from "../../../checks/sim.ts";
-import { root, temporaryFolder } from "../../cli/strategos.ts";
+import { temporaryFolder } from "../../cli/strategos.ts";
 import { runs } from "../../support/tiers.ts";
 import { copyImplementations, mutate } from "../defects/defect.ts";
 import { SEEDED_DEFECTS } from "../defects/seeded.ts";

@@ -134,7 +134,7 @@ describe("a wrong call of Schema says what to write:", () => {
     ["an optional item", () => Untyped.Array(S.optional(NodeId)), "only a field of S.Struct"],
     [
       "a filter that returns a number",
-      () => S.is(S.Int.pipe(Untyped.filter((n: number) => n)) as never)(1),
+      () => Untyped.is(S.Int.pipe(Untyped.filter((n: number) => n)))(1),
       "a filter must return true, false or a message",
     ],
   ])("%s", (_, call, message) => {
