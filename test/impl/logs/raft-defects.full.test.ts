@@ -285,7 +285,7 @@ describe("validate rejects, at the line that shows it, a Raft that", () => {
       name: "applies-other-commands",
       find: "committed: log.takeCommitted(),",
       replace: `committed: log.takeCommitted().map((entry) =>
-        server.leadership === null ? { ...one, command: "another" } : one),`,
+        server.leadership === null ? { ...entry, command: "another" } : entry),`,
     });
     for (let seed = 3; seed < SEEDS_MAX; seed++) {
       const lines = parsed(runOf(log, seed, { size: 3, ticks: TICKS }, LINES_MAX).texts);
