@@ -32,16 +32,16 @@ describe("the API reference", () => {
     expect(modules.map(({ name }) => name)).toEqual(expect.arrayContaining(names));
   });
 
-  it("has a heading for every value of the language, but not for Effect's Schema", async () => {
+  it("has a heading for every value of the language", async () => {
     const names = Object.keys(await import("../../models/language/protocol.ts"));
     expect(names.filter((name) => !pages.get("model.md")!.includes(`\n### \`${name}\`\n`))).toEqual(
-      ["Schema"],
+      [],
     );
   });
 
   it("shows the parameters of a function that is declared by an alias, and cuts inferred types", () => {
     expect(pages.get("model.md")).toMatch(/^always<O>\(\s*of: O,\s*holds: /m);
-    expect(pages.get("model.md")).toContain("call: S.Union<[…, …, …]>");
+    expect(pages.get("model.md")).toContain("call: S.Union<readonly […, …, …]>");
   });
 
   it("shows the fields of a report by their values' types, not by their schemas", () => {
