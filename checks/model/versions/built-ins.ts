@@ -2,6 +2,7 @@
  * Describes how JavaScript's built-in functions use the versions in their arguments. The analysis
  * loses track of a version that is passed to any built-in function without an entry here.
  */
+import { Schema } from "../../../models/language/schema.ts";
 import { globalScope } from "../../base/host/host.ts";
 import { callModel } from "../apply.ts";
 import { cloneInModel } from "../determinism.ts";
@@ -181,6 +182,8 @@ const ROWS: readonly Row[] = [
   [SEQUENCES, "fill", computesWith(1)],
   [[WeakMap.prototype], "has get set", copies],
   [[Array], "isArray of", copies],
+  // This only builds a test. Following it into the schema library would lose track of the versions.
+  [[Schema], "is", copies],
   [[Array], "from", buildsList],
   [
     [Object, Reflect],
