@@ -98,7 +98,8 @@ const PURE_EXPORTS: ReadonlyMap<string, RegExp> = new Map([
 
 const isPureImport = (specifier: string, names: readonly string[]): boolean => {
   const name = specifier.replace(/^node:/, "");
-  if (/^(?:strategos\/model|ts-pattern|assert(?:\/strict)?)$/.test(name)) return true;
+  if (/^(?:strategos\/model|#strategos\/effect|ts-pattern|assert(?:\/strict)?)$/.test(name))
+    return true;
   const pure = PURE_EXPORTS.get(name);
   return pure !== undefined && names.every((exported) => pure.test(exported));
 };
