@@ -12,7 +12,7 @@ import type { SharedObject } from "./objects.ts";
 import type { Property } from "./protocol-rules.ts";
 import { NodeId, type Observed } from "./protocol-values.ts";
 import { Schema as S } from "./schema.ts";
-import { isConstant } from "./schema-tree.ts";
+import { isConstant, treeOf } from "./schema-tree.ts";
 
 /** A pending call: its invocation or, once it has been linearized, its future response. */
 type Pending<Call, Answer> = { readonly call: Call } | { readonly answer: Answer };
@@ -353,7 +353,7 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
       return withEvent({ ...history, possible }, { client, event: "give-up" });
     },
     property: testedBy(
-      { returnsValues: !isConstant(answer) },
+      { returnsValues: !isConstant(treeOf(answer)) },
       {
         kind: "always",
         observation: { history: ({ unexplained }: Calls<State, Call, Answer>) => unexplained },

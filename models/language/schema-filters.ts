@@ -5,6 +5,7 @@
  * checker would then never try those values in a request or a forged message.
  */
 import * as E from "#strategos/effect";
+import { expectFunctions, refuse } from "./arguments.ts";
 import {
   type Annotations,
   IntegerRangeId,
@@ -67,12 +68,12 @@ const hasType = (ast: E.AST, type: string): boolean => {
 
 const expectAll = (type: "number" | "bigint", values: readonly unknown[], call: string): void => {
   if (values.some((value) => typeof value !== type || Number.isNaN(value)))
-    throw new Error(`expected a ${type} as each bound: write ${call}`);
+    refuse(`a ${type} as each bound`, call);
 };
 
 export const filter = (holds: (value: never) => unknown, { description }: FilterOptions = {}) => {
   const call = "S.filter((value) => ...)";
-  if (typeof holds !== "function") throw new Error(`expected a function: write ${call}`);
+  expectFunctions([holds], call);
 
   const test = (value: never): FilterResult => {
     const result = holds(value);
@@ -162,8 +163,7 @@ export const length = (exact: number) =>
 
 export const pattern = (regExp: RegExp, { description }: FilterOptions = {}) => {
   const call = "S.pattern(/^[a-z]+$/)";
-  if (typeof regExp?.source !== "string")
-    throw new Error(`expected a regular expression: write ${call}`);
+  if (typeof regExp?.source !== "string") refuse("a regular expression", call);
   return narrowing({
     call,
     type: "string",

@@ -1,7 +1,7 @@
 /** Derives from the schema of a store's keys what their prefixes can be. */
 import * as E from "#strategos/effect";
 import type { Schema as S } from "./schema.ts";
-import { isNodeId, markedSchema, treeOf } from "./schema-tree.ts";
+import { isConstant, isNodeId, markedSchema, treeOf } from "./schema-tree.ts";
 
 const schemaAt = (ast: E.AST) => E.make<E.Codec<unknown>>(ast);
 
@@ -30,6 +30,6 @@ export const prefixSchema = (key: S.Schema.AnyNoContext): S.Schema.AnyNoContext 
 export const listedKeysOf = (key: S.Schema.AnyNoContext): readonly unknown[] | null => {
   const ast = treeOf(key);
   const members = ast._tag === "Union" ? ast.types : [ast];
-  if (members.some(({ _tag }) => _tag !== "Literal" && _tag !== "Null")) return null;
+  if (!members.every(isConstant)) return null;
   return members.map((member) => (member._tag === "Literal" ? member.literal : null));
 };

@@ -40,7 +40,10 @@ export const markedSchema = <Own extends Marked>({ ast }: E.Codec<unknown>, part
   return Object.assign(schema, parts, { annotations, "~strategos": mark }) as unknown as Own;
 };
 
-/** Without this error, spreading the `fields` of a filtered struct would silently add nothing. */
+/**
+ * The getter of `fields` on a struct that has a filter. If `fields` were undefined there,
+ * `S.Struct({ ...Filtered.fields })` would silently have no fields.
+ */
 const refuseFields = (): never => {
   throw new Error("a schema with a filter has no fields; use the struct before its filter");
 };
@@ -70,7 +73,7 @@ export const schemaArgument = (value: unknown, call: string): E.Codec<unknown> =
   throw new Error(`expected a schema: write ${call}`);
 };
 
-/** Lets the error of a user's filter or conversion through a parser, which would hide it in its own. */
+/** Wraps a parser of the library, so that it rethrows what a user's filter or conversion has thrown. */
 export const unwrappingErrors =
   <Output>(parse: (input: unknown) => Output) =>
   (input: unknown): Output => {
@@ -119,9 +122,8 @@ export const containsAnnotation = (schema: Marked, key: symbol): boolean => {
   return contains(treeOf(schema));
 };
 
-/** Whether a schema allows exactly one constant, as `S.Null` does. */
-export const isConstant = (schema: Marked): boolean =>
-  ["Literal", "Null"].includes(treeOf(schema)._tag);
+/** Whether a node of a syntax tree allows exactly one constant, as that of `S.Null` does. */
+export const isConstant = ({ _tag }: E.AST): boolean => _tag === "Literal" || _tag === "Null";
 
 /** Describes a schema as plain data, for digests. It covers our annotations, and none of the library's. */
 export const describeSchema = (schema: Marked): unknown => describe(treeOf(schema));

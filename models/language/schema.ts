@@ -4,7 +4,7 @@
  * copy of that library and its next version changes no model.
  */
 import * as E from "#strategos/effect";
-import { expectFunctions, expectNoMore } from "./arguments.ts";
+import { expectFunctions, expectNoMore, expectSchema, isRecord, refuse } from "./arguments.ts";
 import * as filters from "./schema-filters.ts";
 import { refusingOtherNames } from "./schema-names.ts";
 import {
@@ -111,7 +111,7 @@ const constantOf = (value: unknown): E.Codec<unknown> => {
   if (value === null) return E.Null;
   if (typeof value === "string" || typeof value === "boolean") return E.Literal(value);
   if (typeof value === "number" && Number.isFinite(value)) return E.Literal(value);
-  throw new Error('expected strings, finite numbers, booleans or null: write S.Literal("a", "b")');
+  return refuse("strings, finite numbers, booleans or null", 'S.Literal("a", "b")');
 };
 
 const isKey = (ast: E.AST): boolean => {
@@ -180,13 +180,7 @@ const CONSTRUCTORS = {
 
   /** An object, as in `S.Struct({ term: int(0, 3) })`. */
   Struct: <F extends Schema.Struct.Fields>(fields: F, ...extra: []): Schema.Struct<F> => {
-    if (
-      typeof fields !== "object" ||
-      fields === null ||
-      Symbol.iterator in fields ||
-      extra.length > 0
-    )
-      throw new Error("expected fields: write S.Struct({ value: Value })");
+    if (!isRecord(fields) || extra.length > 0) refuse("fields", "S.Struct({ value: Value })");
     const parts = Reflect.ownKeys(fields).map((name) => {
       const field = fields[name]!;
       const call = `S.Struct({ ${String(name)}: int(0, 1) }), or S.Struct({ ... }) for a nested record`;
@@ -278,7 +272,7 @@ const CONSTRUCTORS = {
   brand:
     <Name extends string>(name: Name) =>
     <X extends Any>(schema: X): Schema.Schema<X["Type"] & Schema.Brand<Name>, X["Encoded"]> => {
-      schemaArgument(schema, 'Value.pipe(S.brand("Term"))');
+      expectSchema(schema, 'Value.pipe(S.brand("Term"))');
       return schema.annotations(name === "NodeId" ? { [NodeBrandId]: true } : {});
     },
 

@@ -133,7 +133,7 @@ export const methodNamesWhere = (
 /** The methods of arrays, sets and maps that change their receiver. */
 export const MUTATING_METHODS = methodNamesWhere(["array", "set", "map"], ({ mutates }) => mutates);
 
-/** The methods that pass each item as the first argument to a callback, and take its `this` too. */
+/** The methods of the form `method(callback, thisArg)`, such as `map`, which call back with each item. */
 export const VISITING_METHODS = methodNamesWhere(
   ["array", "set", "map"],
   ({ callback }) => callback === "visit" || callback === "flatten" || callback === "test",

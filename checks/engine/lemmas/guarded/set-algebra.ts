@@ -45,7 +45,7 @@ export const unionOf: OfTwoSets<GuardedList> = (run, set, other) =>
 export const symmetricDifferenceOf: OfTwoSets<GuardedList> = (run, set, other) =>
   concatenate(run, "set", [setDifferenceOf(run, set, other), setDifferenceOf(run, other, set)]);
 
-/** The members come in the order of the smaller set, or of `set` if both have the same size. */
+/** Like JavaScript's `intersection`: in the order of the smaller set, or of `set` if their sizes are equal. */
 export const intersectionOf: OfTwoSets<GuardedList> = (run, set, other) => {
   const { bdd } = run;
   // Ranks are computed on demand, and the code may have changed either set by then.
@@ -65,7 +65,8 @@ export const intersectionOf: OfTwoSets<GuardedList> = (run, set, other) => {
         under(bdd.all([whereEqual(run, value, member), guard, larger]), ranksAt(others, place)),
       ),
     ];
-    // Two sets of one schema agree on each rank, and their sizes then drop out of its guard.
+    // Merge the cases that give the same position. If both sets order their members alike, the
+    // merged guard no longer depends on which set is larger, which keeps its diagram small.
     return Array.from(Map.groupBy(ranks, ([, rank]) => rank.join()).values(), (same) => [
       bdd.any(same.map(([guard]) => guard)),
       same[0]![1],

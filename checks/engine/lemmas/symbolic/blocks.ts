@@ -141,7 +141,7 @@ export class BlockEncoder implements SchemaContext {
     this.constraints.push(bdd.or(bdd.not(active), block.presence.guards[1]!));
 
     const { encoding } = block;
-    // The bit that says whether the value is present is read too, so that `read` sees all its bits.
+    // Decoding needs no presence bit, but a caller may use `read` to learn which bits the block has.
     const decode: DigitEncoding["decode"] = (read) => {
       read(block.presence);
       return encoding.decode(read);
